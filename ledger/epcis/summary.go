@@ -32,6 +32,9 @@ func summaryObject(id ledger.ItemID, s *summary.Summary) *object {
 	o := &object{}
 	o.add("item", itemURI(id))
 	o.add("concerns", concerns)
+	if s.EndsAtSale {
+		o.add("text", telling.EndsAtSale)
+	}
 	o.add("treatments", treatments)
 	o.add("route", routeObject(s.Route()))
 	return o

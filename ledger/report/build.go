@@ -116,7 +116,7 @@ func (b *builder) who(h rules.Holder) string {
 func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.Summary) Item {
 	m := i.Matter
 	r := Item{
-		Item: i.ID.String(), What: b.what(i), Status: status(i), Form: vocabulary.Word(m.Form),
+		Item: i.ID.String(), What: b.what(i) + telling.NatureMark(s.Parts...), Status: status(i), Form: vocabulary.Word(m.Form),
 		Mass: mass(m.Mass, m.Material), Count: m.Count,
 		HSCode: i.HSCode, HSWords: vocabulary.HSWords(i.HSCode), ProcessedIn: i.ProcessedIn, CustomsOrigin: i.CustomsOrigin, ExportedFrom: i.ExportedFrom,
 		Contested: i.Contested, Held: b.who(i.Custody),
@@ -248,6 +248,7 @@ func (b *builder) part(p provenance.Part, s summary.Part) Part {
 	if b.names.InWords {
 		r.What = strings.Join(append([]string{telling.PartName(p)}, telling.PartNumbers(p)...), ", ")
 	}
+	r.What += telling.NatureMark(s)
 	r.Unlisted = p.Unlisted
 	r.NatureUnknown = m.NatureUnknown()
 	for _, c := range p.Components {

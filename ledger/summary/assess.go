@@ -107,7 +107,7 @@ func (a *assessment) addWarnings(part int, r record) {
 			if i >= len(o.Warnings) {
 				c.Scope = cmp.Or(c.Scope, Lifted)
 			}
-			a.add(part, c, nil)
+			a.add(part, weighMelt(c, w, r.Item), nil)
 		}
 	}
 }
@@ -130,7 +130,7 @@ func (a *assessment) addAdvisories() {
 		if w.Advisory == nil || a.isPlaced(w.Document) && w.Advisory.Red() && slices.ContainsFunc(placed, sameDocument(w)) {
 			continue
 		}
-		c := OfWarning(w)
+		c := weighMelt(OfWarning(w), w, item)
 		if !slices.ContainsFunc(placed, func(other Concern) bool { return other.key() == c.key() }) {
 			a.add(0, c, nil)
 		}

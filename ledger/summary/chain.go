@@ -57,12 +57,11 @@ func chainsOf(stages []stage) []Chain {
 			}
 		}
 		made, _ := s.MadeBy.Body.(*custodyv1.Transform)
-		melted := made.GetProcess() == custodyv1.Process_PROCESS_MELT || made.GetProcess() == custodyv1.Process_PROCESS_REFINE
 		switch {
 		case len(list) == 0:
 			produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED && s.Matter.Form != custodyv1.Form_FORM_PIECE
 			list = []Chain{{Gap: !produced}}
-		case melted || len(list) > chainsMax:
+		case isMelted(s.Item) || len(list) > chainsMax:
 			list = []Chain{pool(list)}
 			list[0].Gap = list[0].Gap || len(made.GetAdditions()) > 0
 			title = nil

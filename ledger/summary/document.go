@@ -160,3 +160,13 @@ func (r record) soldWith(d *provenance.Attestation) bool {
 	}
 	return false
 }
+
+// GradingOf returns whose word a stone's grades and number are. A report supports the grades only if it was filed as
+// describing this stone.
+func GradingOf(stone provenance.Part) provenance.Grading {
+	g := stone.Grading()
+	if g.Report != nil && g.Report.Level(custodyv1.Claim_CLAIM_IDENTITY) == custodyv1.Evidence_EVIDENCE_UNSPECIFIED {
+		g.Grades = provenance.Word{Basis: provenance.BasisSeller}
+	}
+	return g
+}

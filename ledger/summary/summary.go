@@ -28,6 +28,8 @@ type Summary struct {
 	HSCode   string            `json:"hs_code,omitempty"`
 	Parts    []Part            `json:"parts"` // in the order of provenance.Item.Parts
 	Concerns Concerns          `json:"concerns,omitempty"`
+	// EndsAtSale means that the reader's entries end with a sale. That is a gap, not a concern.
+	EndsAtSale bool `json:"ends_at_sale,omitempty"`
 }
 
 // Part is goods with an origin of their own: a loose item, a set item or a line of a bill.
@@ -38,6 +40,8 @@ type Part struct {
 	Unlisted    bool                   `json:"unlisted,omitempty"`
 	Description *custodyv1.Description `json:"description,omitempty"`
 	Numbers     []rules.OutsideID      `json:"numbers,omitempty"`
+	// NatureDisputed means that it is recorded as natural, and a document finds otherwise.
+	NatureDisputed bool `json:"nature_disputed,omitempty"`
 	// FoundTreatments are those that documents name and the record lacks.
 	FoundTreatments []string   `json:"found_treatments,omitempty"`
 	Origins         []Origin   `json:"origins"` // in the order of provenance.Part.Components
@@ -60,6 +64,10 @@ func Of(item *provenance.Item) *Summary {
 		s.Parts[i] = r.summarize()
 	}
 	s.Concerns = assess(item, records)
+	s.EndsAtSale = endsAtSale(item)
+	for i, p := range s.Parts {
+		s.Parts[i].NatureDisputed = p.Matter.Nature == custodyv1.Nature_NATURE_NATURAL && s.Concerns.OfPart(i+1).Has(NatureFound)
+	}
 	return s
 }
 

@@ -264,3 +264,24 @@ func TestManualListsEveryCodeAtItsRank(t *testing.T) {
 		}
 	}
 }
+
+func TestGradesAndNatureAreNotOverstated(t *testing.T) {
+	w := newWorld(t)
+	id := w.Make(w.dealer, pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(pt.Carat, "BW")))[0]
+	report := treatmentReport(id, "N")
+	report.Kind = custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT
+	report.Own = false
+	report.Issuer = "Example Laboratory"
+	report.Claims[0].Level = custodyv1.Evidence_EVIDENCE_DOCUMENTED
+	w.Do(w.dealer, report)
+	if g := summary.GradingOf(w.Graph().Item(id).Parts()[0]); g.Report == nil || g.Grades.Basis != provenance.BasisSeller {
+		t.Errorf("with a report on treatments alone: %+v", g)
+	}
+	before := w.of(id).Parts[0].NatureDisputed
+	finding := pt.Screening(id, "S1", 1)
+	finding.Kind = report.Kind
+	w.Do(w.lab, finding)
+	if after := w.of(id).Parts[0].NatureDisputed; before || !after {
+		t.Errorf("nature disputed before the finding: %t, after it: %t", before, after)
+	}
+}

@@ -27,8 +27,35 @@ func OfView(views ...*custodyv1.ItemView) Concerns {
 		add(DisputeOpen, len(v.GetDisputes()) > 0)
 		add(NumberContested, v.GetContested() && len(v.GetStolenNumbers()) == 0)
 		add(Damaged, v.GetDamaged())
+		found = append(found, OfNews(v.GetNews().GetCodes())...)
 	}
 	return List(found...)
+}
+
+// OfNews returns the concerns for the codes of a custodyv1.ItemNews.
+func OfNews(codes []string) Concerns {
+	var found []Concern
+	for _, code := range codes {
+		c := Concern{Code: Code(code)}
+		if ground, ok := strings.CutPrefix(code, "upheld-"); ok {
+			c = Concern{Code: DisputeUpheld, Ground: ground}
+		} else if code == "disputed" {
+			c.Code = DisputeOpen
+		}
+		found = append(found, c)
+	}
+	return List(found...)
+}
+
+// endsAtSale reports whether the entries end with a sale, and nothing shows that none followed.
+func endsAtSale(item *provenance.Item) bool {
+	piece := item.Outermost()
+	if g := item.Graph(); g == nil || g.Whole || item.Stated && piece.Stated {
+		return false
+	}
+	spans := piece.Spans
+	return piece.Owner().Outside != nil || len(spans) > 1 && len(spans[len(spans)-2].Title) > 0 &&
+		!spans[len(spans)-2].Title[0].Owner.Equal(piece.Owner())
 }
 
 // OfAdvisories returns the concerns of a node's advisories, for a reader without the entries.

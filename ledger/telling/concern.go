@@ -138,6 +138,7 @@ var wordings = map[summary.Code]wording{
 	summary.Damaged:         {label: "damaged", text: "reported damaged"},
 	summary.NotChecked: {"not checked", "not checked: recalls, and whether a document on these goods, or on what they were made of, was withdrawn later", map[string]string{
 		summary.NoRecalls: "not checked: recalls and other advisories of the associations",
+		summary.NoNews:    "not checked: thefts, holds and disputes since the goods left",
 		summary.NoRecord:  "not checked: its documents and history[ since {day}]",
 	}},
 

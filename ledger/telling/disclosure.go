@@ -2,6 +2,7 @@ package telling
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -89,4 +90,20 @@ func Chain(c summary.Chain) string {
 		steps = append(steps, "before it was mixed: "+List(owners(c.Pooled), "and"))
 	}
 	return strings.Join(append(steps, owners(c.Owners)...), " → ")
+}
+
+// What an output says if summary.Summary.EndsAtSale is set.
+const (
+	// EndsAtSale is for outputs that may rest on the proof alone.
+	EndsAtSale = "The record ends at the sale. It does not show later thefts, holds, disputes or findings on treatments."
+	// LaterTreatments is for outputs that have a node's later news.
+	LaterTreatments = "Laboratory findings on treatments after the sale are not checked."
+)
+
+// NatureMark returns what follows a name that calls parts natural: " (nature disputed)" or "".
+func NatureMark(parts ...summary.Part) string {
+	if slices.ContainsFunc(parts, func(p summary.Part) bool { return p.NatureDisputed }) {
+		return " (nature disputed)"
+	}
+	return ""
 }

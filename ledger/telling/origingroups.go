@@ -124,5 +124,5 @@ func (g originGroup) fullName() string {
 	if numbers := NumbersOf(g.parts[0].Numbers); len(g.parts) == 1 && len(numbers) > 0 {
 		number = "(" + numbers[0] + ")"
 	}
-	return phrase(weight, nature, g.noun(), unknownNature(m), number)
+	return phrase(weight, nature, g.noun(), unknownNature(m), number) + NatureMark(g.parts...)
 }

@@ -84,7 +84,7 @@ func DocumentNameOf(d summary.Document) string {
 
 // Grading says whose word the grades and report number of a stone are; "" if it has neither.
 func Grading(stone provenance.Part) string {
-	d, g := Description(stone), stone.Grading()
+	d, g := Description(stone), summary.GradingOf(stone)
 	graded := phrase(d.GetColour(), d.GetClarity(), d.GetCut(), Grade(d)) != ""
 	numbered := len(PartNumbers(stone)) > 0
 	switch {

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ErrNotShared is the one answer to a share link that shows nothing, whatever the cause.
@@ -31,14 +32,33 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 	if sight.History == 0 {
 		return nil, nil
 	}
+	return alertsOf(snapshot, item, sight)
+}
+
+// News is Alerts for a caller with a login. Whoever has the goods or is offered them gets them too, with every
+// upheld dispute about the piece and its parts. It returns nil for a former holder without title.
+func News(snapshot *store.Snapshot, item rules.Item, sight Sight) (*custodyv1.ItemNews, error) {
+	if !sight.Advised() {
+		return nil, nil
+	}
+	if sight.State == Now {
+		sight.History = 0
+	}
+	codes, err := alertsOf(snapshot, item, sight)
+	return &custodyv1.ItemNews{Codes: codes}, err
+}
+
+func alertsOf(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, error) {
 	piece := Outermost(snapshot, item)
 	stolen, err := snapshot.StolenNumbers(piece)
 	if err != nil {
 		return nil, err
 	}
-	first, err := snapshot.ClaimedFirst(piece)
-	if err != nil {
-		return nil, err
+	first := false
+	if sight.Whole() {
+		if first, err = snapshot.ClaimedFirst(piece); err != nil {
+			return nil, err
+		}
 	}
 	recalled, err := Recalled(snapshot, piece)
 	if err != nil {
@@ -52,7 +72,7 @@ func Alerts(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string, e
 	}
 	raise("recalled", recalled)
 	raise("stolen-number", len(stolen) > 0)
-	raise("claimed-first", first && sight.Whole())
+	raise("claimed-first", first)
 	for open := []ledger.ItemID{piece.ID}; len(open) > 0; open = open[1:] {
 		part, _ := snapshot.Item(open[0])
 		raise("disputed", len(part.Disputes) > 0)

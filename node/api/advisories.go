@@ -266,7 +266,10 @@ func notices(ctx context.Context, snapshot *store.Snapshot, view *advisories.Vie
 		add(item, at)
 		return true
 	})
-	return found, nil
+	if c.kind == access.Reader {
+		return found, nil
+	}
+	return addSoldNews(snapshot, view, c.party, found)
 }
 
 func notice(c caller, snapshot *store.Snapshot, view *advisories.View, item rules.Item, at uint64) *custodyv1.ItemAdvisories {

@@ -151,6 +151,9 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 		view.RegisteredBy = nil
 		view.CreatedBy = nil
 	}
+	if view.News, err = v.news(item.ID); err != nil {
+		return nil, retryIfFilling(err)
+	}
 	if item.until != 0 && !v.soldOutside() {
 		return view, nil
 	}

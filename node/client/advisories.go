@@ -126,6 +126,8 @@ type Notice struct {
 	// confirms the document, and only owners, associations and auditors get them.
 	Unconfirmed []advisory.Advisory
 	Causes      []Cause // for associations and auditors only
+	// News has the codes of a custodyv1.ItemNews, for goods that the caller sold to a non-member.
+	News []string
 }
 
 // Cause is an event behind an advisory. A Dismiss names its Event and Item.
@@ -185,6 +187,7 @@ func noticeOf(m *custodyv1.ItemAdvisories) (notice Notice, err error) {
 		return notice, fmt.Errorf("an item id of %d bytes", len(m.Item))
 	}
 	notice.Item = ledger.ItemID(m.Item)
+	notice.News = m.News.GetCodes()
 	for i, raw := range slices.Concat(m.Advisories, m.Unconfirmed) {
 		a, err := advisory.Parse(raw)
 		switch {

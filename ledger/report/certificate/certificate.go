@@ -95,8 +95,8 @@ func New(item *provenance.Item, d Details) *Certificate {
 		atMost(telling.Names{InWords: true}.Corrections(item), "corrections"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
-	if item.Owner().Outside != nil && !item.Stated && len(telling.StonesOf(s)) > 0 {
-		c.Notes = append(c.Notes, "Laboratory findings on treatments after the sale are not checked.")
+	if s.EndsAtSale && len(telling.StonesOf(s)) > 0 {
+		c.Notes = append(c.Notes, telling.LaterTreatments)
 	}
 	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.Stones(item), gradedBySeller) {
 		c.Seller = telling.SellerNote
@@ -137,7 +137,7 @@ func advice(item *provenance.Item) string {
 }
 
 func gradedBySeller(stone provenance.Part) bool {
-	return telling.Grading(stone) != "" && stone.Grading().Grades.Basis < provenance.BasisIssuer
+	return telling.Grading(stone) != "" && summary.GradingOf(stone).Grades.Basis < provenance.BasisIssuer
 }
 
 // objections keeps a reader from taking an issuer that confirmed one claim, and found against another, for a guarantor.

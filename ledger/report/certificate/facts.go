@@ -48,7 +48,7 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 	if m.NatureUnknown() {
 		name = telling.Noun(m) + "; not known whether natural"
 	}
-	facts.Add("Stone", telling.Capital(name))
+	facts.Add("Stone", telling.Capital(name)+telling.NatureMark(stone))
 	facts.Add("Shape", telling.Capital(d.GetShape()))
 	facts.Add("Weight", telling.TagWeight(m.Mass, m.Material))
 	facts.Add("Colour", telling.Capital(d.GetColour()))
@@ -101,6 +101,8 @@ func otherStones(stones []summary.Part) string {
 	for _, part := range stones[1:] {
 		name := strings.Join(append([]string{telling.PartNameOf(part)}, telling.NumbersOf(part.Numbers)...), ", ")
 		switch {
+		case part.NatureDisputed:
+			names = append(names, name+telling.NatureMark(part))
 		case notNatural(part):
 			names = append(names, name)
 		case mixed:

@@ -88,6 +88,9 @@ func testConcerns(t *testing.T, b *browsertest.Browser) {
 	}
 	w := pt.NewVersion3(t)
 	add("documents", w, randomDocuments(w))
+	for _, c := range meltCases(w) {
+		cases = append(cases, c.Vector)
+	}
 	got := each[map[string]verdict](b, true, `async v => {`+summarizing+`return (`+verdicts+`)(await traced(v.bundle, v.advisories)); }`, cases)
 	for i, c := range cases {
 		compareVerdicts(t, c.Name, got[i], graphOf(w, c))

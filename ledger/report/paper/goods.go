@@ -60,7 +60,9 @@ func (d *Document) lines(wanted func(rules.Matter) bool) (total uint64) {
 		if p.Matter.NatureUnknown() {
 			d.raise(NatureUnknown, p.about)
 		}
-		d.Lines = append(d.Lines, d.line(p))
+		line := d.line(p)
+		line.What += telling.NatureMark(p.Part)
+		d.Lines = append(d.Lines, line)
 		total = provenance.Sum(total, p.Matter.Mass)
 		unweighed = unweighed || p.Matter.Mass == 0
 		d.Total = d.weight(total)

@@ -163,6 +163,9 @@ func Fill(kind Kind, g *provenance.Graph, items []*provenance.Item, details Deta
 	default:
 		return nil, fmt.Errorf("paper: form %.40q, expected one of %v", kind, Kinds)
 	}
+	if slices.ContainsFunc(d.goods, func(g goods) bool { return g.EndsAtSale }) {
+		d.fill("Record", telling.EndsAtSale)
+	}
 	d.orderPoints()
 	return d, nil
 }

@@ -478,7 +478,10 @@ type ItemAdvisories struct {
 	// are in no signed list, and go only to owners, associations and auditors.
 	Unconfirmed [][]byte `protobuf:"bytes,3,rep,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
 	// For associations and auditors: the events behind both.
-	Causes        []*AdvisoryCause `protobuf:"bytes,4,rep,name=causes,proto3" json:"causes,omitempty"`
+	Causes []*AdvisoryCause `protobuf:"bytes,4,rep,name=causes,proto3" json:"causes,omitempty"`
+	// In a dealer's own list, for goods that it sold to a non-member and that were ever held or disputed.
+	// Such goods are listed while this has a code, even without advisories.
+	News          *ItemNews `protobuf:"bytes,5,opt,name=news,proto3" json:"news,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -537,6 +540,13 @@ func (x *ItemAdvisories) GetUnconfirmed() [][]byte {
 func (x *ItemAdvisories) GetCauses() []*AdvisoryCause {
 	if x != nil {
 		return x.Causes
+	}
+	return nil
+}
+
+func (x *ItemAdvisories) GetNews() *ItemNews {
+	if x != nil {
+		return x.News
 	}
 	return nil
 }
@@ -1023,14 +1033,15 @@ const file_custody_v1_advisory_proto_rawDesc = "" +
 	"\vconsistency\x18\x03 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\"w\n" +
 	"\x16ListAdvisoriesResponse\x120\n" +
 	"\x05items\x18\x01 \x03(\v2\x1a.custody.v1.ItemAdvisoriesR\x05items\x12+\n" +
-	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\x99\x01\n" +
+	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\"\xc3\x01\n" +
 	"\x0eItemAdvisories\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12\x1e\n" +
 	"\n" +
 	"advisories\x18\x02 \x03(\fR\n" +
 	"advisories\x12 \n" +
 	"\vunconfirmed\x18\x03 \x03(\fR\vunconfirmed\x121\n" +
-	"\x06causes\x18\x04 \x03(\v2\x19.custody.v1.AdvisoryCauseR\x06causes\"g\n" +
+	"\x06causes\x18\x04 \x03(\v2\x19.custody.v1.AdvisoryCauseR\x06causes\x12(\n" +
+	"\x04news\x18\x05 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\"g\n" +
 	"\rAdvisoryCause\x12\x16\n" +
 	"\x06handle\x18\x01 \x01(\fR\x06handle\x12\x14\n" +
 	"\x05event\x18\x02 \x01(\fR\x05event\x12\x12\n" +
@@ -1118,7 +1129,8 @@ var file_custody_v1_advisory_proto_goTypes = []any{
 	(*FinalStatement)(nil),           // 15: custody.v1.FinalStatement
 	(*Consistency)(nil),              // 16: custody.v1.Consistency
 	(*ReadAt)(nil),                   // 17: custody.v1.ReadAt
-	(*ItemView)(nil),                 // 18: custody.v1.ItemView
+	(*ItemNews)(nil),                 // 18: custody.v1.ItemNews
+	(*ItemView)(nil),                 // 19: custody.v1.ItemView
 }
 var file_custody_v1_advisory_proto_depIdxs = []int32{
 	1,  // 0: custody.v1.GetAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
@@ -1129,27 +1141,28 @@ var file_custody_v1_advisory_proto_depIdxs = []int32{
 	8,  // 5: custody.v1.ListAdvisoriesResponse.items:type_name -> custody.v1.ItemAdvisories
 	17, // 6: custody.v1.ListAdvisoriesResponse.read_at:type_name -> custody.v1.ReadAt
 	9,  // 7: custody.v1.ItemAdvisories.causes:type_name -> custody.v1.AdvisoryCause
-	16, // 8: custody.v1.TraceRequest.consistency:type_name -> custody.v1.Consistency
-	12, // 9: custody.v1.TraceResponse.items:type_name -> custody.v1.TracedItem
-	17, // 10: custody.v1.TraceResponse.read_at:type_name -> custody.v1.ReadAt
-	18, // 11: custody.v1.TracedItem.item:type_name -> custody.v1.ItemView
-	0,  // 12: custody.v1.TracedItem.state:type_name -> custody.v1.TraceState
-	1,  // 13: custody.v1.SignAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
-	2,  // 14: custody.v1.AdvisoryService.GetAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
-	6,  // 15: custody.v1.AdvisoryService.ListAdvisories:input_type -> custody.v1.ListAdvisoriesRequest
-	10, // 16: custody.v1.AdvisoryService.Trace:input_type -> custody.v1.TraceRequest
-	4,  // 17: custody.v1.AdvisoryFollowerService.GatherAdvisories:input_type -> custody.v1.GatherAdvisoriesRequest
-	13, // 18: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
-	3,  // 19: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
-	7,  // 20: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
-	11, // 21: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
-	5,  // 22: custody.v1.AdvisoryFollowerService.GatherAdvisories:output_type -> custody.v1.GatherAdvisoriesResponse
-	14, // 23: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
-	19, // [19:24] is the sub-list for method output_type
-	14, // [14:19] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	18, // 8: custody.v1.ItemAdvisories.news:type_name -> custody.v1.ItemNews
+	16, // 9: custody.v1.TraceRequest.consistency:type_name -> custody.v1.Consistency
+	12, // 10: custody.v1.TraceResponse.items:type_name -> custody.v1.TracedItem
+	17, // 11: custody.v1.TraceResponse.read_at:type_name -> custody.v1.ReadAt
+	19, // 12: custody.v1.TracedItem.item:type_name -> custody.v1.ItemView
+	0,  // 13: custody.v1.TracedItem.state:type_name -> custody.v1.TraceState
+	1,  // 14: custody.v1.SignAdvisoriesRequest.subjects:type_name -> custody.v1.AdvisorySubject
+	2,  // 15: custody.v1.AdvisoryService.GetAdvisories:input_type -> custody.v1.GetAdvisoriesRequest
+	6,  // 16: custody.v1.AdvisoryService.ListAdvisories:input_type -> custody.v1.ListAdvisoriesRequest
+	10, // 17: custody.v1.AdvisoryService.Trace:input_type -> custody.v1.TraceRequest
+	4,  // 18: custody.v1.AdvisoryFollowerService.GatherAdvisories:input_type -> custody.v1.GatherAdvisoriesRequest
+	13, // 19: custody.v1.AdvisoryPeerService.SignAdvisories:input_type -> custody.v1.SignAdvisoriesRequest
+	3,  // 20: custody.v1.AdvisoryService.GetAdvisories:output_type -> custody.v1.GetAdvisoriesResponse
+	7,  // 21: custody.v1.AdvisoryService.ListAdvisories:output_type -> custody.v1.ListAdvisoriesResponse
+	11, // 22: custody.v1.AdvisoryService.Trace:output_type -> custody.v1.TraceResponse
+	5,  // 23: custody.v1.AdvisoryFollowerService.GatherAdvisories:output_type -> custody.v1.GatherAdvisoriesResponse
+	14, // 24: custody.v1.AdvisoryPeerService.SignAdvisories:output_type -> custody.v1.SignAdvisoriesResponse
+	20, // [20:25] is the sub-list for method output_type
+	15, // [15:20] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_advisory_proto_init() }

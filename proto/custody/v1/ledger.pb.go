@@ -2166,7 +2166,10 @@ type ItemView struct {
 	StolenNumbers []*OutsideId `protobuf:"bytes,23,rep,name=stolen_numbers,json=stolenNumbers,proto3" json:"stolen_numbers,omitempty"`
 	// A recall that was not lifted names the item, the piece that it is set in, or a part of that.
 	// The answering node's word; absent with consistency final.
-	Recalled      bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
+	Recalled bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
+	// For a former owner, and for a holder without title. Other readers who do not own the item get it if
+	// it has a code. Absent with consistency final, and from nodes of earlier releases.
+	News          *ItemNews `protobuf:"bytes,25,opt,name=news,proto3" json:"news,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2369,6 +2372,61 @@ func (x *ItemView) GetRecalled() bool {
 	return false
 }
 
+func (x *ItemView) GetNews() *ItemNews {
+	if x != nil {
+		return x.News
+	}
+	return nil
+}
+
+// ItemNews is what a share link says today of an item, the piece that it is set in, and the other parts of
+// that piece: not who, and not when. It is the answering node's word.
+type ItemNews struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Ascending: "disputed", "held", "lost", "recalled", "stolen", "stolen-number", and "upheld-" with the
+	// ground of a dispute, such as "upheld-origin". Show an unknown code as a warning.
+	Codes         []string `protobuf:"bytes,1,rep,name=codes,proto3" json:"codes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ItemNews) Reset() {
+	*x = ItemNews{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ItemNews) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ItemNews) ProtoMessage() {}
+
+func (x *ItemNews) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ItemNews.ProtoReflect.Descriptor instead.
+func (*ItemNews) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *ItemNews) GetCodes() []string {
+	if x != nil {
+		return x.Codes
+	}
+	return nil
+}
+
 // MatterView is what an item is, after everything that happened to it.
 type MatterView struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
@@ -2398,7 +2456,7 @@ type MatterView struct {
 
 func (x *MatterView) Reset() {
 	*x = MatterView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2410,7 +2468,7 @@ func (x *MatterView) String() string {
 func (*MatterView) ProtoMessage() {}
 
 func (x *MatterView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2423,7 +2481,7 @@ func (x *MatterView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatterView.ProtoReflect.Descriptor instead.
 func (*MatterView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MatterView) GetMaterial() Material {
@@ -2557,7 +2615,7 @@ type Title struct {
 
 func (x *Title) Reset() {
 	*x = Title{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2569,7 +2627,7 @@ func (x *Title) String() string {
 func (*Title) ProtoMessage() {}
 
 func (x *Title) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2582,7 +2640,7 @@ func (x *Title) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Title.ProtoReflect.Descriptor instead.
 func (*Title) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Title) GetManagingOwner() *Holder {
@@ -2609,7 +2667,7 @@ type TitleShare struct {
 
 func (x *TitleShare) Reset() {
 	*x = TitleShare{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2621,7 +2679,7 @@ func (x *TitleShare) String() string {
 func (*TitleShare) ProtoMessage() {}
 
 func (x *TitleShare) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2634,7 +2692,7 @@ func (x *TitleShare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitleShare.ProtoReflect.Descriptor instead.
 func (*TitleShare) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TitleShare) GetOwner() *Holder {
@@ -2664,7 +2722,7 @@ type ItemHistoryRequest struct {
 
 func (x *ItemHistoryRequest) Reset() {
 	*x = ItemHistoryRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2676,7 +2734,7 @@ func (x *ItemHistoryRequest) String() string {
 func (*ItemHistoryRequest) ProtoMessage() {}
 
 func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2689,7 +2747,7 @@ func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryRequest.ProtoReflect.Descriptor instead.
 func (*ItemHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ItemHistoryRequest) GetItem() []byte {
@@ -2736,7 +2794,7 @@ type ItemHistoryResponse struct {
 
 func (x *ItemHistoryResponse) Reset() {
 	*x = ItemHistoryResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2748,7 +2806,7 @@ func (x *ItemHistoryResponse) String() string {
 func (*ItemHistoryResponse) ProtoMessage() {}
 
 func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2761,7 +2819,7 @@ func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryResponse.ProtoReflect.Descriptor instead.
 func (*ItemHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ItemHistoryResponse) GetEntries() []*RawEntry {
@@ -2810,7 +2868,7 @@ type RawEntry struct {
 
 func (x *RawEntry) Reset() {
 	*x = RawEntry{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2822,7 +2880,7 @@ func (x *RawEntry) String() string {
 func (*RawEntry) ProtoMessage() {}
 
 func (x *RawEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2835,7 +2893,7 @@ func (x *RawEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RawEntry.ProtoReflect.Descriptor instead.
 func (*RawEntry) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RawEntry) GetIndex() uint64 {
@@ -2872,7 +2930,7 @@ type ListItemsRequest struct {
 
 func (x *ListItemsRequest) Reset() {
 	*x = ListItemsRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2884,7 +2942,7 @@ func (x *ListItemsRequest) String() string {
 func (*ListItemsRequest) ProtoMessage() {}
 
 func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2897,7 +2955,7 @@ func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsRequest.ProtoReflect.Descriptor instead.
 func (*ListItemsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListItemsRequest) GetBy() isListItemsRequest_By {
@@ -3035,7 +3093,7 @@ type ListItemsResponse struct {
 
 func (x *ListItemsResponse) Reset() {
 	*x = ListItemsResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3047,7 +3105,7 @@ func (x *ListItemsResponse) String() string {
 func (*ListItemsResponse) ProtoMessage() {}
 
 func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3060,7 +3118,7 @@ func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsResponse.ProtoReflect.Descriptor instead.
 func (*ListItemsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ListItemsResponse) GetItems() []*ItemView {
@@ -3095,7 +3153,7 @@ type ListChangedRequest struct {
 
 func (x *ListChangedRequest) Reset() {
 	*x = ListChangedRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3107,7 +3165,7 @@ func (x *ListChangedRequest) String() string {
 func (*ListChangedRequest) ProtoMessage() {}
 
 func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3120,7 +3178,7 @@ func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedRequest.ProtoReflect.Descriptor instead.
 func (*ListChangedRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListChangedRequest) GetParty() []byte {
@@ -3158,7 +3216,7 @@ type ListChangedResponse struct {
 
 func (x *ListChangedResponse) Reset() {
 	*x = ListChangedResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3170,7 +3228,7 @@ func (x *ListChangedResponse) String() string {
 func (*ListChangedResponse) ProtoMessage() {}
 
 func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3183,7 +3241,7 @@ func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedResponse.ProtoReflect.Descriptor instead.
 func (*ListChangedResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListChangedResponse) GetItems() [][]byte {
@@ -3220,7 +3278,7 @@ type FindClaimRequest struct {
 
 func (x *FindClaimRequest) Reset() {
 	*x = FindClaimRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3232,7 +3290,7 @@ func (x *FindClaimRequest) String() string {
 func (*FindClaimRequest) ProtoMessage() {}
 
 func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3245,7 +3303,7 @@ func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimRequest.ProtoReflect.Descriptor instead.
 func (*FindClaimRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *FindClaimRequest) GetOutsideId() *OutsideId {
@@ -3287,7 +3345,7 @@ type FindClaimResponse struct {
 
 func (x *FindClaimResponse) Reset() {
 	*x = FindClaimResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3299,7 +3357,7 @@ func (x *FindClaimResponse) String() string {
 func (*FindClaimResponse) ProtoMessage() {}
 
 func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3312,7 +3370,7 @@ func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimResponse.ProtoReflect.Descriptor instead.
 func (*FindClaimResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *FindClaimResponse) GetClaims() uint32 {
@@ -3360,7 +3418,7 @@ type GetPartyRequest struct {
 
 func (x *GetPartyRequest) Reset() {
 	*x = GetPartyRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3372,7 +3430,7 @@ func (x *GetPartyRequest) String() string {
 func (*GetPartyRequest) ProtoMessage() {}
 
 func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3385,7 +3443,7 @@ func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyRequest.ProtoReflect.Descriptor instead.
 func (*GetPartyRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetPartyRequest) GetParty() []byte {
@@ -3412,7 +3470,7 @@ type GetPartyResponse struct {
 
 func (x *GetPartyResponse) Reset() {
 	*x = GetPartyResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3424,7 +3482,7 @@ func (x *GetPartyResponse) String() string {
 func (*GetPartyResponse) ProtoMessage() {}
 
 func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3437,7 +3495,7 @@ func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyResponse.ProtoReflect.Descriptor instead.
 func (*GetPartyResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *GetPartyResponse) GetParty() *PartyView {
@@ -3479,7 +3537,7 @@ type PartyView struct {
 
 func (x *PartyView) Reset() {
 	*x = PartyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3491,7 +3549,7 @@ func (x *PartyView) String() string {
 func (*PartyView) ProtoMessage() {}
 
 func (x *PartyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3504,7 +3562,7 @@ func (x *PartyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyView.ProtoReflect.Descriptor instead.
 func (*PartyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PartyView) GetParty() []byte {
@@ -3620,7 +3678,7 @@ type AccreditationView struct {
 
 func (x *AccreditationView) Reset() {
 	*x = AccreditationView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3632,7 +3690,7 @@ func (x *AccreditationView) String() string {
 func (*AccreditationView) ProtoMessage() {}
 
 func (x *AccreditationView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3645,7 +3703,7 @@ func (x *AccreditationView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditationView.ProtoReflect.Descriptor instead.
 func (*AccreditationView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *AccreditationView) GetName() string {
@@ -3703,7 +3761,7 @@ type NoticeView struct {
 
 func (x *NoticeView) Reset() {
 	*x = NoticeView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3715,7 +3773,7 @@ func (x *NoticeView) String() string {
 func (*NoticeView) ProtoMessage() {}
 
 func (x *NoticeView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3728,7 +3786,7 @@ func (x *NoticeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeView.ProtoReflect.Descriptor instead.
 func (*NoticeView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *NoticeView) GetAssociation() []byte {
@@ -3769,7 +3827,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3781,7 +3839,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3794,7 +3852,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3824,7 +3882,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3836,7 +3894,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3849,7 +3907,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3901,7 +3959,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3913,7 +3971,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3926,7 +3984,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -3959,7 +4017,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3971,7 +4029,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3984,7 +4042,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -4004,7 +4062,7 @@ type GetStatusRequest struct {
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4016,7 +4074,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4029,7 +4087,7 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *GetStatusRequest) GetGenesis() bool {
@@ -4079,7 +4137,7 @@ type GetStatusResponse struct {
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4091,7 +4149,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4104,7 +4162,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -4296,7 +4354,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[50]
+	mi := &file_custody_v1_ledger_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4308,7 +4366,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[50]
+	mi := &file_custody_v1_ledger_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4321,7 +4379,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{50}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4490,7 +4548,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xf3\x06\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\x9d\a\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4519,7 +4577,10 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\n" +
 	"created_by\x18\x16 \x01(\fR\tcreatedBy\x12<\n" +
 	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\x12\x1a\n" +
-	"\brecalled\x18\x18 \x01(\bR\brecalled\"\xd2\x05\n" +
+	"\brecalled\x18\x18 \x01(\bR\brecalled\x12(\n" +
+	"\x04news\x18\x19 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\" \n" +
+	"\bItemNews\x12\x14\n" +
+	"\x05codes\x18\x01 \x03(\tR\x05codes\"\xd2\x05\n" +
 	"\n" +
 	"MatterView\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
@@ -4762,7 +4823,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4796,56 +4857,57 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*OpenOffer)(nil),            // 29: custody.v1.OpenOffer
 	(*Term)(nil),                 // 30: custody.v1.Term
 	(*ItemView)(nil),             // 31: custody.v1.ItemView
-	(*MatterView)(nil),           // 32: custody.v1.MatterView
-	(*Title)(nil),                // 33: custody.v1.Title
-	(*TitleShare)(nil),           // 34: custody.v1.TitleShare
-	(*ItemHistoryRequest)(nil),   // 35: custody.v1.ItemHistoryRequest
-	(*ItemHistoryResponse)(nil),  // 36: custody.v1.ItemHistoryResponse
-	(*RawEntry)(nil),             // 37: custody.v1.RawEntry
-	(*ListItemsRequest)(nil),     // 38: custody.v1.ListItemsRequest
-	(*ListItemsResponse)(nil),    // 39: custody.v1.ListItemsResponse
-	(*ListChangedRequest)(nil),   // 40: custody.v1.ListChangedRequest
-	(*ListChangedResponse)(nil),  // 41: custody.v1.ListChangedResponse
-	(*FindClaimRequest)(nil),     // 42: custody.v1.FindClaimRequest
-	(*FindClaimResponse)(nil),    // 43: custody.v1.FindClaimResponse
-	(*GetPartyRequest)(nil),      // 44: custody.v1.GetPartyRequest
-	(*GetPartyResponse)(nil),     // 45: custody.v1.GetPartyResponse
-	(*PartyView)(nil),            // 46: custody.v1.PartyView
-	(*AccreditationView)(nil),    // 47: custody.v1.AccreditationView
-	(*NoticeView)(nil),           // 48: custody.v1.NoticeView
-	(*MembershipView)(nil),       // 49: custody.v1.MembershipView
-	(*KeyView)(nil),              // 50: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 51: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 52: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 53: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 54: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 55: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 56: custody.v1.SignedEvent
-	(*Opening)(nil),              // 57: custody.v1.Opening
-	(RulingOutcome)(0),           // 58: custody.v1.RulingOutcome
-	(OutsideReason)(0),           // 59: custody.v1.OutsideReason
-	(Mode)(0),                    // 60: custody.v1.Mode
-	(*Portion)(nil),              // 61: custody.v1.Portion
-	(*ItemRegister)(nil),         // 62: custody.v1.ItemRegister
-	(*Output)(nil),               // 63: custody.v1.Output
-	(*OutsideId)(nil),            // 64: custody.v1.OutsideId
-	(Material)(0),                // 65: custody.v1.Material
-	(Form)(0),                    // 66: custody.v1.Form
-	(Nature)(0),                  // 67: custody.v1.Nature
-	(Stage)(0),                   // 68: custody.v1.Stage
-	(MassBasis)(0),               // 69: custody.v1.MassBasis
-	(CountBasis)(0),              // 70: custody.v1.CountBasis
-	(*Constituent)(nil),          // 71: custody.v1.Constituent
-	(*Treatments)(nil),           // 72: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 73: custody.v1.OriginComponent
-	(Model)(0),                   // 74: custody.v1.Model
-	(*BillLine)(nil),             // 75: custody.v1.BillLine
-	(Role)(0),                    // 76: custody.v1.Role
-	(DocumentKind)(0),            // 77: custody.v1.DocumentKind
+	(*ItemNews)(nil),             // 32: custody.v1.ItemNews
+	(*MatterView)(nil),           // 33: custody.v1.MatterView
+	(*Title)(nil),                // 34: custody.v1.Title
+	(*TitleShare)(nil),           // 35: custody.v1.TitleShare
+	(*ItemHistoryRequest)(nil),   // 36: custody.v1.ItemHistoryRequest
+	(*ItemHistoryResponse)(nil),  // 37: custody.v1.ItemHistoryResponse
+	(*RawEntry)(nil),             // 38: custody.v1.RawEntry
+	(*ListItemsRequest)(nil),     // 39: custody.v1.ListItemsRequest
+	(*ListItemsResponse)(nil),    // 40: custody.v1.ListItemsResponse
+	(*ListChangedRequest)(nil),   // 41: custody.v1.ListChangedRequest
+	(*ListChangedResponse)(nil),  // 42: custody.v1.ListChangedResponse
+	(*FindClaimRequest)(nil),     // 43: custody.v1.FindClaimRequest
+	(*FindClaimResponse)(nil),    // 44: custody.v1.FindClaimResponse
+	(*GetPartyRequest)(nil),      // 45: custody.v1.GetPartyRequest
+	(*GetPartyResponse)(nil),     // 46: custody.v1.GetPartyResponse
+	(*PartyView)(nil),            // 47: custody.v1.PartyView
+	(*AccreditationView)(nil),    // 48: custody.v1.AccreditationView
+	(*NoticeView)(nil),           // 49: custody.v1.NoticeView
+	(*MembershipView)(nil),       // 50: custody.v1.MembershipView
+	(*KeyView)(nil),              // 51: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 52: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 53: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 54: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 55: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 56: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 57: custody.v1.SignedEvent
+	(*Opening)(nil),              // 58: custody.v1.Opening
+	(RulingOutcome)(0),           // 59: custody.v1.RulingOutcome
+	(OutsideReason)(0),           // 60: custody.v1.OutsideReason
+	(Mode)(0),                    // 61: custody.v1.Mode
+	(*Portion)(nil),              // 62: custody.v1.Portion
+	(*ItemRegister)(nil),         // 63: custody.v1.ItemRegister
+	(*Output)(nil),               // 64: custody.v1.Output
+	(*OutsideId)(nil),            // 65: custody.v1.OutsideId
+	(Material)(0),                // 66: custody.v1.Material
+	(Form)(0),                    // 67: custody.v1.Form
+	(Nature)(0),                  // 68: custody.v1.Nature
+	(Stage)(0),                   // 69: custody.v1.Stage
+	(MassBasis)(0),               // 70: custody.v1.MassBasis
+	(CountBasis)(0),              // 71: custody.v1.CountBasis
+	(*Constituent)(nil),          // 72: custody.v1.Constituent
+	(*Treatments)(nil),           // 73: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 74: custody.v1.OriginComponent
+	(Model)(0),                   // 75: custody.v1.Model
+	(*BillLine)(nil),             // 76: custody.v1.BillLine
+	(Role)(0),                    // 77: custody.v1.Role
+	(DocumentKind)(0),            // 78: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	56, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	57, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	57, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	58, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4861,100 +4923,101 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
 	2,  // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
 	18, // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
-	58, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
+	59, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
 	14, // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
 	31, // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
 	15, // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	21, // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
-	37, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	56, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	38, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
+	57, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	22, // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	21, // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	28, // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	59, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	60, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	61, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	60, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	60, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	61, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	62, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	61, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	27, // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
-	33, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
+	34, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	29, // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	30, // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	62, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
-	32, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	63, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	64, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
-	65, // 40: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	66, // 41: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	67, // 42: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	68, // 43: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	69, // 44: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	70, // 45: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	71, // 46: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	72, // 47: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	73, // 48: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	74, // 49: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	75, // 50: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
-	27, // 51: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
-	34, // 52: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
-	27, // 53: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
-	14, // 54: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
-	37, // 55: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
-	15, // 56: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	64, // 57: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 58: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
-	31, // 59: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
-	15, // 60: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 61: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 62: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	64, // 63: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 64: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 65: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 66: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	46, // 67: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 68: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	76, // 69: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	49, // 70: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	50, // 71: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	48, // 72: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	47, // 73: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
-	77, // 74: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
-	37, // 75: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 76: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	55, // 77: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 78: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 79: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 80: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 81: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	19, // 82: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	35, // 83: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	38, // 84: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	40, // 85: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	42, // 86: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	44, // 87: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	23, // 88: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	25, // 89: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	51, // 90: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	53, // 91: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 92: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 93: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 94: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 95: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	20, // 96: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	36, // 97: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	39, // 98: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	41, // 99: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	43, // 100: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	45, // 101: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	24, // 102: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	26, // 103: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	52, // 104: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	54, // 105: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	92, // [92:106] is the sub-list for method output_type
-	78, // [78:92] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	63, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	33, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
+	64, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	65, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	32, // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
+	66, // 41: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	67, // 42: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	68, // 43: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	69, // 44: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	70, // 45: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	71, // 46: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	72, // 47: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	73, // 48: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	74, // 49: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	75, // 50: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	76, // 51: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	27, // 52: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
+	35, // 53: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
+	27, // 54: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
+	14, // 55: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
+	38, // 56: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
+	15, // 57: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
+	65, // 58: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 59: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
+	31, // 60: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
+	15, // 61: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 62: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 63: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	65, // 64: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 65: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 66: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 67: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	47, // 68: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 69: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	77, // 70: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	50, // 71: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	51, // 72: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	49, // 73: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	48, // 74: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
+	78, // 75: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	38, // 76: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 77: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	56, // 78: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 79: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 80: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 81: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 82: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	19, // 83: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	36, // 84: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	39, // 85: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	41, // 86: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	43, // 87: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	45, // 88: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	23, // 89: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	25, // 90: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	52, // 91: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	54, // 92: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 93: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 94: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 95: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 96: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	20, // 97: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	37, // 98: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	40, // 99: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	42, // 100: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	44, // 101: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	46, // 102: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	24, // 103: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	26, // 104: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	53, // 105: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	55, // 106: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	93, // [93:107] is the sub-list for method output_type
+	79, // [79:93] is the sub-list for method input_type
+	79, // [79:79] is the sub-list for extension type_name
+	79, // [79:79] is the sub-list for extension extendee
+	0,  // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -4972,7 +5035,7 @@ func file_custody_v1_ledger_proto_init() {
 		(*Holder_Party)(nil),
 		(*Holder_Outside)(nil),
 	}
-	file_custody_v1_ledger_proto_msgTypes[33].OneofWrappers = []any{
+	file_custody_v1_ledger_proto_msgTypes[34].OneofWrappers = []any{
 		(*ListItemsRequest_Holder)(nil),
 		(*ListItemsRequest_Owner)(nil),
 		(*ListItemsRequest_Registrant)(nil),
@@ -4986,7 +5049,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   51,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

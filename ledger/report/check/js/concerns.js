@@ -86,7 +86,7 @@ function warningConcerns(part) {
     code === 'contrary_finding' && !advisory && !findsOtherNature(paper) && revisionsOf(part).some(revision => revision.paper === paper);
   const weighed = warnings => warnings.filter(warning => !onlyRevises(warning)).map(warning => weighWithdrawal(concernOf(warning), part));
   return part.origin.map(component => component.history()).flatMap(({ warnings, notices }) =>
-    [...weighed(warnings), ...weighed(notices).map(concern => ({ ...concern, scope: concern.scope ?? 'lifted' }))]);
+    [...weighed(warnings), ...weighed(notices).map(concern => ({ ...concern, scope: concern.key ? concern.scope : 'lifted' }))]);
 }
 
 function paperConcerns(part) {
@@ -115,7 +115,8 @@ function weighWithdrawal(concern, part) {
 export function concernOf(warning) {
   const { code, paper, advisory } = warning, issuers = paper && code === 'contrary_finding' ? confirmersOf(paper) : [];
   if (!advisory) return { paper, issuers, ...entryConcern(warning) };
-  return { paper, issuers, key: advisory.key, scope: isRed(advisory) ? undefined : advisory.scope.replace('_', '-'), ...advisoryConcern(advisory) };
+  const concern = advisoryConcern(advisory), counts = isRed(advisory) || warning.survives && schema.concerns.codes[concern.code]?.rank === 'stop';
+  return { paper, issuers, key: advisory.key, scope: counts ? undefined : advisory.scope.replace('_', '-'), ...concern };
 }
 
 const advisoryCodes = { withdrawn: 'document-withdrawn', denied: 'document-denied', reused: 'document-reused' };

@@ -4,6 +4,7 @@ import { discreditPapers, isRed, listedItem, listedNews } from './advice.js';
 import { sum, unique } from './bytes.js';
 import { handleOf } from './format.js';
 import { distinctWarnings, historyOf, recordedHistory } from './history.js';
+import { survivesMelts } from './melt.js';
 import { weighVersion } from './levels.js';
 import { attachPaper, settlePapers, stands } from './papers.js';
 import { countriesOf, isMined, isPrecious, sourceFields, sourceKey, unknownSource, unlistedGoods, widened } from './sources.js';
@@ -33,6 +34,9 @@ export function traceGoods(state) {
   for (const item of [...state.items.values()].filter(({ list }) => list?.advisories.length)) {
     const shown = partsOf(item.goods).flatMap(part => part.origin).flatMap(component => recordedHistory(component, recalls).warnings);
     item.news = listedNews(item.list.advisories, shown, { events: state.events, last: item.events.at(-1), handleOf: event => handleOf(item, event) });
+    const behind = item.news.filter(({ advisory }) => advisory.scope === 'behind_melt');
+    const causes = new Map(behind.length ? events.map(event => [handleOf(item, event), event]) : []);
+    for (const warning of behind) warning.survives = survivesMelts(item, warning, causes.get(warning.advisory.handle));
   }
 }
 

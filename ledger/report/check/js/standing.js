@@ -36,7 +36,7 @@ export function gradingOf({ item, line, description, outside_ids: ids }) {
   const regraded = Boolean(correction && gradesKey(correction.before.description) !== gradesKey(description));
   const number = report ? wordOfPaper(report) : seller;
   // An issuer that confirms a copy has seen neither the stone nor the grades that the seller typed.
-  const unseen = number.basis === ISSUER && !(report.body.own && levelGiven(report, 'identity'));
+  const unseen = number.basis > SELLER && (!levelGiven(report, 'identity') || number.basis === ISSUER && !report.body.own);
   return { number, grades: regraded || unseen ? seller : number, regraded };
 }
 

@@ -7,7 +7,7 @@ import { drawing, el, section } from './dom.js';
 import { partsOf } from './goods.js';
 import { schema } from './schema.js';
 import { ISSUER } from './sources.js';
-import { capital, day, listed, sourcesOf } from './words.js';
+import { capital, day, listed, sourcesOf, stonesOf } from './words.js';
 
 /** A heading is the label of its concern, unless that would claim more than a report. */
 const reportedHeadings = { 'stolen': 'reported stolen', 'stolen-number': 'number reported stolen', 'lost': 'reported lost' };
@@ -93,7 +93,9 @@ export function verdictView(items, { state, since, refused }) {
     return band('open', 'yes', 'Verified as far as it goes', text, ...told, ...concerns.length && !since ? [remedy] : []);
   }
   const upTo = day(Math.min(...items.map(item => since && listedItem(item)?.list.time || confirmedAt(item) || item.statedAt)));
-  return band('yes', 'yes', 'Verified record', `This record is genuine, ${since ? 'with no warning' : 'and complete'} up to ${upTo}. ${origin}`);
+  const unchecked = items.some(item => !confirmedAt(item) && stonesOf(item.goods).length);
+  const caveats = unchecked ? ['Laboratory findings on treatments after the sale are not checked.'] : [];
+  return band('yes', 'yes', 'Verified record', `This record is genuine, ${since ? 'with no warning' : 'and complete'} up to ${upTo}. ${origin}`, ...caveats);
 }
 
 /** Nothing that a refused file claims is shown. */

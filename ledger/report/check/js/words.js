@@ -3,6 +3,7 @@ import { foundCountries } from './advice.js';
 import { sum, unique } from './bytes.js';
 import { sellsOutside } from './custody.js';
 import { partsOf } from './goods.js';
+import { findsOtherNature } from './papers.js';
 import { saidOf } from './reports.js';
 import { schema } from './schema.js';
 import { COPY, ISSUER, countriesOf, isMined, isPrecious } from './sources.js';
@@ -216,7 +217,9 @@ function groupName(parts, nouns) {
   const mass = parts.every(part => part.mass) && weight({ ...first, mass: sum(parts.map(part => part.mass)) });
   const [number] = parts.length === 1 ? numbersOf(first) : [];
   const nature = first.origin[0].kind !== 'lab_grown' && word('Nature', first.nature); // else its origin says so
-  return phrase(mass, nature, name, unknownNature(first), number && `(${number})`);
+  const findsNature = ({ code, paper, advisory }) => code === 'contrary_finding' && (advisory ? advisory.finding === 'nature' : findsOtherNature(paper));
+  const disputed = first.nature === 'natural' && parts.flatMap(part => part.origin).some(source => source.history().warnings.some(findsNature));
+  return phrase(mass, nature, name, unknownNature(first), number && `(${number})`, disputed && '(nature disputed)');
 }
 
 /** One line for each group of stones and each metal, and one for all that is unknown. */

@@ -1,0 +1,97 @@
+package summary
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// weighMelt keeps a stop that an item's list has behind a melt, unless a melt of several lots came first.
+// Otherwise an owner could end a stop by melting the goods.
+func weighMelt(c Concern, w provenance.Warning, item *provenance.Item) Concern {
+	if c.Scope != BehindMelt || c.Code.Rank() != Stop {
+		return c
+	}
+	if w.Document == nil && c.Code != Recalled && c.Code != StolenNumber {
+		return c // the document may be that of related goods
+	}
+	list, _ := item.Advisories()
+	g := item.Graph()
+	var cause *provenance.Event
+	for _, e := range g.Events {
+		if advisory.HandleOf(list.Item, e.ID) == w.Advisory.Handle {
+			cause = e
+		}
+	}
+	if survivesMelts(g.Item(list.Item), cause, w.Document) {
+		c.Scope = ""
+	}
+	return c
+}
+
+// survivesMelts walks back to the goods that a stop is about. The cause and the document are nil if the entries lack them.
+func survivesMelts(item *provenance.Item, cause *provenance.Event, document *provenance.Attestation) bool {
+	var melted, mixed bool
+	seen := map[ledger.ItemID]bool{}
+	for open := []*provenance.Item{item}; len(open) > 0; open = open[1:] {
+		at := open[0]
+		if seen[at.ID] {
+			continue
+		}
+		seen[at.ID] = true
+		if melted && (slices.Contains(at.Attestations, document) || recalls(cause, at)) {
+			return true
+		}
+		if isMelted(at) {
+			if (cause == nil || cause.Index > at.MadeBy.Index) && countLots(at) > 1 {
+				mixed = true
+				continue
+			}
+			melted = true
+		}
+		for _, in := range at.Inputs {
+			open = append(open, in.Item)
+		}
+	}
+	return melted && !mixed
+}
+
+// recalls reports whether an event, which may be nil, recalls an item, one of its documents or its producer.
+func recalls(e *provenance.Event, item *provenance.Item) bool {
+	if e == nil {
+		return false
+	}
+	body, _ := e.Body.(*custodyv1.Recall)
+	switch {
+	case body.GetProducer() != "":
+		return slices.ContainsFunc(item.Matter.Origin, func(c rules.Component) bool {
+			return strings.EqualFold(c.Producer, body.Producer) || strings.EqualFold(c.Refiner, body.Producer)
+		})
+	case len(body.GetDocumentSha256()) > 0:
+		return slices.ContainsFunc(item.Attestations, func(d *provenance.Attestation) bool {
+			return bytes.Equal(d.Attest.DocumentSha256, body.DocumentSha256)
+		})
+	}
+	return bytes.Equal(body.GetItem(), item.ID[:])
+}
+
+func isMelted(item *provenance.Item) bool {
+	made, _ := item.MadeBy.Body.(*custodyv1.Transform)
+	return made.GetProcess() == custodyv1.Process_PROCESS_MELT || made.GetProcess() == custodyv1.Process_PROCESS_REFINE
+}
+
+// countLots counts the registrations behind an item.
+func countLots(item *provenance.Item) (count int) {
+	for _, up := range provenance.Upstream(item) {
+		if _, ok := up.MadeBy.Body.(*custodyv1.ItemRegister); ok {
+			count++
+		}
+	}
+	return count
+}
