@@ -55,6 +55,8 @@ var rows = []*row{
 		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_LOST)}},
 	{news: "sanctions hold", want: "stop held", blocked: true, impossible: liveOnly, late: steps{held}},
 	{news: "recall", want: "stop recalled", late: steps{recalled}},
+	{news: "recall, then a melt", want: "stop recalled", is: steps{gold}, early: steps{recalled, melted},
+		impossible: reasons{billLine: noPast[billLine], ancestor: "metal is not cut"}},
 	{news: "number of a stolen stone", want: "stop stolen-number", may: "warning number-contested, warning document-reused",
 		impossible: noNumber, is: steps{numbered, stolenTwin}},
 	{news: "forged document", want: "stop document-forged", early: steps{declared("BW")}, late: steps{forged}},

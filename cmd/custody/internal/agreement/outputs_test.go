@@ -178,6 +178,9 @@ func calmDeclaration(t *testing.T, b *business, all []*goods) {
 func lists(t *testing.T, b *business, all []*goods) {
 	check(t, "list JSON", private, inJSON(b.json("list")), all...)
 	check(t, "list", private, inLines(b.types("list", "--limit=1000")), all...)
+	export := b.run("list", "--csv")
+	check(t, "list CSV", 0, inLines(export.stdout), all...)
+	check(t, "exporting a list", private, inLines(export.stderr), filter(all, func(g *goods) bool { return g.private })...)
 	check(t, "inbox JSON", private|newsOnly, inJSON(b.json("inbox")), all...)
 	check(t, "inbox", private|newsOnly, inLines(b.types("inbox")), all...)
 	each(t, all, func(g *goods, id string) {

@@ -211,7 +211,7 @@ func commands(a *cli.App) []*cobra.Command {
 		audit.Bundle(a), audit.EPCIS(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
 		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
 		trade.Origins(a), trade.Paper(a), trade.Report(a), trade.Sell(a), trade.ShareLink(a), trade.Shipment(a), trade.Show(a),
-		trade.Transform(a), trade.Attest(a), trade.Register(a),
+		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a),
 	}
 }
 

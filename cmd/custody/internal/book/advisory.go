@@ -14,6 +14,8 @@ type Advisories struct {
 	Counted []advisory.Advisory `json:"counted,omitzero"`
 	// Unconfirmed are about documents that a stranger filed. Only the owner gets them.
 	Unconfirmed []advisory.Advisory `json:"unconfirmed,omitzero"`
+	// News has the codes of holds and disputes on goods that a customer has.
+	News []string `json:"news,omitzero"`
 }
 
 // All returns the counted advisories, then the unconfirmed ones.

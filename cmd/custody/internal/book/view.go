@@ -220,6 +220,10 @@ func (t *Tx) SetSynced(size uint64) { t.exec(`UPDATE synced SET size = ?`, size)
 
 // SetCopy keeps what was asked for at a size of the ledger, unless another process asked later.
 func (t *Tx) SetCopy(v Copy, size uint64) {
+	if v.Place == Gone && v.View.GetNews() != nil { // no sync would renew it; Advisories has that of customers' goods
+		v.View = proto.CloneOf(v.View)
+		v.View.News = nil
+	}
 	view, viewErr := proto.Marshal(v.View)
 	goods, goodsErr := proto.Marshal(v.Goods)
 	t.err = cmp.Or(t.err, viewErr, goodsErr)

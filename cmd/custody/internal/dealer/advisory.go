@@ -51,7 +51,7 @@ func (s *Service) listAdvisories(ctx context.Context, party ledger.PartyID) (map
 	}
 	all := map[ledger.ItemID]book.Advisories{}
 	for _, n := range notices {
-		all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed}
+		all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed, News: n.News}
 	}
 	return all, nil
 }

@@ -54,7 +54,29 @@ func (s *Service) PlanCorrection(ctx context.Context, t Target, c Correction) (*
 		}
 		p.cosigners = &cosigners{ledger.ScopeReceive, []ledger.PartyID{partyOf(body.Holder)}}
 	}
+	if len(body.OutsideIds) > 0 && p.item != nil && IsContested(p.item.View) {
+		text := "The old number stays in the record, and so does any warning about it."
+		if s.canVoid(p.item) {
+			text += " To end that, void the registration and register the goods again."
+		}
+		p.warn(Warning{Code: OldNumberStays, Routine: true, Message: text})
+	}
 	return p, s.fitRules(ctx, body)
+}
+
+// OldNumberStays is the code of the warning that a correction does not end the concerns about a contested number.
+const OldNumberStays fault.Code = "old-number-stays"
+
+// canVoid reports whether the business registered an item, owns it alone, and has not offered or worked on it.
+func (s *Service) canVoid(f *fetched) bool {
+	for _, entry := range f.history {
+		switch entry.Event.Body.(type) {
+		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
+			return false
+		}
+	}
+	v := f.View
+	return v.Registration != nil && s.isMe(v.RegisteredBy) && s.owns(v) && len(v.GetTitle().GetShares()) == 1
 }
 
 func (c Correction) parse() (*custodyv1.Correct, error) {

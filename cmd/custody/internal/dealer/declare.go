@@ -1,10 +1,12 @@
 package dealer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -14,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -36,7 +39,7 @@ type Declared struct {
 	*declaration.Proof
 	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
 	StandIns map[string]string
-	// Private has the concerns that only the book shows. They are for the signer, and in no file either.
+	// Private has the concerns that only the book or a node shows. They are for the signer, and in no file either.
 	Private declaration.Causes
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
@@ -93,8 +96,30 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if err != nil {
 		return nil, err
 	}
-	d.Private, d.AllConcerns = d.ForSigner(private)
+	unfiled, err := s.newsOfDeclared(ctx, d.Items)
+	if err != nil {
+		return nil, err
+	}
+	for id, list := range private {
+		unfiled[id] = unfiled[id].With(list...)
+	}
+	d.Private, d.AllConcerns = d.ForSigner(unfiled)
 	return d, nil
+}
+
+// newsOfDeclared returns a node's word on the goods whose proof ends early.
+func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item) (map[ledger.ItemID]summary.Concerns, error) {
+	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current })
+	all := map[ledger.ItemID]summary.Concerns{}
+	var mu sync.Mutex
+	return all, eachConcurrently(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
+		id, err := ledger.ParseItemID(items[i].ID)
+		_, news, _ := fetchNews(ctx, s.Client, id) // a failure is marked as not checked
+		mu.Lock()
+		defer mu.Unlock()
+		all[id] = news
+		return cmp.Or(err, ctx.Err())
+	})
 }
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.

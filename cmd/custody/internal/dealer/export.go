@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -25,6 +26,9 @@ import (
 
 // Export is a list of items for a spreadsheet.
 type Export struct {
+	// Private has the warnings that the file leaves out, since dealers forward such lists.
+	Private []Unprinted
+
 	party  ledger.PartyID
 	names  map[ledger.PartyID]string
 	format sheet.Format // of the last list that was imported
@@ -107,8 +111,11 @@ func (t *Export) add(item *Line, goods *custodyv1.ItemRegister) (err error) {
 	}
 	details := map[string]string{}
 	err = json.Unmarshal([]byte(cmp.Or(item.Details, "{}")), &details)
+	for _, c := range telling.Concerns(item.Shown().Filter(summary.Concern.Private)) {
+		t.Private = append(t.Private, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, item.Title()})
+	}
 	// These columns are there only if a row needs them.
-	for header, text := range map[string]string{"ledger concerns": format.Concerns(item.Shown()), "ledger route": item.ShortRoute()} {
+	for header, text := range map[string]string{"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute()} {
 		if delete(details, header); text != "" && details != nil {
 			details[header] = text
 		}

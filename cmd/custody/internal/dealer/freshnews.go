@@ -52,7 +52,14 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 			unread = append(unread, l)
 		}
 	}
-	return cmp.Or(s.addRecords(ctx, unread), s.flagViews(lines), s.Describe(lines...), ctx.Err())
+	err = s.addRecords(ctx, unread)
+	for _, l := range lines {
+		if l.Place == book.Gone && l.View.GetNews() == nil && !s.owns(l.View) && failure == nil {
+			_, news, _ := fetchNews(ctx, s.Client, l.ID) // a failure is marked as not checked
+			l.Concerns = l.Concerns.With(news...)
+		}
+	}
+	return cmp.Or(err, s.flagViews(lines), s.Describe(lines...), ctx.Err())
 }
 
 // flagViews screens the lines whose record was never read.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -311,6 +313,9 @@ func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*P
 func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Plan, err error) {
 	if step.record.Kind == orderfile.Return {
 		p, err = s.PlanTakeBack(ctx, Target{Item: step.sale.item}, TakingIn{Exactly: true})
+		if err == nil {
+			p.Concerns = nil // Strict refuses only sales; the warnings stay
+		}
 	} else {
 		p, err = s.planOrderSale(ctx, l.from, step)
 	}
@@ -351,7 +356,11 @@ var refusals = map[summary.Code]ledger.Reason{
 // blocked returns the refusal to expect for a sale or return.
 func blocked(p *Plan) error {
 	_, sells := p.body.(*custodyv1.Release)
-	for _, c := range summary.OfView(p.Line.View) {
+	view := proto.CloneOf(p.Line.View)
+	if view != nil {
+		view.News = nil // it covers set stones, and the rules do not look at those
+	}
+	for _, c := range summary.OfView(view) {
 		text := telling.Clause(c)
 		missing := c.Code == summary.Stolen || c.Code == summary.Lost
 		if missing {

@@ -46,6 +46,9 @@ func (s *Service) PlanRepair(ctx context.Context, t Target, r Repair) (*Plan, er
 	case l.Repair:
 		s.expect(ctx, p, ledger.ItemNotOutside, States...)
 	}
+	if err := s.checkGoods(ctx, p); err != nil {
+		return nil, err
+	}
 	if len(p.Line.View.GetStolenNumbers()) > 0 && !r.HandBack {
 		return s.findDuplicates(ctx, p)
 	}

@@ -224,8 +224,8 @@ func (s *Service) screenRecords(
 // CompleteScreening adds what an item's record lacks: the book's concerns, and a node's word on goods that were sold.
 func (s *Service) CompleteScreening(ctx context.Context, r *screen.Result) error {
 	noted, notedErr := s.notedConcerns()
-	now, err := s.Client.GetItem(ctx, r.Item, client.Linearizable)
-	r.Include(noted[r.Item].With(summary.OfView(now.GetItem())...))
+	_, news, err := fetchNews(ctx, s.Client, r.Item)
+	r.Include(noted[r.Item].With(news...))
 	return cmp.Or(notedErr, err)
 }
 
@@ -241,9 +241,9 @@ func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.It
 	}
 	u := screen.Unproven{
 		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
-		HSCode: f.View.Registration.GetHsCode(),
-		Alerts: telling.Sentences(l.Concerns.Adverse().Public()),
-		Why:    "only its owner can see its documents and history; ask the owner for the proof file",
+		HSCode:   f.View.Registration.GetHsCode(),
+		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !isFlag(c) }),
+		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {
 		u.Owners = append(u.Owners, partyOf(share.GetOwner().GetParty()))

@@ -208,6 +208,9 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 			return nil, err
 		}
 	}
+	if err := s.checkGoods(ctx, p); err != nil {
+		return nil, err
+	}
 	if len(p.Line.View.GetStolenNumbers()) > 0 {
 		return s.findDuplicates(ctx, p)
 	}

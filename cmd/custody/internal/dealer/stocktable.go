@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,9 +86,10 @@ type Table struct {
 	Rows []TableRow
 	// The rest is of all pages.
 	Totals
-	Metal     uint64 // micrograms of jewelry and metal
-	Unweighed int
-	Suppliers []string // of the whole stock, sorted
+	Metal      uint64 // micrograms of jewelry and metal
+	Unweighed  int
+	HasPrivate bool     // a row has a warning that an Export leaves out
+	Suppliers  []string // of the whole stock, sorted
 }
 
 // Table answers a query from the book's copy.
@@ -193,6 +195,7 @@ func totalTable(rows []TableRow) *Table {
 	t := &Table{Totals: Totals{Count: len(rows)}}
 	var sum money.Sum
 	for _, r := range rows {
+		t.HasPrivate = t.HasPrivate || slices.ContainsFunc(r.Shown(), summary.Concern.Private)
 		if r.Repair || !sum.Add(r.worth()) {
 			t.Unpriced++
 		}

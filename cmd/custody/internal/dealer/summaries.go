@@ -80,12 +80,13 @@ func (s *Service) concernsOf(row *book.Row) summary.Concerns {
 	if row.View == nil && row.Cached.Concerns == nil {
 		return nil
 	}
-	list := summary.List(row.Cached.Concerns...).With(viewConcerns(row.Copy)...)
+	news := viewConcerns(row.Copy).With(summary.OfNews(row.Advisories.News)...)
+	list := summary.List(row.Cached.Concerns...).With(news...)
 	if s.isCurrent(row) {
 		return list.With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
 	}
 	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
-	list = summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(viewConcerns(row.Copy)...)
+	list = summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(news...)
 	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
 }
 

@@ -140,8 +140,21 @@ func (s *Service) encodeView(setup *screeningSetup, row *book.Row) (stored book.
 		}
 		stored.Route = new(found.Route())
 	}
-	stored.Concerns, err = setup.flagView(whole)
+	flags, err := setup.flagView(whole)
+	stored.Concerns = lastingStops(row).With(flags...)
 	return stored, err
+}
+
+// lastingStops returns the stops of an earlier reading of the record that a node's view and advisories cannot replace.
+func lastingStops(row *book.Row) summary.Concerns {
+	advised := summary.OfAdvisories(row.Advisories.Counted, nil)
+	return row.Cached.Concerns.Filter(func(c summary.Concern) bool {
+		if c.Code == summary.DisputeUpheld {
+			return row.View.News == nil || c.Detail != "" // news lacks the inherited ones
+		}
+		isMelted := func(a summary.Concern) bool { return a.Code == c.Code && a.Scope == summary.BehindMelt }
+		return c.Rank == summary.Stop && slices.ContainsFunc(advised, isMelted)
+	})
 }
 
 func statesRoute(v *custodyv1.ItemView) bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -22,6 +23,9 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 	const signed = "You sign, for good, that these are the goods of that record."
 	earlier, err := s.earlierRecord(ctx, itemOf(goods.EarlierItem), token)
 	if err != nil {
+		return err
+	}
+	if err := s.warnOfEarlier(ctx, p, itemOf(goods.EarlierItem), earlier); err != nil {
 		return err
 	}
 	if earlier == nil {
@@ -55,6 +59,28 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 				". It may belong to other goods: check what you entered, or leave the certificate out.",
 		})
 	}
+	return nil
+}
+
+// warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
+func (s *Service) warnOfEarlier(ctx context.Context, p *Plan, item ledger.ItemID, record *provenance.Item) error {
+	l, _ := s.Item(item)
+	switch {
+	case l != nil:
+		if err := s.checkCopy(ctx, l); err != nil {
+			return err
+		}
+	case record != nil:
+		l = &Line{Label: "The earlier record"}
+		l.ID = item
+		l.Stone = telling.Goods(record.Matter)
+	default:
+		return nil
+	}
+	if record != nil && !s.isCustomers(l.View) { // else checkCopy has read it
+		l.Concerns = summary.Of(record).Concerns.With(l.Concerns...)
+	}
+	s.warnOfConcerns(p, l)
 	return nil
 }
 

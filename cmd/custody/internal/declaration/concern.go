@@ -64,6 +64,9 @@ func causesOf(concerns []telling.Concern) (list []Cause) {
 func (d *Declaration) addConcerns() {
 	d.Concerns = telling.ItemConcerns{}
 	for _, item := range d.Items {
+		if item.endsAtSale {
+			d.SoldItems++
+		}
 		for _, c := range item.Concerns {
 			d.Concerns = append(d.Concerns, telling.ItemConcern{Item: item.ID, Concern: c})
 			if c.Code == summary.NotChecked {
@@ -92,12 +95,18 @@ func (o *Overview) Adverse() Causes { return o.concerns.Adverse() }
 // AgainstStatements returns the facts that contradict a statement, such as mining in Russia.
 func (o *Overview) AgainstStatements() Causes { return o.againstStatements }
 
-// ForSigner groups the private concerns of the declared items, and also returns them joined with Concerns.
+// ForSigner groups further concerns that the declared items lack, and also returns them joined with Concerns.
 // It does not change the declaration, so that no file has them.
 func (d *Declaration) ForSigner(private map[ledger.ItemID]summary.Concerns) (Causes, telling.ItemConcerns) {
 	all := slices.Clone(d.Concerns)
+	unfiled := map[ledger.ItemID]summary.Concerns{}
 	for _, item := range d.Items {
-		all.Add(item.ID, private[item.id])
+		var filed summary.Concerns
+		for _, c := range item.Concerns {
+			filed = append(filed, c.Concern)
+		}
+		unfiled[item.id] = private[item.id].Filter(func(c summary.Concern) bool { return len(filed.With(c)) > len(filed) })
+		all.Add(item.ID, unfiled[item.id])
 	}
-	return group(d.Items, func(i *Item) []Cause { return causesOf(telling.Concerns(private[i.id])) }), all
+	return group(d.Items, func(i *Item) []Cause { return causesOf(telling.Concerns(unfiled[i.id])) }), all
 }

@@ -50,6 +50,8 @@ type Overview struct {
 	Warnings    Causes      `json:"warnings"` // Concerns and corrections, under older codes
 
 	Concerns telling.ItemConcerns `json:"concerns"`
+	// SoldItems counts the items whose record ends at a sale.
+	SoldItems int `json:"items_ending_at_sale,omitempty"`
 
 	// These are grouped for display.
 	concerns, againstStatements, treatments, routes Causes
@@ -85,6 +87,7 @@ type Item struct {
 	gaps              []Cause // without Items
 	route             string  // in words
 	corrections       []Cause
+	endsAtSale        bool
 	againstStatements []Cause
 	statements        []itemStatement
 }

@@ -115,6 +115,7 @@ func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
 	s := summary.Of(i)
 	item.Concerns = telling.Concerns(s.Concerns.Public())
 	item.Treatments = telling.Treatments(s)
+	item.endsAtSale = s.EndsAtSale
 	item.Route = s.Route()
 	item.route = telling.Route(item.Route)
 	names := telling.Names{Graph: g, InWords: true}

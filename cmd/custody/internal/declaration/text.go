@@ -36,6 +36,14 @@ func (o *Overview) Unchecked() string {
 		o.Unadvised, telling.Count(o.Counts.Items, "item"))
 }
 
+// Sold says that records end at a sale. It is empty if none does.
+func (o *Overview) Sold() string {
+	if o.SoldItems == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Sold: %d of %s. %s", o.SoldItems, telling.Count(o.Counts.Items, "item"), telling.EndsAtSale)
+}
+
 // omittedShown is the number of omitted items that a heading names. The JSON has all.
 const omittedShown = 100
 

@@ -60,6 +60,9 @@ func (d *Declaration) aboutTable() sheet.Table {
 	for _, c := range slices.Concat(d.Adverse(), d.againstStatements) {
 		adverse = append(adverse, []string{telling.Capital(c.Rank.String()), c.Text + " " + c.Some()})
 	}
+	if text := d.Sold(); text != "" {
+		t.Rows = slices.Insert(t.Rows, 0, []string{"Record", text})
+	}
 	t.Rows = append(adverse, t.Rows...)
 	if text := d.Unchecked(); text != "" {
 		t.Rows = slices.Insert(t.Rows, 0, []string{"Warning", text})

@@ -34,6 +34,7 @@ func (r *ItemReport) AddSummary(s *summary.Summary) {
 		r.WhoSays = []string{telling.OriginOf(s)}
 	}
 	r.Chains = Chains(s)
+	r.natureMark = telling.NatureMark(s.Parts...)
 }
 
 // Chains words the owners of an item, by its parts if theirs differ.

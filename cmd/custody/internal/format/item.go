@@ -65,9 +65,10 @@ type ItemReport struct {
 	bill        []*custodyv1.BillLine
 	goodsText   string   // Goods for a person
 	partsText   []string // Parts for a person
-	soldAt      uint64   // index of the sale to a non-member, if one owns it
-	setParts    int      // how many of Parts are items
-	inPiece     bool     // holder and owner are those of the piece around it
+	natureMark  string
+	soldAt      uint64 // index of the sale to a non-member, if one owns it
+	setParts    int    // how many of Parts are items
+	inPiece     bool   // holder and owner are those of the piece around it
 }
 
 const madeOfOthers = "made of other items"
@@ -214,7 +215,8 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, c := range r.concerns.Adverse() {
 		fmt.Fprintf(w, "  %-14s %s\n", c.Rank, telling.Clause(c))
 	}
-	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", RoundWeights(cmp.Or(r.goodsText, string(r.Goods))), RoundWeights(string(r.Origin)))
+	goods := RoundWeights(cmp.Or(r.goodsText, string(r.Goods))) + r.natureMark
+	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", goods, RoundWeights(string(r.Origin)))
 	for _, id := range r.OutsideIDs {
 		fmt.Fprintf(w, "  %-14s %s %s\n", id.Kind, id.Issuer, id.Number)
 	}

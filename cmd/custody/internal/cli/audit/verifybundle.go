@@ -52,6 +52,7 @@ type bundleResult struct {
 	Concerns    telling.ItemConcerns `json:"concerns"`
 	Attention   []attention          `json:"attention,omitempty"`
 	Unchecked   []string             `json:"not_checked,omitempty"`
+	EndsAtSale  bool                 `json:"ends_at_sale,omitempty"`
 	Documents   checkedFiles         `json:"documents,omitempty"`
 	Parties     []partyBehind        `json:"parties"`
 	Items       []provenItem         `json:"items"`
@@ -125,6 +126,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 			return nil, err
 		}
 		found := summary.Of(g.Item(i.ID))
+		r.EndsAtSale = r.EndsAtSale || found.EndsAtSale
 		item.Route = found.Route()
 		item.Treated = telling.Treatments(found)
 		item.AddSummary(found)
@@ -266,7 +268,11 @@ func (r *bundleResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s\n\n", strings.Join(r.Unchecked, "\n"))
 	}
 	r.Documents.write(w)
-	fmt.Fprintf(w, "The bundle verifies.\n\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)
+	fmt.Fprintln(w, "The bundle verifies.")
+	if r.EndsAtSale {
+		fmt.Fprintln(w, telling.EndsAtSale)
+	}
+	fmt.Fprintf(w, "\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)
 	fmt.Fprintf(w, "  checkpoint     %d entries, root %s\n", r.Size, r.Root)
 	for _, c := range r.Cosigned {
 		fmt.Fprintf(w, "  signed by      %s at %s\n", c.Association, telling.Moment(c.At))

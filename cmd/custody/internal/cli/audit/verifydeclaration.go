@@ -263,7 +263,7 @@ func (r *declarationResult) Text(w io.Writer) {
 		r.AgainstStatements().Write(w, "Against the statements on diamonds")
 		fmt.Fprintln(w)
 	}
-	fmt.Fprintln(w, r.Summary())
+	fmt.Fprintln(w, words.Join("\n", r.Summary(), r.Sold()))
 	r.WriteRoutes(w)
 	fmt.Fprintln(w)
 	verdict := "The declaration verifies: it follows from the ledger's record."

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -107,9 +109,13 @@ type declared struct {
 }
 
 func (d declared) Text(w io.Writer) {
-	fmt.Fprintf(w, "Declared %s: %s\n", d.Declarant.Scope(), d.Summary())
-	d.Adverse().Write(w, "Concerns")
-	d.private.Write(w, "Concerns from your private book. They are not in the files; settle them before you sign")
+	var concerns strings.Builder
+	d.Adverse().Write(&concerns, "Concerns")
+	d.private.Write(&concerns, "Concerns from your private book or since a sale. They are not in the files; settle them before you sign")
+	if concerns.Len() > 0 {
+		fmt.Fprintln(w, strings.TrimPrefix(concerns.String(), "\n"))
+	}
+	fmt.Fprintf(w, "Declared %s: %s\n", d.Declarant.Scope(), words.Join("\n", d.Summary(), d.Sold()))
 	d.WriteTotals(w)
 	d.WriteRoutes(w)
 	for _, s := range d.Statements {

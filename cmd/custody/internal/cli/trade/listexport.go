@@ -31,6 +31,7 @@ func exportList(a *cli.App, s *dealer.Service, of ledger.PartyID, lines []*deale
 	if err != nil {
 		return err
 	}
+	warnOf(a, table.Private)
 	if path == "" {
 		return table.Write(a.Out)
 	}
