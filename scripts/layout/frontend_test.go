@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -30,7 +31,7 @@ func reservedIn(t *testing.T, name, source string) (found []string) {
 		t.Fatal(err)
 	}
 	for node := range ast.Preorder(file) {
-		if selector, ok := node.(*ast.SelectorExpr); ok {
+		if selector, ok := node.(*ast.SelectorExpr); ok && fmt.Sprint(selector.X) != "fmt" {
 			allowed, ok := reserved[selector.Sel.Name]
 			if ok && !slices.ContainsFunc(allowed, func(path string) bool { return below(name, path) }) {
 				found = append(found, selector.Sel.Name)

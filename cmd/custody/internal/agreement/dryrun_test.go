@@ -50,7 +50,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		{owner, "transform split B --take 2", 0, ""},
 		{owner, "sell A --price 9EUR --paid cash=10EUR", 0, dealer.PaymentMismatch},
 		{owner, "sell A", 2, ""},
-		{owner, "attest B --kind kimberley-certificate --file " + owner.file(".txt", "made up"), 2, ""},
+		{owner, register + "C --origin BW --mine " + strings.Repeat("m", 65), 1, ""},
 		{owner, "shipment send B --kind memo --until 5d" + to, 0, dealer.NoPrice},
 		{holder, "shipment accept MEMO-0001 --yes", 0, ""},
 		{holder, "shipment settle MEMO-0001 --keep rest", 0, ""},
@@ -61,7 +61,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		var out strings.Builder
 		a := c.by.newApp(&out, &out)
 		a.Prompt = account.NoPrompt
-		exit := a.Run(t.Context(), append(args, "--dry-run"), commands(a)...)
+		exit := c.by.runIn(a, append(args, "--dry-run")...)
 		if after := c.by.state(); after != before {
 			t.Errorf("%s: before\n%safter\n%s", c.line, before, after)
 		}

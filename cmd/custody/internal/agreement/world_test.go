@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
@@ -205,21 +204,19 @@ func (b *business) label(all []*goods) {
 	}
 }
 
-func commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		admin.Book(a), admin.Login(a),
+func (b *business) runIn(a *cli.App, args ...string) int {
+	return a.Run(b.t.Context(), args, admin.Book(a), admin.Login(a),
 		audit.Bundle(a), audit.EPCIS(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
 		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
 		trade.Origins(a), trade.Paper(a), trade.Report(a), trade.Sell(a), trade.ShareLink(a), trade.Shipment(a), trade.Show(a),
-		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a),
-	}
+		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a))
 }
 
 // run runs a command line in this process, which saves the start of the program.
 func (b *business) run(args ...string) result {
 	var stdout, stderr strings.Builder
 	a := b.newApp(&stdout, &stderr)
-	code := a.Run(b.t.Context(), args, commands(a)...)
+	code := b.runIn(a, args...)
 	return result{stdout.String(), stderr.String(), code}
 }
 

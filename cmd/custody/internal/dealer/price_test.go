@@ -32,6 +32,8 @@ func TestFreeTextIsNotZero(t *testing.T) {
 	paid := book.Trade{Partner: text.Partner, Price: money.New(100, "EUR")}
 	paid.Payments = []book.Payment{{Amount: paid.Price}}
 	wantEqual(t, "the open sale", must(saleToPay([]book.Trade{text, paid})).Price, text.Price)
+	cell, _ := amountCells("4 500 net")
+	wantEqual(t, "exported", cell, "4 500 net")
 	for _, country := range []string{"BE", "US"} {
 		wantEqual(t, "flags in "+country, len(flags([]book.Trade{text, paid}, country)), 1)
 		wantEqual(t, "flags without it", len(flags([]book.Trade{paid}, country)), 0)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -34,13 +35,13 @@ func (r *SalesRecords) Table(settings shopdata.Settings, workbook bool) ([]byte,
 	var rows [][]string
 	for _, c := range r.Customers {
 		for _, s := range c.Sales {
-			price, currency, _ := strings.Cut(s.Price, " ")
-			unpaid, _, _ := strings.Cut(s.Unpaid, " ")
+			price, currency := amountCells(s.Price)
+			unpaid, _ := amountCells(s.Unpaid)
 			if len(s.Payments) == 0 {
 				s.Payments = []PaymentRecord{{}}
 			}
 			for _, p := range s.Payments {
-				amount, paidIn, _ := strings.Cut(p.Amount, " ")
+				amount, paidIn := amountCells(p.Amount)
 				row := []string{
 					c.Name, s.Address, s.Day, s.Invoice, s.Goods, price, unpaid, currency, p.Day, p.Means, amount, paidIn,
 					s.TakenBack, words.Join("; ", s.Note, p.Note), strings.Join(c.Flags, " "), s.Item, s.Event,
@@ -61,4 +62,12 @@ func (r *SalesRecords) Table(settings shopdata.Settings, workbook bool) ([]byte,
 	var file bytes.Buffer
 	err = sheet.Write(&file, format, columns, rows)
 	return file.Bytes(), err
+}
+
+// amountCells divides a total. Any other price stays whole, so that a spreadsheet does not add up its first word.
+func amountCells(price string) (amount, currency string) {
+	if p := money.Stored(price); p.Is(money.Total) {
+		return p.Number(), p.Currency()
+	}
+	return price, ""
 }
