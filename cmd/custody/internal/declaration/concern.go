@@ -65,7 +65,7 @@ func (d *Declaration) addConcerns() {
 	d.Concerns = telling.ItemConcerns{}
 	for _, item := range d.Items {
 		if item.endsAtSale {
-			d.SoldItems++
+			d.soldItems++
 		}
 		for _, c := range item.Concerns {
 			d.Concerns = append(d.Concerns, telling.ItemConcern{Item: item.ID, Concern: c})

@@ -50,8 +50,8 @@ type Overview struct {
 	Warnings    Causes      `json:"warnings"` // Concerns and corrections, under older codes
 
 	Concerns telling.ItemConcerns `json:"concerns"`
-	// SoldItems counts the items whose record ends at a sale.
-	SoldItems int `json:"items_ending_at_sale,omitempty"`
+	// soldItems counts the items whose record ends at a sale.
+	soldItems int
 
 	// These are grouped for display.
 	concerns, againstStatements, treatments, routes Causes

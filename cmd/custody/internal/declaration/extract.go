@@ -160,7 +160,9 @@ func (item *Item) addGaps(i *provenance.Item) {
 			item.addGap("related-goods", c.Text)
 		}
 	}
-	if !i.Stated {
+	if !i.Stated && item.endsAtSale {
+		item.addGap("not-current", telling.EndsAtSale)
+	} else if !i.Stated {
 		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
 	} else if !i.UpstreamChecked() {
 		item.addGap("upstream-not-current", "The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")

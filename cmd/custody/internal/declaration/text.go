@@ -38,10 +38,10 @@ func (o *Overview) Unchecked() string {
 
 // Sold says that records end at a sale. It is empty if none does.
 func (o *Overview) Sold() string {
-	if o.SoldItems == 0 {
+	if o.soldItems == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Sold: %d of %s. %s", o.SoldItems, telling.Count(o.Counts.Items, "item"), telling.EndsAtSale)
+	return fmt.Sprintf("Sold: %d of %s. %s", o.soldItems, telling.Count(o.Counts.Items, "item"), telling.EndsAtSale)
 }
 
 // omittedShown is the number of omitted items that a heading names. The JSON has all.
