@@ -39,6 +39,10 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 	to := " --to " + holder.dealer.Party().String()
 	const register = "register --carat 1 --nature natural --acquired produced --stock "
 	type warnings []dealer.CodedWarning
+	var done struct {
+		Shipment string
+		Warnings warnings
+	}
 	for i, c := range []struct {
 		by      *business
 		line    string
@@ -52,10 +56,10 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		{owner, "sell A", 2, ""},
 		{owner, register + "C --origin BW --mine " + strings.Repeat("m", 65), 1, ""},
 		{owner, "shipment send B --kind memo --until 5d" + to, 0, dealer.NoPrice},
-		{holder, "shipment accept MEMO-0001 --yes", 0, ""},
-		{holder, "shipment settle MEMO-0001 --keep rest", 0, ""},
+		{holder, "shipment accept SHIPMENT --yes", 0, ""},
+		{holder, "shipment settle SHIPMENT --keep rest", 0, ""},
 	} {
-		args := append(strings.Fields(c.line), "-o", "json", "--request-id", fmt.Sprint(i))
+		args := append(strings.Fields(strings.Replace(c.line, "SHIPMENT", done.Shipment, 1)), "-o", "json", "--request-id", fmt.Sprint(i))
 		c.by.types("list")
 		before := c.by.state()
 		var out strings.Builder
@@ -73,7 +77,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 			continue
 		}
 		var dry struct{ Plan struct{ Warnings warnings } }
-		var done struct{ Warnings warnings }
+		done.Warnings = nil
 		must(0, cmp.Or(json.Unmarshal([]byte(out.String()), &dry), json.Unmarshal([]byte(signed.stdout), &done)))
 		found := slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == c.warning })
 		if dry.Plan.Warnings == nil || !slices.Equal(dry.Plan.Warnings, done.Warnings) || c.warning != "" && !found {
