@@ -45,7 +45,11 @@ func OfBundleAdvised(r *bundle.Report, lists advisory.Lists, about ...ledger.Ite
 	if err != nil {
 		return nil, err
 	}
+	for _, item := range g.Items {
+		item.partial = true
+	}
 	for _, item := range r.Items {
+		g.Item(item.ID).partial = false
 		if i := g.Item(item.ID); item.Stated != nil {
 			i.Stated, i.StatedBy, i.Contested = true, item.StatedBy, i.Contested || item.Stated.Contested
 		}

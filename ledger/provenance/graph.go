@@ -87,8 +87,12 @@ type Item struct {
 	replaced []Described // as it was before each correction
 	upheld   []UpheldDispute
 	graph    *Graph
+	partial  bool    // it is in a bundle, but is not one of its subjects
 	advice   *advice // nil without a list
 }
+
+// Partial reports whether the item is in a bundle without being a subject. Later entries on it may then be missing.
+func (i *Item) Partial() bool { return i.partial }
 
 // Graph returns the graph that the item belongs to.
 func (i *Item) Graph() *Graph { return i.graph }

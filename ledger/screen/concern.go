@@ -27,7 +27,7 @@ func (f *Facts) addConcerns(concerns summary.Concerns) {
 
 // Include adds concerns that the record lacks, such as a theft after a sale, or those of the reader's private book.
 func (r *Result) Include(news summary.Concerns) {
-	for _, c := range news {
+	for _, c := range r.Concerns.WithView(news) {
 		before := len(r.Concerns)
 		if r.Concerns = r.Concerns.With(c); len(r.Concerns) == before || !c.Unsettled() {
 			continue

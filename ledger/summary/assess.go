@@ -66,7 +66,8 @@ func (a *assessment) addState(part int, item *provenance.Item) {
 	add(Lost, item.Lost)
 	add(Damaged, item.Damaged)
 	add(ClaimedFirst, item.Contested && item.ClaimedFirst())
-	add(NumberContested, item.Contested && !item.ClaimedFirst())
+	_, listed := item.Advisories() // a list says whose claim counts
+	add(NumberContested, item.Contested && !listed)
 	add(InTransit, slices.ContainsFunc(item.Offers, func(o rules.Offer) bool { return o.GoodsLeft }))
 	for _, h := range item.Holds {
 		a.add(part, Concern{Code: Held, Ground: name(h.Authority)}, item.Graph().Event(h.Event))
@@ -121,6 +122,8 @@ func (a *assessment) addAdvisories() {
 		a.add(0, Concern{Code: NotChecked, Ground: NoAdvisories}, nil)
 	case !listed && (item.Graph() == nil || !item.Graph().Whole):
 		a.add(0, Concern{Code: NotChecked, Ground: NoRecalls}, nil)
+	case slices.ContainsFunc(a.records, func(r record) bool { return r.Item.ID != item.ID && r.Item.Partial() }):
+		a.add(0, Concern{Code: NotChecked, Ground: NoParts}, nil)
 	}
 	if listed && len(list.Advisories) == 0 || !listed && len(item.Children) == 0 {
 		return

@@ -64,7 +64,7 @@ const (
 	OriginCorrected   Code = "origin-corrected" // Was, Found, At
 	Downgraded        Code = "downgraded"       // Found
 	Damaged           Code = "damaged"
-	NotChecked        Code = "not-checked" // Ground: NoAdvisories, NoRecalls, NoRecord or NoNews
+	NotChecked        Code = "not-checked" // Ground: NoAdvisories, NoRecalls, NoRecord, NoParts or NoNews
 )
 
 // The grounds of NotChecked.
@@ -72,6 +72,7 @@ const (
 	NoAdvisories = "advisories" // later news on the documents and ancestors is missing
 	NoRecalls    = "recalls"    // only news that names no item is missing, such as a producer's recall
 	NoRecord     = "record"     // the reader has a node's description, but not the entries
+	NoParts      = "parts"      // a bundle is about a piece, but not about the items set in it
 	NoNews       = "news"       // the node does not say what became of goods that have left
 )
 

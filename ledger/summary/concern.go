@@ -163,10 +163,19 @@ func (list Concerns) With(news ...Concern) Concerns {
 	return List(slices.Concat(list, Concerns(news).Filter(isNew))...)
 }
 
+// WithView is like With for the concerns of a summary and those of a node's view. A view does not say whose claim to
+// a number counts; the summary's advisories do.
+func (list Concerns) WithView(view Concerns) Concerns {
+	if view.Has(NumberContested) && !list.Has(NotChecked, NumberContested, StolenNumber, DocumentReused) {
+		list = list.With(Concern{Code: ClaimedFirst})
+	}
+	return list.With(view...)
+}
+
 // refinements lists the codes that a reader with more information gives in place of a code.
 var refinements = map[Code][]Code{
 	DocumentWithdrawn: {FindingWithdrawn, AnswerWithdrawn, FindingCleared},
-	NumberContested:   {ClaimedFirst, StolenNumber},
+	NumberContested:   {ClaimedFirst, StolenNumber, DocumentReused},
 }
 
 func (c Concern) covers(vague Concern) bool {

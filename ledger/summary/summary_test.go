@@ -195,7 +195,12 @@ func TestRefinerIsNamedOnlyForAllOfTheMetal(t *testing.T) {
 func TestBundleWithoutListIsNotChecked(t *testing.T) {
 	w := newWorld(t)
 	ring, _ := w.Ring()
-	_, proved := w.Bundle(ring)
+	_, alone := w.Bundle(ring)
+	_, lists := w.Advise(alone, ring)
+	if g, _ := provenance.OfBundleAdvised(alone, lists); !summary.Of(g.Item(ring)).Concerns.Has(summary.NotChecked) {
+		t.Error("a bundle that would lack a hold on the stone looks checked")
+	}
+	_, proved := w.Bundle(ring, w.Matter(ring).Children[0])
 	_, empty := w.Advise(proved, ring)
 	_, recall := w.Advise(proved, ring, advisory.Advisory{Kind: advisory.Recalled, Scope: advisory.Own, Finding: advisory.Sanctions, Detail: "item"})
 	_, related := w.Advise(proved, ring, advisory.Advisory{Kind: advisory.Denied, Scope: advisory.Related})

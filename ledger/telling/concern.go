@@ -137,6 +137,7 @@ var wordings = map[summary.Code]wording{
 	summary.Downgraded:      {label: "downgraded", text: "downgraded by an owner[: {found}]"},
 	summary.Damaged:         {label: "damaged", text: "reported damaged"},
 	summary.NotChecked: {"not checked", "not checked: recalls, and whether a document on these goods, or on what they were made of, was withdrawn later", map[string]string{
+		summary.NoParts:   "not checked: holds and disputes on the parts that are set in it",
 		summary.NoRecalls: "not checked: recalls and other advisories of the associations",
 		summary.NoNews:    "not checked: thefts, holds and disputes since the goods left",
 		summary.NoRecord:  "not checked: its documents and history[ since {day}]",

@@ -57,7 +57,7 @@ var rows = []*row{
 	{news: "recall", want: "stop recalled", late: steps{recalled}},
 	{news: "recall, then a melt", want: "stop recalled", is: steps{gold}, early: steps{recalled, melted},
 		impossible: reasons{billLine: noPast[billLine], ancestor: "metal is not cut"}},
-	{news: "number of a stolen stone", want: "stop stolen-number", may: "warning number-contested, warning document-reused",
+	{news: "number of a stolen stone", want: "stop stolen-number", may: "warning document-reused",
 		impossible: noNumber, is: steps{numbered, stolenTwin}},
 	{news: "forged document", want: "stop document-forged", early: steps{declared("BW")}, late: steps{forged}},
 	{news: "denied copy", want: "stop document-denied", early: steps{copyOf("Example Laboratory")}, late: steps{denied}},

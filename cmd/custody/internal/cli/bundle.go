@@ -49,6 +49,7 @@ func Bundle(a *App, cmd *cobra.Command, items []string, from BundleFlags) ([]byt
 	if err != nil {
 		return nil, nil, NotProven(from.bundle, err)
 	}
+	proof.PiecesFirst(proved)
 	g, err := provenance.OfBundleAdvised(proved, lists, about...)
 	return file, g, err
 }

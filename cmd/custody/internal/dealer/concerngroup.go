@@ -8,15 +8,18 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
+// groupItemsShown bounds the items that a heading names.
+const groupItemsShown = 200
+
 // ConcernGroup is a concern with the items that have it.
 type ConcernGroup struct {
 	telling.Concern
 	Items []string `json:"items"` // their labels
 }
 
-// Heading returns the rank and the first items: "Stop for R-1 and R-2."
+// Heading returns the rank and the items: "Stop for R-1 and R-2."
 func (g ConcernGroup) Heading() string {
-	return telling.Capital(g.Rank.String()) + " for " + words.Some(g.Items, 12, "and") + "."
+	return telling.Capital(g.Rank.String()) + " for " + words.Some(g.Items, groupItemsShown, "and") + "."
 }
 
 func (g ConcernGroup) String() string { return g.Heading() + " " + g.Text }

@@ -140,7 +140,7 @@ func (s *Service) AddRecord(l *Line, item *provenance.Item) error {
 	}
 	l.Record = item
 	l.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
-		With(slices.Concat(viewConcerns(l.Copy), flags, noted[l.ID])...)
+		WithView(viewConcerns(l.Copy)).With(slices.Concat(flags, noted[l.ID])...)
 	l.setSummary(found)
 	return cmp.Or(flagErr, err)
 }

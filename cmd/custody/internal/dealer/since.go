@@ -41,7 +41,7 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 		if sold && news.Has(summary.Recalled) && !s.Concerns.Has(summary.Recalled) {
 			p.addSinceSale(item, telling.Sentence(summary.Concern{Code: summary.Recalled}))
 		}
-		s.Concerns = s.Concerns.With(news...)
+		s.Concerns = s.Concerns.WithView(news)
 		if item.Owner().Outside == nil {
 			continue
 		}

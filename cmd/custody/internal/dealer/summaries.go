@@ -81,12 +81,11 @@ func (s *Service) concernsOf(row *book.Row) summary.Concerns {
 		return nil
 	}
 	news := viewConcerns(row.Copy).With(summary.OfNews(row.Advisories.News)...)
-	list := summary.List(row.Cached.Concerns...).With(news...)
 	if s.isCurrent(row) {
-		return list.With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
+		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
 	}
 	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
-	list = summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(news...)
+	list := summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(news...)
 	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
 }
 

@@ -114,6 +114,31 @@ func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) 
 	return WithUpstream{whole, provedWhole, len(upstream) + len(ids) - len(all)}, err
 }
 
+// WithSetParts returns a bundle that is also about the items set in the subjects of another, as far as they fit.
+// A hold or dispute on a set stone is not in the bundle of its piece alone.
+func WithSetParts(ctx context.Context, c *client.Client, file []byte, proved *bundle.Report) ([]byte, *bundle.Report, error) {
+	g, err := provenance.OfBundle(proved)
+	if err != nil {
+		return nil, nil, err
+	}
+	ids := Subjects(proved)
+	for i := 0; i < len(ids); i++ {
+		for _, child := range g.Item(ids[i]).Children {
+			if child.Set() && len(ids) < proofItemsMax && !slices.Contains(ids, child.ID) {
+				ids = append(ids, child.ID)
+			}
+		}
+	}
+	if len(ids) == len(proved.Items) {
+		return file, proved, nil
+	}
+	whole, provedWhole, err := c.Bundle(ctx, ids...)
+	if refusesItem(err) { // readers then say that the parts are not checked
+		return file, proved, nil
+	}
+	return whole, provedWhole, err
+}
+
 // priority ranks an upstream item by how likely later entries on it are. It is 0 for a mere step between
 // others, such as the rest of a parcel.
 func priority(item *provenance.Item) int {
@@ -160,4 +185,17 @@ func DropMaterials(g *provenance.Graph) {
 	g.Subjects = slices.DeleteFunc(g.Subjects, func(item *provenance.Item) bool {
 		return subjects[item.Piece] || item.EndedBy != nil && slices.Contains(upstream, item)
 	})
+}
+
+// PiecesFirst moves the set parts among a bundle's items to the end, so that the first is one that was asked for.
+func PiecesFirst(proved *bundle.Report) {
+	var loose, set []bundle.Item
+	for _, item := range proved.Items {
+		if item.Set() {
+			set = append(set, item)
+		} else {
+			loose = append(loose, item)
+		}
+	}
+	proved.Items = append(loose, set...)
 }

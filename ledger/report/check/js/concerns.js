@@ -18,6 +18,7 @@ export function concernsOf(item, since) {
   const isNews = ({ code, later }) => later || !recorded.some(other => other.code === code && !other.scope);
   const all = [...recorded, ...(since ?? []).filter(Boolean).map(laterConcern).filter(isNews)];
   if (!listedItem(item)) all.push({ code: 'not-checked', ground: upstreamChecked(item) ? 'recalls' : 'advisories' });
+  else if (!since && hasPartialPart(item)) all.push({ code: 'not-checked', ground: 'parts' });
   const worded = all.map(concern => {
     const { rank = 'warning', order = 0 } = schema.concerns.codes[concern.code] ?? {};
     return { ...concern, order, rank: concern.scope ? 'note' : rank, text: concernText(concern) };
@@ -53,16 +54,21 @@ function stateConcerns(part, item, since) {
     ...bodies(part.disputes).map(({ ground }) => ({ code: 'dispute-open', ground })),
     ...part.upheld.map(({ item: id, ground, time }) =>
       ({ code: 'dispute-upheld', ground, time, detail: id === item.id || id === part.id ? '' : 'inherited' })),
-    part.contested && { code: claimedFirst(part, since) ? 'claimed-first' : 'number-contested' },
+    part.contested && numberConcern(part, since),
     part.version.examined.differ && !part.version.papers.some(explains) && { code: 'documents-differ', ground: 'treatment' },
   ].filter(Boolean);
 }
 
 /** Anybody can register a number a second time. Only a list tells that the other claim is the later one. */
-function claimedFirst(item, since) {
+function numberConcern(item, since) {
   const isAgainst = advisory => isRed(advisory) && ['reused', 'stolen_number'].includes(advisory.kind);
-  return listedItem(item)?.list.advisories.every(advisory => !isAgainst(advisory)) && (!since || since.includes('claimed-first'));
+  const advisories = listedItem(item)?.list.advisories;
+  if (advisories?.some(isAgainst)) return null; // that advisory is the concern
+  return { code: advisories && (!since || since.includes('claimed-first')) ? 'claimed-first' : 'number-contested' };
 }
+
+/** A bundle may lack the later entries of an item that is not its subject. */
+const hasPartialPart = item => item.goods.children.some(child => !child.isSubject || hasPartialPart(child));
 
 /** A concern names its material unless all parts have it. */
 function partConcerns(item) {

@@ -90,7 +90,7 @@ export function verdictView(items, { state, since, refused }) {
   if (open || concerns.length) {
     const text = `This record is genuine${open ? ', but the file does not show whether more has happened since' : ''}. ${origin}`;
     const remedy = refused ? "The advisory file that you added does not fit; ask for this record's own." : 'To check that, add the advisory file.';
-    return band('open', 'yes', 'Verified as far as it goes', text, ...told, ...concerns.length && !since ? [remedy] : []);
+    return band('open', 'yes', 'Verified as far as it goes', text, ...told, ...!items.every(listedItem) && !since ? [remedy] : []);
   }
   const upTo = day(Math.min(...items.map(item => since && listedItem(item)?.list.time || confirmedAt(item) || item.statedAt)));
   const unchecked = items.some(item => !confirmedAt(item) && stonesOf(item.goods).length);

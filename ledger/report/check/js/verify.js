@@ -133,7 +133,10 @@ async function leadsOn({ handovers }, file) {
 
 function demandLineage({ subjects, needed }, entries) {
   demand(subjects.every(Boolean), 'missing', 'no entry makes the item that the file is about');
-  for (const item of subjects) needed.add(item.events.at(-1).index);
+  for (const item of subjects) {
+    item.isSubject = true;
+    needed.add(item.events.at(-1).index);
+  }
   for (const entry of [...entries].reverse()) {
     demand(needed.has(entry.index), 'form', `entry ${entry.index} has nothing to do with the items`);
     for (const link of entry.links) needed.add(link);

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -26,6 +27,7 @@ them back to their registration, every party and key behind these, and what
 several associations state about them now. A second file, NAME.advisories, has the
 signed list of recalls, withdrawn documents and findings that concern them. Send both.
 
+The file is about the stones set in a piece too.
 What an item was made of is in it up to the event that used it up. With --upstream the
 file is about these items too, 100 in all, those with documents first: then it also shows
 what was said of them later, such as a document that was taken back.
@@ -74,12 +76,15 @@ verify --bundle'.`,
 			if err != nil {
 				return err
 			}
+			asked := proof.Subjects(report)
 			if upstream {
-				with, err := proof.UpstreamBundle(cmd.Context(), c, proof.Subjects(report))
+				with, err := proof.UpstreamBundle(cmd.Context(), c, asked)
 				if err != nil {
 					return err
 				}
 				file, report, beyond = with.File, with.Report, with.Beyond
+			} else if file, report, err = proof.WithSetParts(cmd.Context(), c, file, report); err != nil {
+				return err
 			}
 			lists, err := proof.FetchAdvisories(cmd.Context(), c, report)
 			if err != nil {
@@ -96,7 +101,9 @@ verify --bundle'.`,
 				return err
 			}
 			for _, i := range report.Items {
-				r.Items = append(r.Items, i.ID.String())
+				if upstream || slices.Contains(asked, i.ID) {
+					r.Items = append(r.Items, i.ID.String())
+				}
 				if i.Stated != nil {
 					r.LedgerTime = i.Stated.At
 				}

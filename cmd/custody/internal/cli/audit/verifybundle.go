@@ -116,6 +116,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 		}
 		r.Parties = append(r.Parties, behind)
 	}
+	proof.PiecesFirst(b)
 	g, err := provenance.OfBundleAdvised(b, lists)
 	if err != nil {
 		return nil, err
