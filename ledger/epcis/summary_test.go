@@ -16,11 +16,11 @@ import (
 func TestRingHasTheAdvisoriesOfItsRough(t *testing.T) {
 	w := pt.NewVersion3(t)
 	ring, _ := w.Ring()
-	_, proved := w.Bundle(ring)
+	_, proved := w.Bundle(ring, w.Matter(ring).Children[0])
 	_, lists := w.Advise(proved, ring,
 		advisory.Advisory{Kind: advisory.Recalled, Scope: advisory.Own, Finding: advisory.Sanctions, Detail: "item"},
 		advisory.Advisory{Kind: advisory.StolenNumber, Scope: advisory.Own, Detail: "GIA 1"})
-	g, err := provenance.OfBundleAdvised(proved, lists)
+	g, err := provenance.OfBundleAdvised(proved, lists, ring)
 	if err != nil {
 		t.Fatal(err)
 	}
