@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -69,13 +69,13 @@ func TestOffice(t *testing.T) {
 
 func wantOfficeScreens(t *testing.T, addresses []string) {
 	routes, seen := http.NewServeMux(), map[string]bool{}
-	for _, screen := range web.OfficeScreens() {
+	for _, screen := range association.Screens() {
 		routes.Handle(screen.Pattern, http.NotFoundHandler())
 	}
 	for _, address := range addresses {
 		seen[patternOf(routes, address)] = true
 	}
-	for _, screen := range web.OfficeScreens() {
+	for _, screen := range association.Screens() {
 		if isScreen(screen) && !seen[screen.Pattern] {
 			t.Errorf("%s was not checked: visit it in this test", screen.Pattern)
 		}

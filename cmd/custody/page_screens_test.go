@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -82,7 +83,7 @@ func patternOf(routes *http.ServeMux, address string) string {
 	return pattern
 }
 
-func isScreen(s web.Screen) bool {
+func isScreen(s site.Screen) bool {
 	return !strings.HasSuffix(s.Pattern, ".js") && !slices.Contains(notScreens, s.Pattern)
 }
 

@@ -15,6 +15,6 @@ tools=scripts/js/node_modules/.bin
 $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022 "${files[@]}"
 
-shop=(cmd/custody/internal/web/assets/{start,scan,live,progress}.js)
+shop=(cmd/custody/internal/web/{assets/start,shop/assets/scan,site/assets/{live,progress}}.js)
 $tools/eslint --config scripts/js/eslint.config.js --global document,window,fetch,setTimeout,clearTimeout,location,addEventListener,DOMParser,AbortSignal "${shop[@]}"
 $tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --moduleDetection force --lib es2022,dom,dom.iterable "${shop[@]}"

@@ -18,6 +18,8 @@ var clientLayers = [][]string{
 	{"cli/trade", "cli/admin", "cli/audit"},
 	{"cli"},
 	{"web"},
+	{"web/shop", "web/association"},
+	{"web/site"},
 	{"office", "shoplives"},
 	{"enroll"},
 	{"dealer"},

@@ -13,6 +13,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
 // claimTimeout is how long a double-click waits for a page that is starting or ending.
@@ -27,7 +28,7 @@ type pageClaim struct {
 }
 
 // claimPage returns the claim if it is free. If it is not and reuse is set, it returns the addresses of the page that has it.
-func claimPage(ctx context.Context, a *account.Account, reuse bool) (*pageClaim, *Addresses, error) {
+func claimPage(ctx context.Context, a *account.Account, reuse bool) (*pageClaim, *site.Addresses, error) {
 	folder, err := a.Home()
 	if err != nil || os.MkdirAll(folder, 0o700) != nil {
 		return nil, nil, nil // a page works without a settings folder
@@ -55,7 +56,7 @@ func claimPage(ctx context.Context, a *account.Account, reuse bool) (*pageClaim,
 	}
 }
 
-func (c *pageClaim) askRunningPage(ctx context.Context) (*Addresses, error) {
+func (c *pageClaim) askRunningPage(ctx context.Context) (*site.Addresses, error) {
 	stored, err := os.ReadFile(c.path)
 	if err != nil {
 		return nil, err
@@ -71,10 +72,10 @@ func (c *pageClaim) askRunningPage(ctx context.Context) (*Addresses, error) {
 	defer response.Body.Close()
 	path, err := io.ReadAll(io.LimitReader(response.Body, 64))
 	if err != nil || response.StatusCode != http.StatusOK {
-		return nil, errNoPage
+		return nil, site.ErrNoPage
 	}
 	ticket := url.URL{Scheme: "http", Host: request.URL.Host, Path: string(path)}
-	return &Addresses{Computer: string(stored), Ticket: ticket.String(), Reused: true}, nil
+	return &site.Addresses{Computer: string(stored), Ticket: ticket.String(), Reused: true}, nil
 }
 
 func (c *pageClaim) publish(address string) {

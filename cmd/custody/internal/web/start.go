@@ -2,8 +2,10 @@ package web
 
 import (
 	"cmp"
+	"embed"
 	"errors"
 	"fmt"
+	"html/template"
 	"io"
 	"net/http"
 	"slices"
@@ -15,9 +17,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
+
+//go:embed assets
+var assets embed.FS
+
+var startTemplates = sync.OnceValue(func() *template.Template { return site.ParseTemplates("", nil, assets) })
 
 // startBytesMax bounds a form of the start pages. All of it stays in memory, so no recovery sheet reaches a temporary file.
 const startBytesMax = parse.EmailBytesMax + 1<<20
@@ -30,7 +38,7 @@ type starter struct {
 
 	mu       sync.Mutex        // held during a request; guards the rest
 	done     map[string]string // where each form that worked has led, by request id
-	problem  problem           // why the chosen business did not open
+	problem  site.Problem      // why the chosen business did not open
 	invited  *invitedJoin      // waits for name and passphrase
 	printing *printingJoin     // waits for its sheet to be printed
 	awaited  *admission
@@ -45,8 +53,8 @@ type startVisit struct {
 	r *http.Request
 
 	Base, Title string
-	HasShop     bool
-	Problem     problem
+	Home        string // what the open page calls its first screen; empty if none is open
+	Problem     site.Problem
 	Content     any
 }
 
@@ -70,7 +78,7 @@ func startSteps() map[string]startStep {
 		"recover":   {plainStep("start-recover", "Recover with the sheet"), (*startVisit).readSheet},
 		"new-key":   {(*startVisit).showRecovery, (*startVisit).commitRecovery},
 		"recovered": {show: (*startVisit).showRecovered},
-		"":          {show: func(*startVisit) error { return errNoPage }},
+		"":          {show: func(*startVisit) error { return site.ErrNoPage }},
 	}
 }
 
@@ -89,7 +97,7 @@ func newStarter(h *host) *starter {
 		http.ServeFileFS(w, r, assets, "assets/start.js")
 	})
 	s.routes.HandleFunc("POST /start/ticket", func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, h.computer().newTicket())
+		fmt.Fprint(w, h.gate.Computer().NewTicket())
 	})
 	s.routes.HandleFunc("GET /start/quit", func(w http.ResponseWriter, r *http.Request) {
 		_ = s.visit(w, r).render("start-quit", "Quit", h.isWorking()) // the browser has gone
@@ -115,13 +123,13 @@ func (s *starter) begin(a *account.Account, launched bool) error {
 	}
 	_, err := s.enter(a)
 	if err != nil && launched { // the page can offer a recovery
-		s.problem = problemOf(err)
+		s.problem = site.ProblemOf(err)
 		return nil
 	}
 	return err
 }
 
-// enter opens the account's shop, or goes on with its joining. It returns the path of the next page.
+// enter opens the account's page, or goes on with its joining. It returns the path of the next page.
 func (s *starter) enter(a *account.Account) (string, error) {
 	joining := a.Fork(account.NoPrompt)
 	j, err := unfinishedJoin(joining)
@@ -138,7 +146,7 @@ func (s *starter) enter(a *account.Account) (string, error) {
 	if computer != nil {
 		return s.awaitComputer(joining, computer), nil
 	}
-	return "", s.host.openShop(a)
+	return "", s.host.openPage(a)
 }
 
 // close waits for the request in progress.
@@ -179,10 +187,10 @@ func (v *startVisit) take(step startStep) {
 			v.redirect(next)
 			return
 		}
-		v.Problem = problemOf(err)
+		v.Problem = site.ProblemOf(err)
 	}
 	if err := step.show(v); err != nil {
-		v.Problem = problemOf(err)
+		v.Problem = site.ProblemOf(err)
 		_ = v.render("start-error", "That did not work", nil) // the browser has gone
 	}
 }
@@ -211,30 +219,27 @@ func (v *startVisit) submit(step startStep) (string, error) {
 }
 
 func (v *startVisit) render(name, title string, content any) error {
-	v.Base, v.HasShop = v.host.computer().base(), v.host.currentShop() != nil
+	v.Base = v.host.gate.Computer().Base()
+	if open := v.host.currentPage(); open != nil {
+		_, v.Home = open.Page.Names()
+	}
 	v.Title, v.Content = title, content
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	if v.Problem.Text != "" {
 		v.w.WriteHeader(http.StatusUnprocessableEntity)
 	}
-	return look.Render(v.w, templates(""), name, v)
-}
-
-// InOffice reports whether the open page is an association's.
-func (v *startVisit) InOffice() bool {
-	open := v.host.currentShop()
-	return open != nil && open.desk != nil
+	return look.Render(v.w, startTemplates(), name, v)
 }
 
 func (v *startVisit) redirect(path string) error {
-	http.Redirect(v.w, v.r, v.host.computer().base()+path, http.StatusSeeOther)
+	http.Redirect(v.w, v.r, v.host.gate.Computer().Base()+path, http.StatusSeeOther)
 	return nil
 }
 
 // Value returns what was typed into a field of one line.
 func (v *startVisit) Value(name string) string {
 	value := v.r.PostForm.Get(name)
-	return words.OneLine(value[:min(len(value), valueBytesMax)])
+	return words.OneLine(value[:min(len(value), site.ValueBytesMax)])
 }
 
 // startInput is a field for the template "start-input".
@@ -260,7 +265,7 @@ func (v *startVisit) upload() (name string, content []byte, err error) {
 	}
 	defer file.Close()
 	content, err = io.ReadAll(file)
-	return notInFileName.ReplaceAllString(header.Filename, "_"), content, err
+	return site.FileName(header), content, err
 }
 
 func (v *startVisit) newKeyOptions() (enroll.KeyOptions, error) {
@@ -268,8 +273,8 @@ func (v *startVisit) newKeyOptions() (enroll.KeyOptions, error) {
 	switch {
 	case passphrase == "":
 		return enroll.KeyOptions{}, fault.New(fault.Missing, "passphrase", "choose a passphrase")
-	case len(passphrase) > valueBytesMax:
-		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "this is too long: expected at most %d bytes", valueBytesMax)
+	case len(passphrase) > site.ValueBytesMax:
+		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "this is too long: expected at most %d bytes", site.ValueBytesMax)
 	case passphrase != v.r.PostForm.Get("again"):
 		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "the two passphrases differ; type them again")
 	}
@@ -310,7 +315,7 @@ func (v *startVisit) showWays() error {
 	for _, p := range profiles {
 		choices = append(choices, businessChoice{p, cmp.Or(businessName(v.accountOf(p)), p.Name)})
 	}
-	v.Problem, v.problem = cmp.Or(v.Problem, v.problem), problem{}
+	v.Problem, v.problem = cmp.Or(v.Problem, v.problem), site.Problem{}
 	if len(choices) > 0 {
 		return v.render("start", "Choose a business", choices)
 	}
@@ -330,7 +335,7 @@ func (v *startVisit) chooseBusiness() (string, error) {
 	if at < 0 {
 		return "", cmp.Or(err, errors.New("that business is no longer on this computer"))
 	}
-	if shop := v.host.currentShop(); shop != nil && shop.account.KeyPath == profiles[at].KeyPath() {
+	if page := v.host.currentPage(); page != nil && page.Account.KeyPath == profiles[at].KeyPath() {
 		return "", nil
 	}
 	if v.host.isWorking() {
@@ -339,11 +344,11 @@ func (v *startVisit) chooseBusiness() (string, error) {
 	return v.enter(v.accountOf(profiles[at]))
 }
 
-// isWorking reports whether the open shop has a job that has not ended.
+// isWorking reports whether the open page has a job that has not ended.
 func (h *host) isWorking() bool {
-	shop := h.currentShop()
-	return shop != nil && len(shop.jobs.where(func(j *job) bool {
-		p, _ := j.progress()
+	page := h.currentPage()
+	return page != nil && len(page.Jobs.Where(func(j *site.Job) bool {
+		p, _ := j.Progress()
 		return !p.Ended
 	})) > 0
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -25,7 +26,7 @@ func (v *startVisit) readSheet() (string, error) {
 	sheet.Key = cmp.Or(v.Value(enroll.FieldRecoveryKey), sheet.Key)
 	sheet.Party = cmp.Or(v.Value(enroll.FieldParty), sheet.Party)
 	sheet.Fingerprint = cmp.Or(v.Value(enroll.FieldFingerprint), sheet.Fingerprint)
-	if nodes := splitList(v.Value(enroll.FieldNode), ", "); len(nodes) > 0 {
+	if nodes := site.SplitList(v.Value(enroll.FieldNode), ", "); len(nodes) > 0 {
 		sheet.Nodes = nodes
 	}
 	a := v.newAccount()
@@ -56,7 +57,7 @@ func (v *startVisit) commitRecovery() (string, error) {
 	}
 	a := v.newAccount()
 	defer a.Close()
-	request := enroll.RecoveryRequest{Sheet: *v.sheet, Nodes: a.Nodes, Keep: splitList(v.Value("keep"), ", "), Key: key}
+	request := enroll.RecoveryRequest{Sheet: *v.sheet, Nodes: a.Nodes, Keep: site.SplitList(v.Value("keep"), ", "), Key: key}
 	ctx := v.host.ctx // a closed tab does not stop it halfway
 	plan, err := enroll.PlanRecovery(ctx, a, request)
 	if err != nil {
@@ -73,7 +74,7 @@ func (v *startVisit) commitRecovery() (string, error) {
 	v.notes = recoveryNotes(result, approval.Compromised)
 	recovered := a.Fork(account.NoPrompt)
 	recovered.Discreet = a.Profile != nil && a.Profile.DiscreetOf != ""
-	return "start/recovered", v.host.openShop(recovered) // its first backup is for the new key
+	return "start/recovered", v.host.openPage(recovered) // its first backup is for the new key
 }
 
 func recoveryNotes(r *enroll.Recovered, compromised bool) []string {
@@ -87,7 +88,7 @@ func recoveryNotes(r *enroll.Recovered, compromised bool) []string {
 
 func (v *startVisit) showRecovered() error {
 	if v.notes == nil {
-		return errNoPage
+		return site.ErrNoPage
 	}
 	return v.render("start-recovered", "You can trade again", v.notes)
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -31,7 +31,7 @@ type admission struct {
 // admissionState is what changes on the waiting page.
 type admissionState struct {
 	Words    string
-	Problem  problem
+	Problem  site.Problem
 	Admitted bool
 	Failed   bool
 }
@@ -53,7 +53,7 @@ func (s *starter) await(w *admission, wait func(context.Context) error) string {
 		defer close(w.ended)
 		defer w.account.Close()
 		if err := wait(ctx); err != nil {
-			w.state.Store(&admissionState{Problem: problemOf(err), Failed: true})
+			w.state.Store(&admissionState{Problem: site.ProblemOf(err), Failed: true})
 		} else {
 			w.state.Store(&admissionState{Admitted: true})
 		}
@@ -74,7 +74,7 @@ func (s *starter) awaitJoin(a *account.Account, j *enroll.Join, keptKey bool) st
 	return s.await(w, func(ctx context.Context) error {
 		status, err := j.Send(ctx)
 		for ; errors.Is(err, client.ErrUnreachable); status, err = j.Send(ctx) {
-			w.state.Store(&admissionState{Problem: problemOf(err)})
+			w.state.Store(&admissionState{Problem: site.ProblemOf(err)})
 			select {
 			case <-time.After(sendRetry):
 			case <-ctx.Done():
@@ -108,7 +108,7 @@ func (v *startVisit) showAdmission() error {
 	p := admissionPage{*w.state.Load(), w.association, w.keptKey}
 	if p.Admitted {
 		v.stopWaiting()
-		if err := v.host.openShop(v.accountOf(w.account.Profile)); err != nil {
+		if err := v.host.openPage(v.accountOf(w.account.Profile)); err != nil {
 			return err
 		}
 		return v.redirect("")
@@ -130,14 +130,8 @@ func (v *startVisit) sendAdmissionState() error {
 
 func (v *startVisit) sendComputerAnswer() error {
 	if v.awaited == nil || v.awaited.answer == nil {
-		return errNoPage
+		return site.ErrNoPage
 	}
-	sendAttachment(v.w, "computer.answer", v.awaited.answer)
+	site.SendAttachment(v.w, "computer.answer", v.awaited.answer)
 	return nil
-}
-
-func sendAttachment(w http.ResponseWriter, name string, content []byte) {
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", "attachment; filename="+name)
-	_, _ = w.Write(content) // the browser has gone
 }

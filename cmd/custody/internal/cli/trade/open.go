@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -40,14 +41,14 @@ prepare; whatever is signed or changed, you confirm on this computer.`,
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the address")
 	cmd.Flags().BoolVar(&o.Launched, "launch", false, "as a double-click does: use the page that is running, and keep an error on the screen")
 	cmd.Flags().StringVar(&o.LAN, "lan", "", "let your phone in; --lan=`IP` chooses among this computer's addresses")
-	cmd.Flags().Lookup("lan").NoOptDefVal = web.AnyLAN
+	cmd.Flags().Lookup("lan").NoOptDefVal = site.AnyLAN
 	return cli.Everyday(cmd)
 }
 
 func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) error {
 	browser.Stdout = nil
 	browser.Stderr = nil
-	return web.Serve(ctx, &a.Account, o, func(at web.Addresses) error {
+	return web.Serve(ctx, &a.Account, o, func(at site.Addresses) error {
 		if err := a.Print(pageAddresses(at)); err != nil || noBrowser {
 			return err
 		}
@@ -60,7 +61,7 @@ func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) er
 	})
 }
 
-type pageAddresses web.Addresses
+type pageAddresses site.Addresses
 
 func (r pageAddresses) Text(w io.Writer) {
 	fmt.Fprintf(w, "Your page: %s\n", r.Computer)

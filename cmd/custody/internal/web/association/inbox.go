@@ -1,0 +1,148 @@
+package association
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// inboxTimeout is how long the inbox waits for the nodes before it shows what it knew last.
+const inboxTimeout = 2 * time.Second
+
+// linesMax is the number of lines in a section that has a page of its own.
+const linesMax = 20
+
+const needsAttention = "Needs attention"
+
+// inboxSection is one kind of work in an association's inbox.
+type inboxSection struct {
+	Title   string
+	Address string // of the page that deals with it; empty if the inbox does
+	Waits   bool   // it counts as work
+	Alarm   bool
+	Lines   []inboxLine
+}
+
+// inboxLine is a sentence, with what tells it from an equal one.
+type inboxLine struct {
+	key  any
+	Text string
+	Loss dealer.Loss // zero unless the line is a lost entry
+}
+
+func (s *inboxSection) add(key any, text string) {
+	s.Lines = append(s.Lines, inboxLine{key: key, Text: site.Sentence(text)})
+}
+
+// First returns the lines that the inbox has room for.
+func (s inboxSection) First() []inboxLine {
+	if s.Address == "" { // no other page has the rest
+		return s.Lines
+	}
+	return s.Lines[:min(len(s.Lines), linesMax)]
+}
+
+func (v *visit) showInbox() error {
+	v.Sync(inboxTimeout)
+	return v.Render("office-inbox", "Inbox", map[string]any{"Jobs": v.Jobs.Asking(), "Sections": v.desk.sections()})
+}
+
+func (d *desk) sections() []inboxSection {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.silent {
+		return d.inbox
+	}
+	health := inboxSection{Title: needsAttention, Address: "health", Waits: true, Alarm: true}
+	health.add("Nodes", office.NodeSilent+" "+office.TellOperator)
+	others := slices.DeleteFunc(slices.Clone(d.inbox), func(s inboxSection) bool { return s.Title == needsAttention })
+	return append([]inboxSection{health}, others...)
+}
+
+// readInbox asks the nodes. After an error the last inbox stays.
+func (d *desk) readInbox(ctx context.Context) (err error) {
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.silent = errors.Is(err, client.ErrUnreachable)
+	}()
+	if _, err := d.service.Account.CurrentLogin(d.service.Client.LedgerID()); err != nil {
+		return err
+	}
+	if _, err := d.service.Client.Status(ctx); err != nil { // once, instead of once for each part
+		return err
+	}
+	in, err := d.service.Inbox(ctx)
+	if err != nil {
+		return err
+	}
+	var sections []inboxSection
+	for _, s := range append(d.recoverySections(ctx), inboxSections(in)...) {
+		if len(s.Lines) > 0 {
+			sections = append(sections, *s)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.inbox = sections
+	return nil
+}
+
+func inboxSections(in *office.Inbox) []*inboxSection {
+	health := &inboxSection{Title: needsAttention, Address: "health", Waits: true, Alarm: true}
+	for _, c := range in.Health {
+		health.add(c.Topic, c.Text)
+	}
+	for _, text := range in.Incomplete {
+		health.add(text, text)
+	}
+	requests := &inboxSection{Title: "Requests to join", Address: "requests", Waits: true}
+	for _, r := range in.Requests {
+		requests.add(r.Number, cmp.Or(r.LegalName, r.Invited, "A business")+" asks to join"+words.After(" as ", r.Role))
+	}
+	toSign := &inboxSection{Title: "To sign", Address: "signatures", Waits: true}
+	others := &inboxSection{Title: "Sent for signature", Address: "signatures"}
+	for _, d := range in.Drafts {
+		if d.State == dealer.DraftToSign {
+			toSign.add(d.ID, site.DraftArrival(d))
+		} else {
+			others.add(d.ID, site.DraftSubject(d)+": "+d.Status)
+		}
+	}
+	votes := &inboxSection{Title: "Votes", Address: "votes", Waits: true}
+	for _, p := range in.Votes {
+		votes.add(p.Event, p.Headline())
+	}
+	return []*inboxSection{
+		health, requests, toSign, votes, caseSection("Disputes", in.Disputes, true),
+		caseSection("Unconfirmed findings", in.Findings, true), caseSection("Stolen goods", in.Thefts, false), others,
+	}
+}
+
+func caseSection(title string, cases []office.Case, waits bool) *inboxSection {
+	s := &inboxSection{Title: title, Address: "cases", Waits: waits}
+	for _, c := range cases {
+		s.add(c.Event, c.Goods+", owned by "+c.Owner.Name+": "+c.What)
+	}
+	return s
+}
+
+// Topics returns the lines of the inbox as news.
+func (d *desk) Topics() (map[string]site.Topic, error) {
+	topics := map[string]site.Topic{}
+	for _, s := range d.sections() {
+		for _, line := range s.Lines {
+			topics[fmt.Sprint(s.Title, line.key)] = site.Topic{Waits: s.Waits, Came: line.Text}
+		}
+	}
+	return topics, nil
+}

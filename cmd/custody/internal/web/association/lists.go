@@ -1,0 +1,173 @@
+package association
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// tracedMax is the number of traced items that a page shows.
+const tracedMax = 500
+
+// listPart is one page of one of several lists on a screen.
+type listPart[T any] struct {
+	Title string
+	Rows  []T
+	More  string // the address of its next page, if it has one
+}
+
+// readPart reads the page of a list that the address names under key, or else its first.
+func readPart[Q, T any](v *visit, title, key string, list func(context.Context, Q, office.Page) (office.List[T], error), q Q) (listPart[T], error) {
+	found, err := list(v.R.Context(), q, office.Page{Token: v.R.FormValue(key)})
+	part := listPart[T]{Title: title, Rows: found.Rows}
+	if found.Next != "" {
+		query := v.R.URL.Query()
+		query.Set(key, found.Next)
+		part.More = (&url.URL{Path: v.R.URL.Path[1:], RawQuery: query.Encode()}).String()
+	}
+	return part, err
+}
+
+func (v *visit) showMembers() error {
+	list := v.desk.service.Members
+	own, err := readPart(v, "Members", "page", list, office.MemberQuery{Association: v.desk.association.ID})
+	if err != nil {
+		return err
+	}
+	auditors, err := readPart(v, "Auditors of all associations", "auditors", list, office.MemberQuery{Auditors: true})
+	if err != nil {
+		return err
+	}
+	return v.Render("office-members", "Members", map[string]any{"Own": own, "Auditors": auditors})
+}
+
+// MaySuspend reports whether the association sponsors a member at present.
+func (v *visit) MaySuspend(m office.Member) bool {
+	return v.CanSign() && slices.ContainsFunc(m.Sponsors, func(s office.Sponsor) bool {
+		return s.Association == v.desk.association.ID && !s.Suspended
+	})
+}
+
+// MayRevoke reports whether the association has signed a member's accreditation.
+func (v *visit) MayRevoke(m office.Member) bool {
+	return v.CanSign() && slices.Contains(m.Accreditation.Associations, v.desk.association.Name)
+}
+
+func (v *visit) showAccreditations() error {
+	part, err := readPart(v, "Accreditations", "page", v.desk.service.Members, office.MemberQuery{Accredited: true})
+	if err != nil {
+		return err
+	}
+	return v.Render("office-accreditations", part.Title, part)
+}
+
+// casesPage has the open cases of the association's members or, with All, of the ledger.
+type casesPage struct {
+	All   bool
+	Parts []listPart[office.Case]
+}
+
+func (v *visit) showCases() error {
+	p := casesPage{All: v.R.FormValue("all") != ""}
+	q := office.CaseQuery{Association: v.desk.association.ID}
+	if p.All {
+		q.Association = ledger.PartyID{}
+	}
+	titles := map[office.CaseKind]string{
+		office.Disputes: "Disputes", office.Findings: "Unconfirmed findings", office.Thefts: "Stolen goods", office.Holds: "Held by an authority",
+	}
+	for _, q.Kind = range []office.CaseKind{office.Disputes, office.Findings, office.Thefts, office.Holds} {
+		part, err := readPart(v, titles[q.Kind], words.Of(q.Kind), v.desk.service.Cases, q)
+		if err != nil {
+			return err
+		}
+		p.Parts = append(p.Parts, part)
+	}
+	return v.Render("office-cases", "Cases", p)
+}
+
+func (v *visit) showRecalls() error {
+	part, err := readPart(v, "Recalls", "page", v.desk.service.Cases, office.CaseQuery{Kind: office.Recalls})
+	if err != nil {
+		return err
+	}
+	return v.Render("office-recalls", part.Title, part)
+}
+
+func (v *visit) showHistory() error {
+	item, err := ledger.ParseItemID(v.R.PathValue("item"))
+	if err != nil {
+		return site.ErrNoPage
+	}
+	lines, err := v.desk.service.History(v.R.Context(), item)
+	if err != nil {
+		return err
+	}
+	return v.Render("office-history", "History", map[string]any{"Item": item, "Lines": lines})
+}
+
+// tracePage is the question of a trace, and its answer.
+type tracePage struct {
+	Kinds      []string
+	Kind, From string
+	Problem    site.Problem
+	Found      site.Excerpt[dealer.Traced]
+	Count      int
+}
+
+const (
+	fromGoods    = "goods"
+	fromProducer = "a producer or refiner"
+	fromMember   = "a member"
+	fromDocument = "a document's SHA-256"
+)
+
+func (v *visit) showTrace() error {
+	p := tracePage{Kinds: []string{fromGoods, fromProducer, fromMember, fromDocument}, From: words.OneLine(v.R.FormValue("from"))}
+	p.Kind = cmp.Or(v.R.FormValue("kind"), fromGoods)
+	if p.From != "" {
+		found, err := v.trace(p.Kind, p.From)
+		if err != nil {
+			p.Problem = v.Explain(err)
+		}
+		p.Found, p.Count = site.FirstOf(found, tracedMax), len(found)
+	}
+	return v.Render("office-trace", "Trace goods", p)
+}
+
+func (v *visit) trace(kind, text string) (_ []dealer.Traced, err error) {
+	var from client.TraceFrom
+	switch kind {
+	case fromGoods:
+		from.Item, err = v.Dealer.ResolveItem(v.R.Context(), text)
+	case fromProducer:
+		from.Producer = text
+	case fromMember:
+		if strings.Contains(text, "=") || dealer.Cards(text) != nil { // these would write to the address book
+			return nil, fault.New(fault.Invalid, "from", "give the member's name or id")
+		}
+		from.Party, err = v.Dealer.ResolveParty(text)
+	case fromDocument:
+		sum, _ := hex.DecodeString(text)
+		if len(text) != 2*len(from.Document) || copy(from.Document[:], sum) != len(from.Document) {
+			err = fault.New(fault.Invalid, "from", "expected the 64 characters of a file's SHA-256")
+		}
+	default:
+		err = site.ErrNoPage
+	}
+	if err != nil {
+		return nil, err
+	}
+	return v.Dealer.Trace(v.R.Context(), from)
+}

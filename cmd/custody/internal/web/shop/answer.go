@@ -1,0 +1,123 @@
+package shop
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// answerReview is a supplier's answer as the person decides on it.
+type answerReview struct {
+	*dealer.Answer
+	Warnings []dealer.Warning
+	Errors   site.Excerpt[dealer.RowError]
+	Remarks  site.Excerpt[string]
+}
+
+func importReturned(t *task) error {
+	returned, err := dealer.ReadReturned(t.file("file"))
+	switch {
+	case err != nil:
+		return fault.At("file", err)
+	case returned == nil:
+		return fault.New(dealer.EmptyAnswer, "file", "this is not a request that came back")
+	}
+	return t.takeReturned(returned, "file")
+}
+
+func (t *task) takeReturned(returned *dealer.Returned, field string) error {
+	return t.takeAnswer(func() (*dealer.Answer, error) {
+		answer, err := t.Dealer.PlanReturned(returned)
+		return answer, fault.At(field, err)
+	})
+}
+
+func typeAnswer(t *task) error {
+	v := t.Values
+	typed := dealer.TypedAnswer{
+		Supplier: v["supplier"], Material: v["material"], Invoice: v["invoice"], File: t.file("file"), Standing: v["standing"] == "true",
+		Reply: inquiry.Reply{Source: v["source"], Countries: v["countries"], Producer: v["producer"], Refiner: v["refiner"], RefinerID: v["refiner-id"]},
+	}
+	if typed.Reply == (inquiry.Reply{Source: inquiry.Sources[0]}) { // as the blank form has it
+		return fault.New(fault.Missing, "countries", "expected the country of mining; or choose another source")
+	}
+	return t.takeAnswer(func() (*dealer.Answer, error) {
+		for _, name := range site.SplitList(v["numbers"], ",;") {
+			item, err := t.Dealer.ResolveItem(t.Ctx, name)
+			if err != nil {
+				return nil, fault.At("numbers", err)
+			}
+			typed.Items = append(typed.Items, item)
+		}
+		return t.Dealer.PlanTypedAnswer(typed)
+	})
+}
+
+func useStanding(t *task) error {
+	return t.takeAnswer(func() (*dealer.Answer, error) { return t.Dealer.PlanStanding(t.Values["supplier"]) })
+}
+
+func endStanding(t *task) error {
+	ended, err := t.Dealer.EndStanding(t.Values["supplier"], t.Values["material"])
+	if err == nil {
+		t.Text = "Ended: " + ended[0].String() + "."
+		t.ToSuppliers = true
+	}
+	return err
+}
+
+// takeAnswer shows what an answer changes, and records it once that is confirmed.
+func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
+	if err := t.Dealer.Sync(t.Ctx); err != nil {
+		return err
+	}
+	answer, err := plan()
+	if err != nil {
+		return err
+	}
+	review := &answerReview{Answer: answer, Errors: site.FirstOf(answer.Errors, listedMax), Remarks: site.FirstOf(answer.Remarks, listedMax)}
+	for _, g := range answer.WarningGroups() {
+		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: "warning for " + g.String()})
+	}
+	for _, g := range answer.WithheldGroups() {
+		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
+	}
+	decision, err := t.ask(t.Ctx, prompt{Answer: review})
+	if err != nil {
+		return err
+	}
+	if decision.Get("choice") != "yes" {
+		return site.ErrDeclined
+	}
+	if err := t.Dealer.CommitAnswer(t.Ctx, answer, true); err != nil {
+		if answer.Recorded > 0 {
+			t.Notices = append(t.Notices, fmt.Sprintf("%d of %d are recorded. The same answer goes on with the rest.", answer.Recorded, len(answer.Changes)))
+		}
+		return err
+	}
+	t.Text = answer.Outcome()
+	t.ToSuppliers = true
+	for _, w := range review.Warnings {
+		t.Notices = append(t.Notices, site.Advised(w))
+	}
+	return nil
+}
+
+// proposeStanding mentions the standing answers that cover new purchases.
+func (t *task) proposeStanding() {
+	if standing, _ := t.Dealer.StandingAnswers(); len(standing) == 0 || t.Dealer.Sync(t.Ctx) != nil {
+		return
+	}
+	proposals, _ := t.Dealer.Proposals() // the work is done, and Suppliers shows them too
+	for _, g := range proposals {
+		t.Notices = append(t.Notices, words.Join(" ", "A standing answer of", g.Supplier, "covers",
+			telling.Count(g.Proposed(), "unknown origin")+". You can record it under Suppliers."))
+		t.ToSuppliers = true
+	}
+}

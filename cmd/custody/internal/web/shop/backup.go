@@ -1,0 +1,101 @@
+package shop
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// backupInterval is how often an open page takes in other computers' changes, and retries a backup.
+const backupInterval = 30 * time.Second
+
+var backupForms = []*form{
+	{Name: "record-again", Title: "Record it again", Button: "Try again", plan: planAgain, Fields: []site.Field{site.LossID}},
+	{Name: "dismiss-loss", Title: "It no longer holds", Button: "Take it off the list", run: dismissLoss, Fields: []site.Field{site.LossID},
+		Note: "Nothing is signed. Your book keeps what it has on it."},
+	{Name: "dismiss-missing", Title: "Go on with the book as it is", Button: "End the notice", run: dismissMissing,
+		Note: "Compare your sales and payments with your invoices first. The notice ends on all your computers."},
+}
+
+// keepBackedUp syncs the private book until the server stops: regularly, and after each job.
+func (s *server) keepBackedUp() {
+	tick := time.NewTicker(backupInterval)
+	defer tick.Stop()
+	for {
+		_ = s.Dealer.SyncBook(s.backup.Attach(s.Ctx)) // each page shows the book's status
+		select {
+		case <-tick.C:
+		case <-s.bookChanged:
+		case <-s.Ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *server) backUpSoon() {
+	select {
+	case s.bookChanged <- struct{}{}:
+	default:
+	}
+}
+
+// Backup says when the private book was last backed up.
+func (v *visit) Backup() string {
+	status, err := v.Dealer.BookStatus()
+	switch {
+	case err != nil || status.Off:
+		return "Your book is not backed up by itself."
+	case status.ReadOnly:
+		return "This computer may only read. Your other computers back up the book."
+	case status.BackedUp.IsZero():
+		return "Your book has no backup yet."
+	}
+	text := "Your book was backed up on " + v.Dealer.Locale().Moment(status.BackedUp.In(v.Dealer.Now().Location())) + "."
+	if status.Unsent {
+		text += " Later changes follow."
+	}
+	return text
+}
+
+type backupPage struct {
+	booksync.Status
+	Losses  []dealer.Loss
+	Nodes   []string // addresses
+	Reading meter.Reading
+}
+
+func (v *visit) showBackup() (err error) {
+	v.Sync(site.PagePatience)
+	p := backupPage{Reading: v.backup.Read(), Nodes: dealer.NodeAddresses(v.Dealer.Client.Members())}
+	if p.Status, err = v.Dealer.BookStatus(); err != nil {
+		return err
+	}
+	if p.Losses, err = v.Dealer.Losses(); err != nil {
+		return err
+	}
+	return v.Render("backup", "Backup", p)
+}
+
+func planAgain(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	t.ToBackup = true
+	return t.Dealer.PlanAgain(t.Ctx, site.Parsed(t, "event", ledger.ParseEventID))
+}
+
+func dismissLoss(t *task) error {
+	event := site.Parsed(t, "event", ledger.ParseEventID)
+	if t.Invalid != nil {
+		return t.Invalid
+	}
+	t.Text, t.ToBackup = "It is off the list.", true
+	return t.Dealer.DismissLoss(event)
+}
+
+func dismissMissing(t *task) error {
+	t.Text = "The notice has ended."
+	t.ToBackup = true
+	return t.Dealer.Storage.DismissMissing()
+}

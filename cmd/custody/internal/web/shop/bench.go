@@ -1,0 +1,209 @@
+package shop
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	stockParts  = site.Field{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true}
+	parcelParts = site.Field{Name: "take", Label: "Stones or metal out of a parcel", Example: "MEL=12; G-1=4g", Wide: true}
+	addedMetal  = site.Field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
+	recognised  = site.Field{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}
+	weightNow   = site.Field{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}
+	workedMetal = site.Field{Name: "metal", Label: "Number of the metal that was worked on", Type: "number", Wide: true, OnRequest: true}
+)
+
+var benchForms = []*form{
+	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_ASSEMBLE), scope: itemSeen,
+		Note: "Each part keeps its origin in the piece. Name, number, price and photo stay in your own book.",
+		Fields: []site.Field{
+			stockParts, parcelParts, addedMetal, {Name: "country", Label: "Made in", Example: "Belgium", Wide: true}, ownName, number, price, photo,
+		}},
+	{Name: "rework", Title: "Add to the piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_REWORK), scope: itemSeen,
+		Note: "For a replaced stone, or metal that sizing or a repair has added.", Fields: []site.Field{stockParts, parcelParts, addedMetal}},
+	{Name: "take", Title: "Take some out", Button: "Continue", plan: planTake, scope: itemSeen,
+		Note: "The rest keeps its number, grades and share of price and cost.",
+		Fields: []site.Field{
+			{Name: "take", Label: "How many, what weight, or both", Example: "12, 5g or 0.24ct/12", Required: true, Wide: true},
+			{Name: "part-stock", Label: "Stock number for what you take out", Wide: true},
+		}},
+	{Name: "to-setter", Title: "Give to a setter", Button: "Continue", plan: planOutwork, scope: itemSeen,
+		Note: "For a setter or workshop that is no member. It stays yours. Name and day stay in your own book.",
+		Fields: []site.Field{
+			{Name: "to", Label: "Setter or workshop", Required: true, Wide: true}, {Name: "until", Label: "Due back", Type: "date"},
+			{Name: "country", Label: "Country, if it goes abroad"},
+			{Name: "with", Label: "What goes with it, by stock number", Example: "M-1, MEL.1", Wide: true},
+		}},
+	{Name: "come-back", Title: "It is back", Button: "Sign", plan: planTakeBack, scope: anItem,
+		Note:   "It comes back into your stock, with its history. If a piece is lighter, you see the loss before you sign.",
+		Fields: []site.Field{recognised, weightNow, workedMetal}},
+	{Name: "set-outside", Title: "Back in a new piece", Button: "Continue", plan: planSetOutside, scope: anItem,
+		Note: "For goods that a setter has made into one piece. Each part keeps its origin. If it is lighter than its parts, you see the loss before you sign.",
+		Fields: []site.Field{
+			{Name: "with", Label: "Your other goods in it, by stock number", Example: "M-1, MEL.1", Wide: true},
+			{Name: "add", Label: "Metal that the setter added", Example: addedMetal.Example, Wide: true},
+			recognised, weightNow, workedMetal, ownName, number, price, photo,
+		}},
+	{Name: "repair", Title: "Take in for repair", Button: "Sign", plan: planRepair(false), scope: anItem, Note: "It stays your customer's."},
+	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
+}
+
+// planWork plans making a piece of parts, or adding parts to one.
+func planWork(process custodyv1.Process) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		if err := t.Dealer.Sync(t.Ctx); err != nil { // parts are looked up in the book
+			return nil, err
+		}
+		r := dealer.Transformation{
+			Process: process, Items: []ledger.ItemID{item.Item}, Take: map[ledger.ItemID]*custodyv1.Portion{},
+			Add: site.SplitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),
+		}
+		parts, err := t.addParts(&r)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, r.Add...)
+		if process == custodyv1.Process_PROCESS_REWORK && len(parts) == 1 {
+			return nil, fault.New(fault.Missing, "add", "say what was added")
+		}
+		plan, err := t.Dealer.PlanTransform(t.Ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		what := "one piece of " + telling.List(parts, "and")
+		plan.Question, plan.Text = "Make "+what+"?", "Made "+what+"."
+		if process == custodyv1.Process_PROCESS_REWORK {
+			what = telling.List(parts[1:], "and") + " to " + parts[0]
+			plan.Question, plan.Text = "Add "+what+"?", "Added "+what+"."
+		}
+		plan.Warnings = append(plan.Warnings, permanent)
+		return plan, nil
+	}
+}
+
+// addParts adds the form's stock numbers to a request, and names each of its items.
+func (t *task) addParts(r *dealer.Transformation) (names []string, err error) {
+	taken := map[ledger.ItemID]string{}
+	add := func(name string) (ledger.ItemID, error) {
+		id, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), dealer.InStock)
+		if err == nil && !slices.Contains(r.Items, id) {
+			r.Items = append(r.Items, id)
+		}
+		return id, err
+	}
+	for _, name := range site.SplitList(t.Values["parts"], ",;") {
+		if _, err := add(name); err != nil {
+			return nil, fault.At("parts", err)
+		}
+	}
+	for _, text := range site.SplitList(t.Values["take"], ";") {
+		name, part, ok := strings.Cut(text, "=")
+		if !ok {
+			return nil, fault.New(fault.Invalid, "take", "%.40q: expected a stock number and how much, such as MEL=12", text)
+		}
+		id, err := add(name)
+		if err != nil {
+			return nil, fault.At("take", err)
+		}
+		if taken[id] != "" {
+			return nil, fault.New(fault.Invalid, "take", "%.40q is named twice; add the parts up", name)
+		}
+		taken[id] = strings.TrimSpace(part)
+		if r.Take[id], err = dealer.ParseTake(taken[id]); err != nil {
+			return nil, fault.At("take", err)
+		}
+	}
+	for _, id := range r.Items {
+		line, err := t.Dealer.Item(id)
+		if err != nil {
+			return nil, fault.At("parts", err)
+		}
+		names = append(names, words.Join(" out of ", taken[id], line.Title()))
+	}
+	return names, nil
+}
+
+func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
+	part := site.Parsed(t, "take", dealer.ParseTake)
+	if t.Invalid != nil {
+		return nil, t.Invalid
+	}
+	plan, err := t.Dealer.PlanTake(t.Ctx, item.Item, part, dealer.Label{Stock: t.Values["part-stock"]})
+	if err == nil {
+		plan.Warnings = append(plan.Warnings, permanent)
+	}
+	return plan, err
+}
+
+func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
+	to := dealer.Sale{Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", dealer.ParseDue)}
+	with, err := t.itemsOf("with", dealer.InStock)
+	if err != nil {
+		return nil, err
+	}
+	return t.Dealer.PlanOutwork(t.Ctx, item, with, to)
+}
+
+// itemsOf resolves the stock numbers in a field.
+func (t *task) itemsOf(field string, prefer dealer.State) (items []ledger.ItemID, err error) {
+	for _, name := range site.SplitList(t.Values[field], ",;") {
+		item, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), prefer)
+		if err != nil {
+			return nil, fault.At(field, err)
+		}
+		items = append(items, item)
+	}
+	return items, nil
+}
+
+func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) {
+	in := t.takingIn()
+	in.Label = t.label()
+	in.Add = site.SplitList(t.Values["add"], ";")
+	if in.With, err = t.itemsOf("with", dealer.Out); err != nil {
+		return nil, err
+	}
+	if len(in.With)+len(in.Add) == 0 {
+		return nil, fault.New(fault.Missing, "with", "say what else is in the piece")
+	}
+	return t.Dealer.PlanTakeBack(t.Ctx, item, in)
+}
+
+func planRepair(handBack bool) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		return t.Dealer.PlanRepair(t.Ctx, item, dealer.Repair{HandBack: handBack})
+	}
+}
+
+// BenchWork lists the forms that change the goods.
+func (p *itemPage) BenchWork() (fitting []*form) {
+	m := p.View.GetMatter()
+	isPiece := m.GetForm() == custodyv1.Form_FORM_PIECE
+	for _, choice := range []struct {
+		name string
+		fits bool
+	}{
+		{"assemble", p.MayWork()},
+		{"rework", isPiece && m.Count <= 1 && (p.MayWork() || p.State == dealer.InRepair)},
+		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
+		{"to-setter", p.State == dealer.InStock},
+		{"reweigh", p.State == dealer.InStock && m.GetMicrograms() > 0},
+		{"correct", p.State == dealer.InStock && telling.IsStone(m.GetMaterial())},
+		{"downgrade", p.State == dealer.InStock && (isPiece || telling.IsStone(m.GetMaterial()))},
+	} {
+		if choice.fits {
+			fitting = append(fitting, formNamed(choice.name))
+		}
+	}
+	return fitting
+}

@@ -1,0 +1,102 @@
+package shop
+
+import (
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+func (t *task) label() dealer.Label {
+	label := dealer.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: site.Parsed(t, "price", t.parsePrice), Picture: t.Upload}
+	if note := t.Values["note"]; note != "" {
+		label.Details = map[string]string{"note": note}
+	}
+	return label
+}
+
+func saveLabel(t *task) error {
+	label := t.label()
+	if t.Invalid != nil {
+		return t.Invalid
+	}
+	return t.Dealer.SetLabel(t.Line.ID, label)
+}
+
+func savePayment(t *task) error {
+	payment := book.Payment{
+		Means: t.Values["means"], Note: t.Values["note"],
+		Amount: site.Parsed(t, "amount", dealer.ParseAmount), At: site.Parsed(t, "on", dealer.ParseDay),
+	}
+	if t.Invalid != nil {
+		return t.Invalid
+	}
+	const question = "Note this payment?"
+	if err := t.confirm(question, t.resubmission()...); err != nil {
+		return err
+	}
+	r := dealer.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
+	result, err := t.Dealer.Pay(t.Ctx, r)
+	if code := fault.CodeOf(err); code == dealer.PaymentMismatch {
+		if err := t.confirm(question, dealer.Warning{Code: code, Message: err.Error()}); err != nil {
+			return err
+		}
+		r.Accepted = []fault.Code{code}
+		result, err = t.Dealer.Pay(t.Ctx, r)
+	}
+	if err == nil {
+		t.Text = t.Dealer.Named(result.Text)
+	}
+	return err
+}
+
+func removePayment(t *task) error {
+	payment := book.Payment{ID: t.Values["payment"]}
+	result, err := t.Dealer.RemovePayment(t.Ctx, dealer.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
+	if err == nil {
+		t.Text = t.Dealer.Named(result.Text)
+	}
+	return err
+}
+
+func saveCost(t *task) error {
+	r := dealer.CostRequest{
+		Item: t.Line.ID, Purchase: site.Parsed(t, "purchase", ledger.ParseEventID),
+		Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
+	}
+	if t.Invalid != nil {
+		return t.Invalid
+	}
+	return t.Dealer.SetCost(r)
+}
+
+func saveLetterhead(t *task) error {
+	own, err := t.Dealer.Settings.SetLetterhead(book.Business{Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"]})
+	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone)
+	return err
+}
+
+func saveContacts(t *task) error {
+	cards := dealer.Cards(t.Values["card"])
+	if len(cards) == 0 {
+		return fault.New(fault.Invalid, "card", "this is not a card; paste the dealer's whole line")
+	}
+	for _, card := range cards {
+		if err := t.Dealer.AddCard(card); err != nil {
+			return fault.At("card", err)
+		}
+		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n", t.Dealer.PartyName(card.Party), enroll.PartyWords(card.Party))
+	}
+	return nil
+}
+
+func markHandled(t *task) error {
+	t.Text = "The warning about " + t.Line.Title() + " has left your first page."
+	return t.Dealer.MarkHandled(t.Line.ID)
+}

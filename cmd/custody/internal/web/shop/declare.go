@@ -1,0 +1,94 @@
+package shop
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// declarationsMax is the number of declarations whose files can still be downloaded.
+const declarationsMax = 3
+
+// declarations keeps the latest ones, so that a document and its proof come from one run.
+type declarations struct {
+	mu     sync.Mutex
+	latest []*declaration.Proof
+}
+
+func (d *declarations) add(p *declaration.Proof) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.latest = append(d.latest, p); len(d.latest) > declarationsMax {
+		d.latest = slices.Delete(d.latest, 0, 1)
+	}
+}
+
+func (d *declarations) find(fingerprint string) *declaration.Proof {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if at := slices.IndexFunc(d.latest, func(p *declaration.Proof) bool { return p.Fingerprint == fingerprint }); at >= 0 {
+		return d.latest[at]
+	}
+	return nil
+}
+
+var declarationTypes = map[string]string{
+	declaration.DocumentFile: "text/html; charset=utf-8",
+	declaration.WorkbookFile: tableTypes["xlsx"],
+	declaration.JSONFile:     "application/json",
+	declaration.ArchiveFile:  "application/zip",
+}
+
+func (v *visit) showDeclaration() error {
+	// Without this check, a form that cannot be read would declare the whole stock.
+	if err := v.R.ParseForm(); err != nil {
+		return fault.New(declaration.TooLarge, "item", "the choice of goods cannot be read: %w", err)
+	}
+	if err := v.R.ParseMultipartForm(site.UploadBytesMax); err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return fault.New(declaration.TooLarge, "item", "the choice of goods cannot be read: %w", err)
+	}
+	r := dealer.DeclareRequest{NameSuppliers: v.R.FormValue("suppliers") != ""}
+	for _, text := range v.R.Form["item"] {
+		id, err := ledger.ParseItemID(text)
+		if err != nil {
+			return site.ErrNoPage
+		}
+		r.Items = append(r.Items, id)
+	}
+	v.Sync(site.PagePatience) // for the frame; it gives up waiting, which a declaration must not
+	return v.renderSlowly("declare", "Declaration of origin", func(ctx context.Context) (any, error) {
+		if err := v.Dealer.Sync(ctx); err != nil {
+			return nil, err
+		}
+		d, err := v.Dealer.Declare(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		v.declarations.add(d.Proof)
+		return map[string]any{"Declared": d, "Request": r}, nil
+	})
+}
+
+func (v *visit) sendDeclaration() error {
+	p, name := v.declarations.find(v.R.PathValue("id")), v.R.PathValue("file")
+	if p == nil || declarationTypes[name] == "" {
+		return site.ErrNoPage
+	}
+	var file bytes.Buffer
+	if err := p.Write(&file, name); err != nil {
+		return err
+	}
+	if v.R.FormValue("show") == "" {
+		v.W.Header().Set("Content-Disposition", "attachment; filename="+name)
+	}
+	return v.Send(declarationTypes[name], file.Bytes())
+}

@@ -1,0 +1,85 @@
+package shop
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+// filled is a form with what was entered.
+type filled struct {
+	site.Filled
+	subject
+}
+
+// subject is the operation of a filled form, and its goods.
+type subject struct {
+	form     *form
+	Line     *dealer.Line // nil if the form is about no item
+	Shipping []shippingRow
+}
+
+func (f *form) shown() site.Form {
+	return site.Form{
+		Name: f.Name, Title: f.Title, Note: f.Note, Button: f.Button, Fields: f.Fields,
+		Reads: f.effect == reads, URLEncoded: f.Name == "ship",
+	}
+}
+
+// blank gives a form with what the book suggests.
+func (v *visit) blank(name, item string) (f filled, err error) {
+	f.form = formNamed(name)
+	if f.form == nil {
+		return f, site.ErrNoPage
+	}
+	f.Filled = v.Blank(f.form.shown())
+	if f.form.scope != noItem {
+		if f.Line, err = v.line(item); err != nil {
+			return f, err
+		}
+		f.About = f.Line.ID.String()
+		f.Values = map[string]string{"price": f.Line.Price.String(), "stock": f.Line.Stock, "name": f.Line.Name}
+	}
+	if f.Name == "share" {
+		f.Values["until"] = v.Dealer.Now().AddDate(0, 0, dealer.ShareLinkDays).Format(time.DateOnly)
+	}
+	return f, f.suggest(v.Dealer.Data)
+}
+
+func (f *filled) suggest(d shopdata.Data) error {
+	switch f.Name {
+	case "assemble", "rework", "set-outside": // the piece is a new item
+		clear(f.Values)
+	case "business":
+		own, err := d.Settings.Letterhead()
+		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
+		return err
+	case "certificate":
+		buyer, err := d.Records.Buyer(f.Line.ID)
+		f.Values["to"] = buyer
+		return err
+	}
+	return nil
+}
+
+func (v *visit) showForm() error {
+	f, err := v.blank(v.R.PathValue("form"), v.R.FormValue("item"))
+	if err != nil {
+		return err
+	}
+	v.ReadHidden(&f.Filled)
+	if f.form.fromShipment {
+		return site.ErrNoPage
+	}
+	if err := checkForm(v.scopes(), f.Name); err != nil {
+		return err
+	}
+	if f.form.complete != nil {
+		if err := f.form.complete(v, &f); err != nil {
+			return err
+		}
+	}
+	return v.Render("form", f.Title, f)
+}

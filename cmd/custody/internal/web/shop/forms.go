@@ -1,0 +1,227 @@
+package shop
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// form is an operation as the page offers it.
+type form struct {
+	Name, Title, Note, Button string
+	Fields                    []site.Field
+
+	plan planner           // of a form that signs one event
+	run  func(*task) error // of any other
+	// complete adds what the form shows beside its fields. It may be nil.
+	complete func(*visit, *filled) error
+	// fromShipment marks a form that is part of a shipment's page, and has no page of its own.
+	fromShipment bool
+	scope        scope
+	effect       effect
+	paper        bool // it makes a printout
+}
+
+// scope says what a form is about.
+type scope int
+
+const (
+	noItem   scope = iota
+	anItem         // an item
+	itemSeen       // an item, pinned to the last event on it that the person saw
+)
+
+// effect decides whether a phone may submit a form by itself.
+type effect int
+
+const (
+	changes effect = iota // it signs, or writes to the book
+	reads
+)
+
+var (
+	price    = site.Field{Name: "price", Label: "Price", Example: "4500", Money: true}
+	receiver = site.Field{Name: "to", Label: "Dealer", Type: "party", Required: true, Wide: true}
+	number   = site.Field{Name: "stock", Label: "Your stock number"}
+	photo    = site.Field{Name: "photo", Label: "Photo", Type: "file", Wide: true}
+	note     = site.Field{Name: "note", Label: "Note", Wide: true}
+	invoice  = site.Field{Name: "invoice", Label: "Invoice"}
+	cost     = site.Field{Name: "cost", Label: "Cost, if you bought it", Example: "3000", Money: true}
+	supplier = site.Field{Name: "supplier", Label: "Bought from", Wide: true}
+	ownName  = site.Field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
+	buyer    = site.Field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
+
+	earlierRecord = site.Field{Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true}
+
+	stoneFields = []site.Field{
+		{Name: "carat", Label: "Carat", Example: "0.72", Required: true},
+		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}, Required: true},
+		{Name: "material", Label: "Stone", Choices: []string{"diamond", "gem", "pearl"}},
+		{Name: "species", Label: "If a gem, which", Example: "sapphire"},
+		{Name: "shape", Label: "Shape", Example: "oval"},
+		{Name: "pieces", Label: "Stones, if a parcel", Type: "number"},
+		{Name: "colour", Label: "Colour", Example: "F"},
+		{Name: "clarity", Label: "Clarity", Example: "VS2"},
+		{Name: "lab", Label: "Laboratory", Example: "GIA"},
+		{Name: "report", Label: "Report number"},
+		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
+		number, price, photo, supplier, cost, invoice,
+	}
+	saleFields = []site.Field{
+		price, invoice,
+		{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
+		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
+		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
+		{Name: "part", Label: "Amount, if a part", Example: "500", Money: true},
+		{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
+	}
+	acquired = site.Field{
+		Name: "acquired", Label: "How it came to you", Required: true, Wide: true,
+		Choices: append([]string{""}, words.All[custodyv1.Acquisition]()...),
+	}
+)
+
+const (
+	keptForGood  = "The ledger keeps the description for good. Number, prices, supplier and photo stay in your own book."
+	soldYourself = "If you sold it yourself, find it and choose Buy back or refund instead: it then keeps its history."
+	ownBook      = "This stays in your own book. Nothing is signed."
+)
+
+var forms = []*form{
+	{Name: "receive", Title: "Accept the goods", Button: "Sign", plan: planReceipt, scope: itemSeen,
+		Note:   "You sign that they have arrived. If they were sent as a sale, you buy them.",
+		Fields: []site.Field{cost, invoice, number}},
+	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
+		Fields: []site.Field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
+	{Name: "sell", Title: "Sell", Button: "Continue", plan: planSale, scope: itemSeen,
+		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.", Fields: saleFields},
+	{Name: "memo", Title: "Send on memo", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
+		Note:   "It stays yours.",
+		Fields: []site.Field{receiver, {Name: "until", Label: "Due back", Type: "date", Required: true}, price}},
+	{Name: "send", Title: "Sell to a dealer", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_SALE), scope: itemSeen,
+		Note: "It is sold once the dealer has signed too. Until then you can undo this.", Fields: []site.Field{receiver, price, invoice}},
+	{Name: "memo-sold", Title: "Sold to them", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO_TO_SALE), scope: itemSeen,
+		Fields: []site.Field{price, invoice}},
+	{Name: "return", Title: "Send back to its owner", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_RETURN), scope: itemSeen},
+	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
+		Note: "You sign that the goods are with you."},
+	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
+	{Name: "take-back", Title: "Buy back or refund", Button: "Sign", plan: planTakeBack, scope: anItem,
+		Note:   "It becomes your stock again. Its history shows the sale, and the time with the customer.",
+		Fields: []site.Field{recognised, weightNow, workedMetal}},
+	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
+		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
+	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
+		Note: "You sign that it is no longer lost or stolen. Its QR code stops warning.", Fields: incidentFields("recovered")},
+
+	{Name: "register", Title: "Add a stone", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
+		Fields: append(slices.Clone(stoneFields), acquired)},
+	{Name: "take-in", Title: "Trade-in of a stone", Button: "Sign and add", plan: planRegistration,
+		Note: soldYourself, Fields: append([]site.Field{earlierRecord}, stoneFields...)},
+	{Name: "take-in-metal", Title: "Trade-in of metal", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
+		Fields: []site.Field{
+			{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true},
+			number, price, photo, supplier, cost, invoice, note,
+		}},
+	{Name: "import", Title: "Import a list", Button: "Look at it", run: importList,
+		Note: "For jewelry, metal, stones and parcels that you own. You see what was understood and assumed before anything is signed. Nothing is registered twice.",
+		Fields: []site.Field{
+			{Name: "list", Label: "Stock list, as CSV or Excel file", Type: "file", Required: true, Wide: true},
+			{Name: "acquired", Label: "How the new goods came to you", Choices: acquired.Choices, Wide: true},
+			{Name: "ask-again", Label: "Ask again what you answered for the last such list", Choices: []string{"false", "true"}, Wide: true},
+		}},
+
+	{Name: "document", Title: "Add a document", Button: "Sign", plan: planDocument, scope: anItem,
+		Note: "The ledger keeps what you enter here for good, with a fingerprint of the file. The file stays in your own book; a laboratory report goes on to your buyer.",
+		Fields: []site.Field{
+			{Name: "kind", Label: "Kind of document", Choices: append([]string{""}, words.All[custodyv1.DocumentKind]()...), Required: true, Wide: true},
+			{Name: "file", Label: "The document", Type: "file", Required: true, Wide: true},
+			{Name: "claims", Label: "What it shows", Type: "checkboxes", Choices: words.All[custodyv1.Claim](), Wide: true},
+			{Name: "issuer", Label: "Issued by"}, {Name: "own", Label: "Or by yourself", Choices: []string{"false", "true"}},
+			{Name: "number", Label: "Its number"}, {Name: "country", Label: "Country of issue"},
+			{Name: "issued", Label: "Issued on", Type: "date"}, {Name: "expires", Label: "Valid until", Type: "date"},
+			{Name: "countries", Label: "Mining countries that it names", Example: "Botswana/Canada", Wide: true},
+			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H+O@2020"},
+			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
+		}},
+	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen,
+		Note: "For rough diamonds, add the Kimberley certificate as a document first.",
+		Fields: []site.Field{
+			{Name: "from", Label: "From", Example: "Botswana", Required: true}, {Name: "to", Label: "To", Example: "Belgium", Required: true},
+			{Name: "certificate", Label: "Kimberley certificate number"}, {Name: "hs", Label: "Customs code", Example: "710239"},
+		}},
+
+	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,
+		Note: "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals, Fields: []site.Field{buyer}},
+	{Name: "label", Title: "Label", Button: "Make it", run: printLabels, scope: anItem, paper: true, Note: format.LinkReveals},
+	{Name: "labels", Title: "Print labels", Button: "Make them", run: printLabels, paper: true, Note: format.LinkReveals,
+		Fields: []site.Field{{Name: "search", Label: "For all stock, or only what has these words", Example: "oval", Wide: true}}},
+	{Name: "share", Title: "Link to share", Button: "Make it", run: shareLink, scope: anItem,
+		Note:   format.LinkReveals + " A link cannot be taken back.",
+		Fields: []site.Field{{Name: "until", Label: "Last day", Type: "date", Required: true}}},
+	{Name: "report", Title: "Report", Button: "Make it", run: printReport, scope: anItem, paper: true, effect: reads},
+	tradeForm(paper.Transfer, "Transfer document"),
+	tradeForm(paper.Warranty, "Warranty"),
+	tradeForm(paper.EUOrigin, "EU statement on origin"),
+	tradeForm(paper.USLoose, "US statement, loose"),
+	tradeForm(paper.USJewelry, "US statement, jewelry"),
+
+	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, scope: anItem, Note: ownBook,
+		Fields: []site.Field{ownName, number, price, photo, note}},
+	{Name: "handled", Title: "Dealt with", Button: "Take it off my list", run: markHandled, scope: anItem,
+		Note: "The warning stays on the goods, and buyers see it. A new one is shown on your first page again."},
+	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
+		Fields: []site.Field{
+			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},
+			{Name: "amount", Label: "Amount, if a part", Example: "500", Money: true},
+			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
+			{Name: "sale", Type: "hidden"},
+		}},
+	{Name: "remove-payment", Title: "Remove a payment", Button: "Remove it", run: removePayment, scope: anItem,
+		Note:   "For a payment that was noted by mistake. " + ownBook,
+		Fields: []site.Field{{Name: "payment", Type: "hidden", Required: true}, {Name: "shown", Label: "Payment", Type: "hidden"}}},
+	{Name: "cost", Title: "Cost and invoice", Button: "Save", run: saveCost, scope: anItem,
+		Note:   "An empty field keeps its value. " + ownBook,
+		Fields: []site.Field{{Name: "cost", Label: "Cost", Example: cost.Example}, invoice, {Name: "purchase", Type: "hidden"}}},
+	{Name: "business", Title: "Letterhead", Button: "Save", run: saveLetterhead, Note: ownBook,
+		Fields: []site.Field{
+			{Name: "name", Label: "Name of your business", Wide: true}, {Name: "address", Label: "Address", Wide: true},
+			{Name: "telephone", Label: "Telephone"},
+		}},
+	{Name: "contact", Title: "Add a dealer", Button: "Save", run: saveContacts,
+		Note:   "Ask the dealer for the line under My card on their page.",
+		Fields: []site.Field{{Name: "card", Label: "The dealer's card", Required: true, Wide: true}}},
+	{Name: "unlock", Title: "Unlock the key", Button: "Continue", run: unlockKey},
+	{Name: "lock", Title: "Lock the key", Button: "Lock it", run: (*task).LockKey, Note: "The next signature will need your passphrase."},
+}
+
+func tradeForm(kind paper.Kind, title string) *form {
+	return &form{Name: string(kind), Title: title, Button: "Make it", run: printTradeForm, scope: anItem, paper: true, effect: reads}
+}
+
+func allForms() []*form {
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, noticeForms, draftForms)
+}
+
+// formNamed gives nil for an unknown name.
+func formNamed(name string) *form {
+	all := allForms()
+	if at := slices.IndexFunc(all, func(f *form) bool { return f.Name == name }); at >= 0 {
+		return all[at]
+	}
+	return nil
+}
+
+// Papers lists the forms that print or share an item.
+func (*itemPage) Papers() []*form {
+	return slices.DeleteFunc(slices.Clone(forms), func(f *form) bool { return f.scope != anItem || !f.paper && f.Name != "share" })
+}
+
+func incidentFields(choices ...string) []site.Field {
+	return []site.Field{{Name: "what", Label: "What happened", Choices: choices, Required: true, Wide: true}}
+}

@@ -1,0 +1,97 @@
+package shop
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+// Limits of what a preview lists.
+const (
+	rowsUnfolded = 5
+	listedMax    = 200
+	remediesMax  = 5
+)
+
+// importPreview is what a person reads before a list is signed. It does not change once it is shown.
+type importPreview struct {
+	*stocklist.Preview
+	File                string
+	Good                int
+	Rows, MoreRows      []dealer.ImportRow
+	Private             []string // headers of the columns that stay off the ledger
+	Remembered, Dropped []string
+	Problems            site.Excerpt[*stocklist.Problem]
+	Remedies            []stocklist.Remedy
+
+	Refusal string // if set, there is no plan
+	MaySkip bool
+
+	ToRegister, Unchanged int
+	BookOnly              bool
+	Changes               site.Excerpt[importer.Change]
+	Gone, Left            site.Excerpt[importer.Entry]
+	Updates               map[importer.Update]string // the question for each that is offered
+	Thefts                dealer.NumberCheck
+}
+
+func newImportPreview(i *dealer.Import) *importPreview {
+	p := &importPreview{Preview: i.List.Preview, File: i.File.Name, Dropped: i.Dropped}
+	p.Good = p.Lines - p.BadCount
+	p.Problems = site.FirstOf(p.Bad, listedMax)
+	rows := i.Rows(listedMax)
+	p.Rows = site.FirstOf(rows, rowsUnfolded).Shown
+	p.MoreRows = rows[len(p.Rows):]
+	for _, c := range p.Columns {
+		if c.Meaning == "" && c.Examples != nil {
+			p.Private = append(p.Private, c.Header)
+		}
+	}
+	for _, key := range i.Remembered {
+		p.Remembered = append(p.Remembered, key+" = "+i.Answers[key])
+	}
+	for _, problem := range p.Bad {
+		p.offer(problem.Remedy)
+	}
+	for _, warning := range p.Warnings {
+		p.offer(warning.Remedy)
+	}
+	if err := i.Refusal(); err != nil {
+		p.Refusal = site.Advised(dealer.Warning{Code: fault.CodeOf(err), Message: err.Error()})
+		p.MaySkip = !p.Blocked && p.Good > 0
+	} else {
+		p.addPlan(i)
+	}
+	return p
+}
+
+func (p *importPreview) offer(r *stocklist.Remedy) {
+	if r != nil && len(p.Remedies) < remediesMax && !slices.Contains(p.Remedies, *r) {
+		p.Remedies = append(p.Remedies, *r)
+	}
+}
+
+func (p *importPreview) addPlan(i *dealer.Import) {
+	p.ToRegister = i.Plan.ToRegister()
+	p.Unchanged = i.Plan.Unchanged
+	p.BookOnly = i.BookOnly
+	p.Gone = site.FirstOf(i.Plan.Gone, listedMax)
+	p.Left = site.FirstOf(i.Plan.Left, listedMax)
+	var changes []importer.Change
+	for _, c := range i.Plan.Changes() {
+		if c.Decision != importer.Another {
+			changes = append(changes, *c)
+		}
+	}
+	p.Changes = site.FirstOf(changes, listedMax)
+	p.Updates = map[importer.Update]string{}
+	for _, update := range importer.Updates {
+		if question := i.UpdateQuestion(update); question != "" {
+			p.Updates[update] = question
+		}
+	}
+}

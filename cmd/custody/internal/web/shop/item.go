@@ -1,0 +1,235 @@
+package shop
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html/template"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// itemPage is the page of one stone or piece.
+type itemPage struct {
+	*dealer.Line
+	Facts, Notes look.Facts
+
+	// These come from the verified record. Without one, Missing says why.
+	Heading                      string
+	Origin                       string
+	Chains                       []string
+	Evidence, Holders, Documents look.Facts
+	Work                         look.Facts
+	Missing                      string
+	MayVoid                      bool // the rules still allow taking the registration back
+}
+
+func (v *visit) line(text string) (*dealer.Line, error) {
+	id, err := ledger.ParseItemID(text)
+	if err != nil {
+		return nil, site.ErrNoPage
+	}
+	l, err := v.Dealer.Item(id)
+	if err != nil {
+		return nil, err
+	}
+	return l, v.Dealer.MarkWaitingSales(l)
+}
+
+func (v *visit) showItem() error {
+	v.Sync(site.PagePatience)
+	l, err := v.line(v.R.PathValue("item"))
+	if err != nil {
+		return err
+	}
+	if err := v.Dealer.Describe(l); err != nil {
+		return err
+	}
+	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
+	switch g, err := v.graph(v.R.Context(), l.ID); {
+	case err == nil:
+		if err := v.Dealer.AddRecord(l, g.Subjects[0]); err != nil {
+			return err
+		}
+		p.addRecord(g, telling.Names{Parties: v.Dealer.Contacts(), Graph: g, InWords: true}, v.Dealer.Locale())
+		item := g.Subjects[0]
+		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
+		p.MayVoid = registered && !item.Offered && item.Registrant == v.Dealer.Party && len(item.Title) == 1
+	case v.CopyState().LoggedOut:
+		p.Missing = "Unlock your key to see its history."
+	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
+		p.Missing = "Only its owner can see its history and print its printouts."
+	case dealer.IsUnavailable(err):
+		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
+	default:
+		err = v.Dealer.ExplainLoss(l.ID, err)
+		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
+			p.Missing = "Its history could not be verified. " + p.Missing
+		}
+	}
+	return v.Render("item", l.Title(), p)
+}
+
+// describe gives what the book's copy says, which for discreet goods is more than the ledger does.
+func describe(l *dealer.Line) (facts look.Facts) {
+	for _, fact := range format.Facts {
+		switch {
+		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
+		case fact.Name == "treatment":
+			facts.Add("Treatment", l.Treatments)
+		default:
+			facts.Add(telling.Capital(fact.Name), fact.Of(l.Goods))
+		}
+	}
+	return facts
+}
+
+func notes(l *dealer.Line) (facts look.Facts) {
+	var details map[string]string
+	_ = json.Unmarshal([]byte(l.Details), &details) // most items have none
+	for _, key := range slices.Sorted(maps.Keys(details)) {
+		facts.Add(telling.Capital(key), details[key])
+	}
+	facts.Add("Customer", l.Customer)
+	return facts
+}
+
+func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale format.Locale) {
+	item := g.Subjects[0]
+	if item.Description != nil || p.Goods.GetDescription() == nil {
+		p.Facts = certificate.Facts(item)
+	}
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
+		p.Heading = telling.Name(item, p.Name)
+		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
+	}
+	p.Origin = telling.OriginOf(p.Summary.Summary)
+	p.Chains = format.Chains(p.Summary.Summary)
+	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
+		var claims []string
+		for _, c := range item.Claims {
+			if c.Level == level && !c.Disputed {
+				claims = append(claims, vocabulary.Word(c.Claim))
+			}
+		}
+		p.Evidence.Add(telling.Capital(telling.Level(level)), telling.Capital(telling.List(claims, "and")))
+	}
+	for _, span := range slices.Backward(g.Holders(item)) {
+		text := telling.Capital(names.Holder(span.Custody))
+		if last := len(span.Terms) - 1; last >= 0 {
+			text += fmt.Sprintf(" (%s from %s)", vocabulary.Word(span.Terms[last].Mode), names.Party(span.Terms[last].From))
+		} else if _, made := span.From.Body.(*custodyv1.Transform); made && p.Heading != "" {
+			text += " (the piece's record begins)"
+		} else if span.From == item.MadeBy {
+			text += " (" + telling.Event(span.From) + ")"
+		}
+		p.Holders.Add(locale.DayOf(span.From.RecordedAt), text)
+	}
+	for _, e := range slices.Backward(item.Events) {
+		if body, ok := e.Body.(*custodyv1.Transform); ok && body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == item {
+			p.Work.Add(locale.DayOf(e.RecordedAt), telling.Capital(telling.Event(e)))
+		}
+	}
+	if made, ok := item.MadeBy.Body.(*custodyv1.ItemRegister); ok && len(made.EarlierItem) > 0 {
+		p.Holders.Add("Before", "Not known. It was traded in as the goods of an earlier record, "+ledger.ItemID(made.EarlierItem).String()+
+			". Nobody has checked that they are the same.")
+	}
+	for _, a := range item.Papers() {
+		issuer := cmp.Or(a.Attest.Issuer, "an issuer that is not named")
+		if a.Attest.Own {
+			issuer = names.Party(a.Party)
+		}
+		text := words.Join(" ", vocabulary.Word(a.Attest.Kind), a.Attest.Number, "of", issuer)
+		if a.Withdrawn != nil {
+			text += ", withdrawn: " + vocabulary.Word(a.Reason)
+		}
+		p.Documents.Add(locale.DayOf(a.RecordedAt), telling.Capital(text))
+	}
+}
+
+func pictureOf(l *dealer.Line) look.Picture {
+	if l.HasPicture {
+		return look.Picture{Photo: template.URL("photo/" + l.ID.String())}
+	}
+	g := l.Goods
+	return look.Drawn(rules.Matter{Material: g.GetMaterial(), Stage: g.GetStage(), Count: g.GetCount()}, g.GetDescription().GetShape(), l.Name)
+}
+
+func (v *visit) sendPhoto() error {
+	l, err := v.line(v.R.PathValue("item"))
+	if err != nil || !l.HasPicture {
+		return cmp.Or(err, site.ErrNoPage)
+	}
+	image, mediaType, err := v.Dealer.Files.Picture(l.ID)
+	if err != nil {
+		return err
+	}
+	v.W.Header().Set("Cache-Control", "private, no-cache")
+	v.W.Header().Set("ETag", fmt.Sprintf(`"%x"`, sha256.Sum256(image)))
+	return v.Send(mediaType, image)
+}
+
+// prevOf is the last event on an item that the page knows of. A form carries it, so that nobody
+// signs for terms that have changed since they were shown.
+func prevOf(l *dealer.Line) string { return hex.EncodeToString(l.View.GetPrev()) }
+
+// actionsFor gives the forms that fit an item, the likeliest first.
+func actionsFor(l *dealer.Line) (fitting []*form) {
+	var names string
+	switch outside := l.View.GetCustody().GetOutside(); {
+	case l.State == dealer.Waiting:
+		names = "receive decline"
+	case l.State == dealer.Sent:
+		names = "withdraw"
+	case summary.OfView(l.View).Has(summary.Lost, summary.Stolen) && (l.State != dealer.Gone || outside != nil):
+		names = "found"
+	case l.SaleWaits && l.State != dealer.Gone:
+		names = "pay cancel-sale"
+	case l.State == dealer.InRepair:
+		names = "hand-back"
+	case l.Repair: // a customer's piece is neither sold nor returned to a dealer
+	case l.State == dealer.Borrowed:
+		names = "return"
+		if l.OnMemo() {
+			names = "return sell-memo"
+		}
+	case l.State == dealer.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
+		names = "sell memo send void"
+	case l.State == dealer.InStock:
+		names = "sell memo send"
+	case l.State == dealer.Out && outside == nil:
+		names = "memo-sold"
+	case l.State == dealer.Out && outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE:
+		names = "come-back set-outside"
+	case l.State == dealer.Out:
+		names = "come-back sell"
+	case outside != nil:
+		names = "certificate pay repair take-back missing"
+	}
+	for name := range strings.FieldsSeq(names) {
+		fitting = append(fitting, formNamed(name))
+	}
+	return fitting
+}

@@ -1,0 +1,106 @@
+package shop
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+var (
+	pieceFields = []site.Field{
+		ownName,
+		{Name: "metal", Label: "Metal", Example: "gold 14k 3.9g", Required: true},
+		{Name: "mass", Label: "Total weight", Example: "4.1g"},
+		{Name: "stones", Label: "Stones, if it has any", Example: "diamond or sapphire"},
+		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "unknown", "natural", "laboratory-grown", "cultured", "imitation"}},
+		{Name: "pieces", Label: "How many stones", Type: "number"},
+		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
+		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
+	}
+	purchaseFields = []site.Field{number, price, photo, supplier, cost, invoice}
+)
+
+var jewelryForms = []*form{
+	{Name: "add-piece", Title: "Add jewelry", Button: "Continue", plan: planJewelry,
+		Note:   "Leave out what you do not know. " + keptForGood,
+		Fields: slices.Concat(pieceFields, []site.Field{acquired}, purchaseFields)},
+	{Name: "take-in-piece", Title: "Trade-in of jewelry", Button: "Continue", plan: planJewelry,
+		Note:   "The new record refers to the certificate's, and takes no origin over from it. " + soldYourself,
+		Fields: slices.Concat([]site.Field{earlierRecord}, pieceFields, purchaseFields)},
+}
+
+func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	word := func(key, value string) string { return words.After(key+"=", strings.Join(strings.Fields(value), "")) }
+	bill := []string{t.Values["metal"]}
+	if _, err := stocklist.ParseBill("metal", bill); err != nil {
+		return nil, err
+	}
+	switch stones := strings.ToLower(t.Values["stones"]); {
+	case stones == "" && t.Values["nature"]+t.Values["pieces"]+t.Values["carat"] != "":
+		return nil, fault.New(fault.Missing, "stones", "say which stones these are")
+	case stones != "" && t.Values["nature"] == "":
+		return nil, fault.New(fault.Missing, "nature", "say whether they are natural, or choose unknown")
+	case stones != "":
+		material := "material=gem species=" + strings.Join(strings.Fields(stones), "_")
+		if kind := strings.TrimSuffix(stones, "s"); kind == "diamond" || kind == "pearl" {
+			material = "material=" + kind
+		}
+		carats := strings.TrimSuffix(t.Values["carat"], "ct")
+		if carats != "" {
+			carats += "ct"
+		}
+		line := words.Join(" ", material, word("nature", t.Values["nature"]), word("count", cmp.Or(t.Values["pieces"], "unknown")), word("mass", carats))
+		if material != "material=pearl" {
+			line += " stage=polished"
+		}
+		if _, err := stocklist.ParseBill("stones", []string{line}); err != nil {
+			return nil, err
+		}
+		bill = append(bill, line)
+	}
+	if gross := site.Parsed(t, "mass", stocklist.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
+		if err := weighMetal(bill, gross.Micrograms, word("mass", t.Values["mass"])); err != nil {
+			return nil, err
+		}
+	}
+	r, err := dealer.ParseRegistration(stocklist.Fields{
+		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": cmp.Or(t.Values["acquired"], "trade-in"),
+		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
+	}, bill...)
+	plan, err := t.planGoods(r, err)
+	if err == nil {
+		plan.Warnings = append(plan.Warnings, permanent)
+	}
+	return plan, err
+}
+
+// weighMetal gives the metal, which is the first line of a complete bill, the weight of the piece less its stones,
+// as an import does. It changes nothing if the metal has a weight, or a stone has none.
+func weighMetal(bill []string, gross uint64, typed string) error {
+	lines, err := stocklist.ParseBill("metal", bill)
+	if err != nil {
+		return err
+	}
+	stones := stocklist.BillMass(lines[1:])
+	switch {
+	case lines[0].Mass != nil || stones == nil:
+		return nil
+	case stones.Micrograms >= gross:
+		return fault.New(fault.Invalid, "mass", "the stones alone weigh that much; check the weights and their units")
+	case stones.Micrograms > 0:
+		rest := gross - stones.Micrograms
+		typed = fmt.Sprintf("mass=%d.%06dg basis=calculated", rest/1e6, rest%1e6)
+	}
+	weighed := bill[0] + " " + typed
+	if _, err := stocklist.ParseBill("metal", []string{weighed}); err == nil { // else the metal cannot have a weight
+		bill[0] = weighed
+	}
+	return nil
+}

@@ -1,0 +1,152 @@
+package shop
+
+import (
+	"cmp"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+)
+
+// work is the shop's part of a job.
+type work struct {
+	server *server
+	subject
+	outcome // only the job's goroutine uses it until the job has ended
+}
+
+// outcome is what a job ends with, beside its site.Outcome.
+type outcome struct {
+	Unprinted  []dealer.Unprinted
+	Link       string
+	Paper      []byte
+	Bundle     []byte // proves Paper
+	Advisories []byte // travel beside Bundle
+	Imported   *importResult
+	Request    *dealer.Inquiry
+	Orders     *ordersView
+
+	Invitation *computerInvitation
+
+	Shipment    string // the id of the one that the job was about
+	ToSuppliers bool   // that page is the likely next step
+	ToScreening bool
+	ToBackup    bool
+
+	item ledger.ItemID // that the job made
+}
+
+// prompt is the detail of a site.Prompt. One of the fields after Error is set.
+type prompt struct {
+	Error string // about the last answer
+
+	Choice   *choice
+	Question *stocklist.Question
+	Doubt    *importer.Change
+	Preview  *importPreview
+	Answer   *answerReview
+	Orders   *ordersView
+	Shipment *dealer.ShipmentPlan
+}
+
+// choice asks whether to go on despite warnings.
+type choice struct {
+	Question string
+	Warnings []dealer.Warning
+	ToDealer bool // a sale to a dealer may be what was meant
+}
+
+func (v *visit) startJob() error {
+	if err := v.ParseForm(); err != nil {
+		return err
+	}
+	f, err := v.blank(v.R.PathValue("form"), v.R.PostFormValue("item"))
+	if err != nil {
+		return err
+	}
+	upload, err := v.ReadForm(&f.Filled)
+	if err == nil && f.form.complete != nil {
+		err = f.form.complete(v, &f)
+	}
+	if err != nil {
+		return err
+	}
+	return v.StartJob(f.Filled, upload, &work{server: v.server, subject: f.subject})
+}
+
+// subjectOf tells a job from others of its kind.
+func subjectOf(j *site.Job) string {
+	if l := j.Work.(*work).Line; l != nil {
+		return l.Title()
+	}
+	return cmp.Or(j.Values["list"], j.Values["file"], j.Values["stock"], j.Values["name"], j.Values["to"], j.Values["metal"])
+}
+
+// outcomeOf returns zero until the job has ended.
+func outcomeOf(j *site.Job) outcome {
+	if p, _ := j.Progress(); !p.Ended {
+		return outcome{}
+	}
+	return j.Work.(*work).outcome
+}
+
+// jobPage is a job as it stands.
+type jobPage struct {
+	site.JobPage
+	outcome
+	Form filled // with the item as it is now
+}
+
+func (v *visit) showJob() error {
+	j, err := v.Job()
+	if err != nil {
+		return err
+	}
+	w := j.Work.(*work)
+	p := jobPage{JobPage: v.FollowJob(j)}
+	p.Form = filled{p.JobPage.Form, w.subject}
+	if p.Ended {
+		p.outcome = w.outcome
+	}
+	if p.Ended && w.Line != nil {
+		now, _ := v.Dealer.Item(w.Line.ID) // one that was declined has left the book
+		p.Form.Line = cmp.Or(now, w.Line)
+	}
+	if p.item != (ledger.ItemID{}) {
+		p.Form.Line, _ = v.Dealer.Item(p.item) // nil until a sync has found it
+	}
+	if p.Reopen != "" {
+		p.Form.Form = formNamed(p.Reopen).shown()
+	}
+	return v.Render("job", p.Form.Title, p)
+}
+
+func (v *visit) sendPaper() error {
+	j, err := v.Job()
+	if err != nil {
+		return err
+	}
+	if p := outcomeOf(j); p.Paper != nil {
+		return v.Send("text/html; charset=utf-8", p.Paper)
+	}
+	return site.ErrNoPage
+}
+
+func (v *visit) sendBundle() error {
+	j, err := v.Job()
+	if err != nil {
+		return err
+	}
+	p := outcomeOf(j)
+	name, file := "proof.custody", p.Bundle
+	if v.R.URL.Query().Has("advisories") {
+		name, file = "proof"+advisory.Extension, p.Advisories
+	}
+	if file == nil {
+		return site.ErrNoPage
+	}
+	return v.Download(name, "application/octet-stream", file)
+}

@@ -1,0 +1,69 @@
+package shop
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Versions has the topics change with the book, and with the minute because goods become late.
+func (s *server) Versions() (topics, rest string, err error) {
+	version, err := s.Dealer.Storage.Version()
+	rest = fmt.Sprint(s.chart.state().version(), s.backup.Read())
+	return fmt.Sprint(version, s.drafts.topics(), s.Dealer.Now().Truncate(time.Minute).Unix()), rest, err
+}
+
+func (s *server) Topics() (map[string]site.Topic, error) {
+	topics, err := readTopics(s.Dealer)
+	if err == nil {
+		maps.Copy(topics, s.drafts.topics())
+	}
+	return topics, err
+}
+
+func readTopics(shop *dealer.Service) (map[string]site.Topic, error) {
+	notices, err := shop.Inbox()
+	if err != nil {
+		return nil, err
+	}
+	var d day
+	loose, err := d.groupShipments(shop, notices)
+	answers, answersErr := shop.ShipmentNotices()
+	rulings, rulingsErr := shop.RulingNotices()
+	topics := map[string]site.Topic{}
+	for _, text := range slices.Concat(rulings, answers) {
+		topics[text] = site.Topic{Came: text}
+	}
+	for _, sh := range d.Shipments {
+		title := telling.Capital(sh.Title())
+		switch open := len(sh.In(dealer.LineOpen)); {
+		case sh.WaitsForAnswer():
+			topics[sh.ID] = site.Topic{Waits: true, Came: title + " waits for your answer."}
+		case !sh.Incoming && open > 0:
+			topics[fmt.Sprint(sh.ID, " ", open)] = site.Topic{Went: title + " has an answer, or was withdrawn."}
+		}
+	}
+	for _, n := range loose {
+		what := cmp.Or(n.Stock, telling.Capital(n.What()))
+		switch n.Kind {
+		case dealer.Waiting:
+			topics[fmt.Sprint(n.ID, n.Offer)] = site.Topic{Waits: true, Came: telling.Capital(n.What()) + " waits for your answer."}
+		case dealer.Contested, dealer.ToCall, dealer.Remarked, dealer.Late:
+			topics[n.ID.String()+n.NewsKey()] = site.Topic{Waits: n.Kind != dealer.Remarked, Came: site.Sentence(what + ": " + n.Text)}
+		case dealer.Sent:
+			t := site.Topic{Went: what + " no longer waits for an answer."}
+			if slices.ContainsFunc(n.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetDeclined) {
+				t = site.Topic{Waits: true, Came: site.Sentence(what + ": " + n.Status)}
+			}
+			topics[n.ID.String()] = t
+		}
+	}
+	return topics, cmp.Or(err, answersErr, rulingsErr)
+}

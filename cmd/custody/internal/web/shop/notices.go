@@ -1,0 +1,29 @@
+package shop
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+var noticeForms = []*form{{
+	Name: "notices", Title: "E-mail notices", Button: "Save", run: saveNotices, complete: fillNotices,
+	Note: "Your association sends an e-mail when goods wait for you, at most one an hour. It names no goods and no business. " +
+		"Leave the address empty to stop.",
+	Fields: []site.Field{{Name: "address", Label: "Your e-mail address", Type: "email", Wide: true}},
+}}
+
+func fillNotices(v *visit, f *filled) error {
+	state, err := v.Dealer.Mail.Notices(v.R.Context())
+	f.Values["address"] = state.Address
+	if err == nil && !state.Offered {
+		f.Problem.Text = "Your association sends no e-mail notices. Ask it if you want them."
+	}
+	return err
+}
+
+func saveNotices(t *task) error {
+	address := t.Values["address"]
+	if t.Text = "You get no e-mail notices."; address != "" {
+		t.Text = "When goods wait for you, an e-mail goes to " + address + ". If no first message arrives there, check the address."
+	}
+	return t.Dealer.Mail.SetNoticeAddress(t.Ctx, address)
+}

@@ -1,0 +1,67 @@
+package shop
+
+import (
+	"crypto/sha256"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	permanent = dealer.Warning{Code: dealer.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
+	notSealed = dealer.Warning{Code: dealer.PartlyExposed, Message: "This cannot be kept discreet: every association can read its descriptions and numbers."}
+)
+
+func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
+	if len(t.Upload) == 0 {
+		return nil, fault.New(fault.Invalid, "file", "this file is empty")
+	}
+	sum := sha256.Sum256(t.Upload)
+	plan, err := t.Dealer.PlanDocument(t.Ctx, item, dealer.Document{
+		File:   new(t.file("file")),
+		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
+		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
+		Countries: t.Values["countries"], Producer: t.Values["producer"],
+		Kind:       site.Parsed(t, "kind", words.Parse[custodyv1.DocumentKind]),
+		IssuedMs:   site.Parsed(t, "issued", parse.DayStart),
+		ExpiresMs:  site.Parsed(t, "expires", parse.DayEnd),
+		Quantity:   site.Parsed(t, "quantity", stocklist.Portion),
+		Drawn:      site.Parsed(t, "drawn", stocklist.Portion),
+		Treatments: site.Parsed(t, "treatments", stocklist.Treatments),
+	})
+	if err == nil && t.Account.Discreet {
+		plan.Warnings = append(plan.Warnings, notSealed)
+	}
+	return plan, err
+}
+
+func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanBorder(t.Ctx, item, dealer.Crossing{
+		From: t.Values["from"], To: t.Values["to"], HSCode: dealer.DocumentNumber(t.Values["hs"]),
+		Certificate: site.Parsed(t, "certificate", t.kimberleyFiling),
+	})
+}
+
+// kimberleyFiling returns the event that filed the item's Kimberley certificate with a number.
+func (t *task) kimberleyFiling(number string) ([]byte, error) {
+	_, g, err := proof.UpstreamGraph(t.Ctx, t.Dealer.Client, t.Line.ID)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range slices.Backward(g.Subjects[0].Papers()) {
+		isKimberley := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
+		if isKimberley && a.Withdrawn == nil && a.Attest.Number == dealer.DocumentNumber(number) {
+			return a.ID[:], nil
+		}
+	}
+	return nil, errors.New("these goods have no Kimberley certificate with this number; add it as a document first")
+}

@@ -1,0 +1,109 @@
+package shop
+
+import (
+	"bytes"
+	"io"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+)
+
+func (t *task) print(write func(io.Writer) error) error {
+	var page bytes.Buffer
+	if err := write(&page); err != nil {
+		return err
+	}
+	t.Paper = page.Bytes()
+	return nil
+}
+
+// printItem prints a paper of the task's item, and shows its private concerns beside that.
+func (t *task) printItem(write func(io.Writer) error) (err error) {
+	if t.Unprinted, err = t.Dealer.PrivateConcerns(t.Ctx, dealer.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
+		return err
+	}
+	return t.print(write)
+}
+
+func (t *task) linkFor(days int) dealer.LinkTerms {
+	return dealer.LinkTerms{Until: t.Dealer.Now().AddDate(0, 0, days)}
+}
+
+func (t *task) notify(warnings []dealer.Warning) {
+	for _, w := range warnings {
+		t.Notices = append(t.Notices, site.Advised(w))
+	}
+}
+
+func printCertificate(t *task) error {
+	c, warnings, err := t.Dealer.Certificate(t.Ctx, dealer.CertificateRequest{
+		Item: t.Line.ID, Buyer: t.Values["to"], LinkTerms: t.linkFor(dealer.CertificateDays),
+	})
+	if err != nil {
+		return err
+	}
+	t.notify(warnings)
+	return t.printItem(c.HTML)
+}
+
+func printLabels(t *task) error {
+	r := dealer.LabelsRequest{Search: t.Values["search"], LinkTerms: t.linkFor(dealer.LabelDays)}
+	if t.Line != nil {
+		r.Items = []ledger.ItemID{t.Line.ID}
+	}
+	if err := t.Dealer.Sync(t.Ctx); err != nil {
+		return err
+	}
+	labels, concerns, err := t.Dealer.Labels(t.Ctx, r)
+	if err != nil {
+		return err
+	}
+	t.Unprinted = concerns
+	on, err := t.Dealer.Stationery("")
+	if err != nil {
+		return err
+	}
+	return t.print(func(w io.Writer) error { return certificate.LabelsOn(w, labels, on) })
+}
+
+func shareLink(t *task) error {
+	until, err := dealer.ParseDue(t.Values["until"])
+	if err != nil {
+		return fault.At("until", err)
+	}
+	link, err := t.Dealer.ShareLink(t.Ctx, t.Line.ID, dealer.LinkTerms{Until: until})
+	if err == nil {
+		t.Link = link.URL
+		t.Unprinted = link.Concerns
+		t.notify(link.Warnings)
+	}
+	return err
+}
+
+func printReport(t *task) error {
+	p, err := t.Dealer.Printout(t.Ctx, t.Line.ID)
+	if err != nil {
+		return err
+	}
+	t.Bundle = p.Bundle()
+	if t.Advisories, err = p.Advisories(); err != nil {
+		return err
+	}
+	return t.printItem(func(w io.Writer) error { return p.WriteReport(w, "", false) })
+}
+
+func printTradeForm(t *task) error {
+	p, err := t.Dealer.Printout(t.Ctx, t.Line.ID)
+	if err != nil {
+		return err
+	}
+	document, err := p.Form(dealer.FormRequest{Kind: paper.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
+	if err != nil {
+		return err
+	}
+	return t.printItem(document.HTML)
+}

@@ -1,0 +1,87 @@
+package shop
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+func routes() site.Routes[*visit] {
+	return site.Routes[*visit]{
+		"GET /{$}":                   (*visit).showDay,
+		"GET /stock":                 (*visit).showStock,
+		"GET /stock-take":            (*visit).showStockTake,
+		"POST /stock-take":           (*visit).changeStockTake,
+		"GET /stock-take/result":     (*visit).showStockTakeResult,
+		"GET /tags":                  (*visit).showTags,
+		"GET /tags/paper":            (*visit).sendTags,
+		"GET /shipping-line":         (*visit).sendShippingLine,
+		"GET /scan.js":               (*visit).sendScanScript,
+		"GET /item/{item}":           (*visit).showItem,
+		"GET /photo/{item}":          (*visit).sendPhoto,
+		"GET /shipments":             (*visit).showShipments,
+		"GET /shipment/{id}":         (*visit).showShipment,
+		"GET /shipment/{id}/paper":   (*visit).sendShipmentPaper,
+		"GET /shipment/{id}/file":    (*visit).sendShipmentFile,
+		"GET /shipment/{id}/declare": (*visit).declareShipment,
+		"GET /sales":                 (*visit).showSales,
+		"GET /purchases":             (*visit).showPurchases,
+		"GET /declare":               (*visit).showDeclaration,
+		"POST /declare":              (*visit).showDeclaration,
+		"GET /declare/{id}/{file}":   (*visit).sendDeclaration,
+		"GET /suppliers":             (*visit).showSuppliers,
+		"GET /screening":             (*visit).showScreening,
+		"GET /bought":                (*visit).showBought,
+		"GET /file/{sum}":            (*visit).sendKeptFile,
+		"GET /ask/{job}/{kind}":      (*visit).sendRequest,
+		"GET /backup":                (*visit).showBackup,
+		"GET /computers":             (*visit).showComputers,
+		"GET /computers/{job}":       (*visit).sendComputerInvitation,
+		"GET /card":                  (*visit).showCard,
+		"GET /phone":                 (*visit).ShowPhoneCode,
+		"GET /do/{form}":             (*visit).showForm,
+		"POST /do/{form}":            (*visit).startJob,
+		"GET /job/{job}":             (*visit).showJob,
+		"POST /job/{job}":            (*visit).AnswerJob,
+		"GET /job/{job}/paper":       (*visit).sendPaper,
+		"GET /job/{job}/proof":       (*visit).sendBundle,
+		"GET /job/{job}/file":        (*visit).SendDownload,
+		"GET /wait/{id}":             (*visit).showSlow,
+		"POST /wait/{id}":            (*visit).stopSlow,
+		"GET /news":                  (*visit).SendNews,
+		"GET /live.js":               (*visit).SendScript,
+		"GET /progress.js":           (*visit).SendScript,
+		"GET /page.js":               (*visit).SendScript,
+		"/":                          func(*visit) error { return site.ErrNoPage },
+	}
+}
+
+// Screens lists the routes, with one entry for each form.
+func Screens() []site.Screen {
+	all := site.ScreensOf(routes())
+	for _, f := range allForms() {
+		if !f.fromShipment && f.Button != site.LookAgain {
+			all = append(all, site.Screen{Pattern: "/do/" + f.Name, Form: f.Name, NeedsItem: f.scope != noItem, Prints: f.paper})
+		}
+	}
+	return all
+}
+
+// tabOf has the tab of the pages that are not its own, by the start of their path.
+var tabOf = map[string]string{"item": "stock", "stock-take": "stock", "tags": "stock", "shipment": "shipments", "bought": "suppliers"}
+
+// Tabs returns the main navigation, in the order of a shop's work.
+func (v *visit) Tabs() site.Navigation {
+	tabs := site.Navigation{
+		{Address: ".", Text: "Today"}, {Address: "stock", Text: "Stock"}, {Address: "shipments", Text: "Shipments"},
+		{Address: "sales", Text: "Sales"}, {Address: "purchases", Text: "Purchases", Folded: true},
+		{Address: "suppliers", Text: "Suppliers", Folded: true}, {Address: "screening", Text: "Screening", Folded: true},
+		{Address: "declare", Text: "Declaration", Folded: true},
+	}
+	return v.MarkTab(tabs, tabOf)
+}
+
+// IsLive reports whether the script keeps the page's content current.
+func (v *visit) IsLive() bool {
+	return slices.Contains([]string{"/", "/shipments", "/backup"}, v.R.URL.Path)
+}

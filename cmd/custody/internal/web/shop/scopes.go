@@ -1,0 +1,80 @@
+package shop
+
+import (
+	"bytes"
+	"context"
+	"html/template"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// formsByScope lists the forms that cannot be signed without a scope.
+var formsByScope = map[ledger.Scopes]string{
+	ledger.ScopeRegister: "register take-in take-in-metal add-piece take-in-piece import void correct downgrade take-back come-back set-outside",
+	ledger.ScopeReceive:  "receive decline answer-shipment repair take-back come-back set-outside",
+	ledger.ScopeHandOver: "sell memo send return to-setter border missing found hand-back",
+
+	ledger.ScopePassTitle:  "sell send memo-sold",
+	ledger.ScopeTransform:  "assemble rework take reweigh set-outside",
+	ledger.ScopeAttest:     "document returned answer use-standing",
+	ledger.ScopeAdminister: "invite-computer admit-computer remove-computer",
+}
+
+// checkForm fails if a key with the scopes cannot sign a form.
+func checkForm(has ledger.Scopes, name string) error {
+	var needed ledger.Scopes
+	for scope, names := range formsByScope {
+		if slices.Contains(strings.Fields(names), name) {
+			needed |= scope
+		}
+	}
+	if has == ledger.ScopeRead && !forReaders(name) {
+		needed = ledger.ScopesAll
+	}
+	return dealer.CheckScopes(has, needed)
+}
+
+// forReaders reports whether a read-only computer may use a form.
+func forReaders(name string) bool {
+	f := formNamed(name)
+	return f == nil || f.paper || f.effect == reads ||
+		slices.Contains([]string{"share", "origins", "lock", "unlock", "record-again", "dismiss-loss"}, name)
+}
+
+// scopeFuncs lets pages leave out what a key cannot sign.
+func scopeFuncs(has ledger.Scopes) template.FuncMap {
+	return template.FuncMap{
+		"may": func(name string) bool { return checkForm(has, name) == nil },
+		"actions": func(l *dealer.Line) []*form {
+			return slices.DeleteFunc(actionsFor(l), func(f *form) bool { return checkForm(has, f.Name) != nil })
+		},
+	}
+}
+
+func (s *server) scopes() ledger.Scopes { return ledger.Scopes(s.keyScopes.Load()) }
+
+// learnScopes asks a node what this computer's key may sign, which never changes. Until one answers, all is offered.
+func (s *server) learnScopes(ctx context.Context) {
+	key, err := s.Account.KeyFile()
+	if err != nil || s.scopes() != 0 {
+		return
+	}
+	if s.Dealer.Mail != nil && s.Dealer.Mail.SavedScopes() == ledger.ScopeRead {
+		s.keyScopes.Store(uint32(ledger.ScopeRead))
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, site.NodePatience)
+	defer cancel()
+	own, _ := s.Dealer.Client.GetParty(ctx, s.Dealer.Party, client.Stale)
+	id := key.Public.ID()
+	for _, k := range own.GetParty().GetKeys() {
+		if bytes.Equal(k.KeyId, id[:]) {
+			s.keyScopes.Store(k.Scopes)
+		}
+	}
+}

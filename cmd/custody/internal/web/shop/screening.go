@@ -1,0 +1,162 @@
+package shop
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+var screeningForms = []*form{
+	{Name: "add-list", Title: "Load a sanctions list", Button: "Load it", run: addList,
+		Note: "Load OFAC's files sdn.csv and alt.csv one after the other. Its files cons_prim.csv and cons_alt.csv make a second list. " +
+			"The UN's XML file is read as it is. Any other list needs a column Name, or one name on each line. " +
+			"It replaces the list of the same name. " + ownBook,
+		Fields: []site.Field{
+			{Name: "file", Label: "The list", Type: "file", Required: true, Wide: true},
+			{Name: "date", Label: "Published on, if you know", Type: "date"},
+			{Name: "name", Label: "Its name, if you want to choose one", Example: "EU list"},
+		}},
+	{Name: "remove-list", Title: "Stop using a list", Button: "Stop using it", run: removeList,
+		Fields: []site.Field{{Name: "name", Label: "List", Type: "hidden", Required: true}}},
+	{Name: "rules", Title: "Choose screening rules", Button: "Save", run: chooseRules,
+		Note: "The built-in rules are examples, and no legal advice. " + ownBook,
+		Fields: []site.Field{
+			{Name: "rules", Label: "Built-in rules", Choices: append(append([]string{""}, dealer.BuiltInRules()...), dealer.NoRules), Wide: true},
+			{Name: "file", Label: "Or a rule file of your own", Type: "file", Wide: true},
+		}},
+	{Name: "decide", Title: "Decide on a name", Button: "Save", run: decideMatch,
+		Note: "It holds for this name and this entry, also in later editions of the list. " + ownBook,
+		Fields: []site.Field{
+			{Name: "name", Label: "Name", Type: "hidden", Required: true},
+			{Name: "entry", Type: "hidden", Required: true},
+			{Name: "finding", Label: "Your finding", Type: "hidden", Required: true},
+			{Name: "reason", Label: "How you know", Wide: true},
+		}},
+}
+
+// screeningPage has a Result only when that was asked for: a large stock takes a while.
+type screeningPage struct {
+	Rules   string
+	Lists   []dealer.ListSummary
+	IsSetUp bool
+	Result  *dealer.Screening
+	Matches []screen.Match
+	Note    string
+}
+
+func (v *visit) showScreening() error {
+	v.Sync(site.PagePatience)
+	with, err := v.Dealer.Screener(dealer.ScreenOptions{})
+	if err != nil {
+		return err
+	}
+	p := screeningPage{Rules: with.Policy.Name, IsSetUp: with.IsSetUp(), Note: with.Note()}
+	if p.Lists, err = v.Dealer.Lists(); err != nil {
+		return err
+	}
+	if v.R.FormValue("stock") == "" {
+		names, err := v.Dealer.PartnerNames()
+		if err != nil {
+			return err
+		}
+		p.Matches = with.Lists.CheckAll(names)
+		return v.Render("screening", "Screening", p)
+	}
+	return v.renderSlowly("screening", "Screening", func(ctx context.Context) (_ any, err error) {
+		if err := v.Dealer.Sync(ctx); err != nil {
+			return nil, err
+		}
+		if p.Result, err = v.Dealer.ScreenStock(ctx, with); err != nil {
+			return nil, err
+		}
+		p.Matches = p.Result.Matches
+		return p, nil
+	})
+}
+
+// offerScreening is the result for goods that are about to be received.
+type offerScreening struct {
+	*dealer.Screening
+	IsSetUp bool
+	Problem string
+}
+
+// offerTimeout keeps the form from waiting for nodes.
+const offerTimeout = 5 * time.Second
+
+// ScreenOffer returns nil unless the form receives goods.
+func (v *visit) ScreenOffer(f filled) *offerScreening {
+	if f.Name != "receive" || f.Line.State != dealer.Waiting {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(v.R.Context(), offerTimeout)
+	defer cancel()
+	o := &offerScreening{}
+	with, err := v.Dealer.Screener(dealer.ScreenOptions{})
+	if err == nil {
+		o.IsSetUp = with.IsSetUp()
+		o.Screening, err = v.Dealer.ScreenIncoming(ctx, with, f.Line.ID)
+	}
+	if err != nil {
+		o.Problem = v.Explain(err).String()
+	}
+	return o
+}
+
+func addList(t *task) error {
+	lists, _, err := sanctions.Read(sanctions.Source{
+		Files: []sanctions.File{{Name: t.Values["file"], Data: t.Upload}}, Name: t.Values["name"], Day: t.Values["date"],
+	}, t.Dealer.Now())
+	if err != nil {
+		return err
+	}
+	added, err := t.Dealer.AddLists(lists, func(d sanctions.Drop) error {
+		return t.confirm("Load it anyway?", dealer.Warning{Code: dealer.ListDropsNames, Message: telling.Capital(d.String()) +
+			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
+	})
+	if err != nil {
+		return err
+	}
+	t.Notices = append(t.Notices, added[0].Notes...)
+	return t.backToScreening("Loaded "+added[0].String()+".", nil)
+}
+
+func removeList(t *task) error {
+	return t.backToScreening("The list is no longer used.", t.Dealer.RemoveList(t.Values["name"]))
+}
+
+func chooseRules(t *task) error {
+	rules := dealer.Rules{Name: t.Values["rules"]}
+	if (rules.Name == "") == (t.Values["file"] == "") {
+		return fault.New(fault.Invalid, "rules", "choose built-in rules or a file: one of them")
+	}
+	if rules.Name == "" {
+		rules = dealer.Rules{Name: t.Values["file"], Text: strings.TrimPrefix(string(t.Upload), "\ufeff")}
+	}
+	return t.backToScreening("Your screening rules: "+rules.Name+".", t.Dealer.SetRules(rules))
+}
+
+func decideMatch(t *task) error {
+	matches, err := t.Dealer.Decide(dealer.MatchDecision{
+		Name: t.Values["name"], Entry: t.Values["entry"], Finding: dealer.Finding(t.Values["finding"]), Reason: t.Values["reason"],
+	})
+	if err != nil {
+		return err
+	}
+	return t.backToScreening(matches[0].Name+" "+matches[0].Text()+".", nil)
+}
+
+func (t *task) backToScreening(text string, err error) error {
+	if err == nil {
+		t.Text = text
+		t.ToScreening = true
+	}
+	return err
+}

@@ -1,0 +1,173 @@
+package shop
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const shipmentsMax = 50 // on one page, unless more are asked for
+
+func (v *visit) showShipments() error {
+	v.Sync(site.PagePatience)
+	limit, _ := strconv.Atoi(v.R.FormValue("latest"))
+	limit = max(limit, shipmentsMax)
+	all, err := v.Dealer.Shipments(limit + 1)
+	if err != nil {
+		return err
+	}
+	more := 0
+	if len(all) > limit {
+		all, more = all[:limit], 4*limit
+	}
+	return v.Render("shipments", "Shipments", map[string]any{"All": all, "More": more})
+}
+
+// shipmentPage is one shipment, with what the business can do about it.
+type shipmentPage struct {
+	*dealer.Shipment
+	Warnings []dealer.Warning
+	Problem  string // why origin and screening are missing
+	Reasons  site.Field
+}
+
+func (v *visit) showShipment() error {
+	v.Sync(site.PagePatience)
+	sh, err := v.Dealer.Shipment(v.R.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	p := &shipmentPage{Shipment: sh, Reasons: site.Field{Choices: words.All[custodyv1.DeclineReason]()}}
+	if p.IsToAnswer() {
+		ctx, cancel := context.WithTimeout(v.R.Context(), 3*site.NodePatience)
+		defer cancel()
+		if incoming, err := v.Dealer.Incoming(ctx, sh.ID); err != nil {
+			p.Problem = v.Explain(err).String()
+		} else {
+			p.Shipment, p.Warnings = incoming.Shipment, incoming.Warnings
+		}
+	}
+	return v.Render("shipment", telling.Capital(sh.Title()), p)
+}
+
+// IsToAnswer reports whether the shipment has lines to accept or decline.
+func (p *shipmentPage) IsToAnswer() bool { return p.Incoming && len(p.In(dealer.LineOpen)) > 0 }
+
+// Marks identify the warnings that the page shows.
+func (p *shipmentPage) Marks() []string { return warningMarks(p.Warnings) }
+
+// Tickable returns the lines that the page's form acts on.
+func (p *shipmentPage) Tickable() []*dealer.ShipmentLine {
+	switch {
+	case p.IsToAnswer():
+		return p.In(dealer.LineOpen)
+	case p.Incoming:
+		return p.In(dealer.LineHeld, dealer.LineKept)
+	case p.Kind == dealer.MemoShipment:
+		return p.In(dealer.LineHeld)
+	}
+	return nil
+}
+
+// shipmentRow is a line as the table shows it.
+type shipmentRow struct {
+	*dealer.ShipmentLine
+	Link         string // id of the item's page
+	Box, Checked bool
+}
+
+// Rows returns the lines, those to accept with a tick.
+func (p *shipmentPage) Rows() []shipmentRow {
+	rows, tickable := rowsOf(p.Shipment), p.Tickable()
+	for i := range rows {
+		rows[i].Box = slices.Contains(tickable, rows[i].ShipmentLine)
+		rows[i].Checked = rows[i].Box && p.IsToAnswer()
+	}
+	return rows
+}
+
+func rowsOf(sh *dealer.Shipment) []shipmentRow {
+	rows := make([]shipmentRow, len(sh.Lines))
+	for i, l := range sh.Lines {
+		rows[i] = shipmentRow{ShipmentLine: l, Link: cmp.Or(l.Received, l.Item).String()}
+	}
+	return rows
+}
+
+// Proposal says what the other side has done that waits for agreement, or "".
+func (p *shipmentPage) Proposal() string {
+	r := p.Proposed()
+	lines := func(count int, what string) string {
+		if count == 0 {
+			return ""
+		}
+		return what + " " + telling.Count(count, "line")
+	}
+	kept := "keeps"
+	if p.Incoming {
+		kept = "has invoiced"
+	}
+	return words.After(p.PartnerName+" ", words.Join(" and ", lines(len(r.Return), "sends back"), lines(len(r.Keep), kept)))
+}
+
+var lineStateWords = map[dealer.LineState]string{
+	dealer.LineOpen: "not answered yet", dealer.LineHeld: "not settled yet", dealer.LineKept: "kept, not invoiced yet",
+	dealer.LineInvoiced: "invoiced, not accepted yet", dealer.LineReturning: "on its way back", dealer.LineEnded: "lapsed",
+}
+
+// Standing is the line's state in a shop's words.
+func (r shipmentRow) Standing() string {
+	text := cmp.Or(lineStateWords[r.State], string(r.State))
+	if r.Short {
+		text += "; less arrived than was sent"
+	}
+	if r.SaleWaits {
+		text += "; sold to a customer"
+	}
+	return text
+}
+
+func (v *visit) sendShipmentPaper() error {
+	var page bytes.Buffer
+	if err := v.Dealer.PrintShipment(&page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
+		return err
+	}
+	return v.Send("text/html; charset=utf-8", page.Bytes())
+}
+
+func (v *visit) sendShipmentFile() error {
+	var file bytes.Buffer
+	if err := v.Dealer.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
+		return err
+	}
+	return v.Download(fmt.Sprintf("%.8s.custodymail", v.R.PathValue("id")), "application/octet-stream", file.Bytes())
+}
+
+func (v *visit) declareShipment() error {
+	items, _, err := v.Dealer.ShipmentItems(v.R.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	chosen := url.Values{}
+	for _, item := range items {
+		chosen.Add("item", item.String())
+	}
+	return v.Redirect("declare?" + chosen.Encode())
+}
+
+// IsSent is false for a line of a plan.
+func (r shipmentRow) IsSent() bool { return r.Offer != ledger.EventID{} }
+
+// WhoIsSeller explains a word of the lines' origins.
+func (*shipmentPage) WhoIsSeller() string { return telling.SellerNote }

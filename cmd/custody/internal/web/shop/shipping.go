@@ -1,0 +1,360 @@
+package shop
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	shipmentID  = site.Field{Name: "shipment", Type: "hidden", Required: true}
+	tickedLines = site.Field{Name: "line", Type: "lines", Long: true}
+	shipKinds   = []string{string(dealer.SaleShipment), string(dealer.MemoShipment), string(dealer.ServiceShipment), string(dealer.ReturnShipment)}
+	shipFields  = []site.Field{
+		{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
+		{Name: "number", Label: "Own number", Example: "INV-0042"},
+		{Name: "to", Label: "Dealer", Type: "party", Wide: true},
+		{Name: "until", Label: "Due back, for memo or service", Type: "date", Wide: true},
+	}
+)
+
+var shipmentForms = []*form{
+	{Name: "ship", Title: "Send to a dealer", Button: "Continue", run: sendShipment, complete: completeShipping,
+		Fields: slices.Concat(shipFields, []site.Field{tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true}})},
+	{Name: "ship-list", Title: "Send from a list", Button: "Continue", run: sendShipment,
+		Note:   "The list needs a column with your stock numbers. It may have columns for price, price per carat, and a part or quantity.",
+		Fields: slices.Concat([]site.Field{{Name: "list", Label: "The list, as CSV or Excel file", Type: "file", Required: true, Wide: true}}, shipFields)},
+	{Name: "open-shipment", Title: "Open a shipment file", Button: "Open it", run: importShipment,
+		Note:   "Prices and documents normally arrive by themselves. Use this if a dealer has sent them to you as a file.",
+		Fields: []site.Field{{Name: "file", Label: "The file", Type: "file", Required: true, Wide: true}}},
+	{Name: "answer-shipment", Title: "Receive goods", run: answerShipment, fromShipment: true,
+		Fields: []site.Field{
+			shipmentID, tickedLines, {Name: "seen", Type: "lines", Long: true}, {Name: "unpriced", Type: "hidden"},
+			{Name: "do", Label: "Answer", Type: "hidden"}, {Name: "reason", Choices: words.All[custodyv1.DeclineReason]()},
+		}},
+	{Name: "settle", Title: "Settle a memo", run: settleShipment, fromShipment: true,
+		Fields: []site.Field{shipmentID, tickedLines, {Name: "do", Label: "Action", Type: "hidden"}, {Name: "number", Label: "Number"}}},
+	{Name: "withdraw-shipment", Title: "Undo sending", run: withdrawShipment, fromShipment: true, Fields: []site.Field{shipmentID}},
+	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
+		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
+	{Name: "cancel-sale", Title: "Cancel the sale", Button: "Cancel it", run: cancelMemoSale, scope: anItem,
+		Note: "This changes nothing on the ledger. The sale's payments are removed. Unless the piece has another sale, it is on memo again, and its owner is told.",
+		Fields: []site.Field{
+			{Name: "waiting", Type: "hidden"}, {Name: "shown", Label: "Sold to", Type: "hidden"},
+			{Name: "sale", Label: "Buyer or invoice", Wide: true, OnRequest: true},
+		}},
+}
+
+// shippingRow is a line of the form that sends goods.
+type shippingRow struct {
+	*dealer.Line
+	Part, Rate string
+	Divisible  bool
+	Problem    string // with what was typed
+
+	request dealer.LineRequest
+}
+
+func newShippingRow(l *dealer.Line) shippingRow {
+	m := l.View.GetMatter()
+	return shippingRow{Line: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+}
+
+// sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
+func (v *visit) sendShippingLine() error {
+	v.Sync(site.PagePatience)
+	l, err := v.Dealer.Scanned(v.R.FormValue("code"))
+	if err == nil && (l.State == dealer.Gone || l.State == dealer.Sent || l.State == dealer.Waiting) {
+		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status)
+	}
+	if err != nil {
+		http.Error(v.W, look.Plain(site.Sentence(err.Error())), http.StatusUnprocessableEntity)
+		return nil
+	}
+	return look.Render(v.W, templates(v.Dealer.Locale()), "shipping-row", newShippingRow(l))
+}
+
+// read parses what was typed. An amount per carat without a currency takes the given one.
+func (row *shippingRow) read(isPriced bool, currency string, locale format.Locale) (err error) {
+	row.request.Item = row.ID
+	if row.Part != "" {
+		if row.request.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
+			return fmt.Errorf("the part: %w", err)
+		}
+	}
+	switch amount, perCarat := strings.CutSuffix(row.Rate, "/ct"); {
+	case row.Rate == row.Price.String() || !isPriced: // the service knows whether the asking price fits a part
+	case row.Rate == "":
+		return fmt.Errorf("enter a price; your asking price is %s", row.Price)
+	case perCarat && currency != "" && strings.Trim(amount, "0123456789., ") == "":
+		row.request.Price, err = money.Parse(amount + " " + currency + "/ct")
+	default:
+		if row.request.Price, err = money.ParseLike(row.Rate, row.Price); err != nil {
+			row.request.Price, err = money.Parse(site.WithOwnCurrency(locale, row.Rate))
+		}
+	}
+	return err
+}
+
+// onlyCurrency returns that of the rows' asking prices, or "" unless they have exactly one.
+func onlyCurrency(rows []shippingRow) (currency string) {
+	for _, row := range rows {
+		own := money.Stored(strings.TrimSuffix(row.Price.String(), stocklist.AsListed)).Currency()
+		if own == "" {
+			continue
+		}
+		if currency != "" && currency != own {
+			return ""
+		}
+		currency = own
+	}
+	return currency
+}
+
+// completeShipping gives the form a row for each item, with what was typed or else the asking price.
+func completeShipping(v *visit, f *filled) error {
+	if v.R.Method == http.MethodGet {
+		f.Values["line"] = strings.Join(v.R.URL.Query()["item"], "\n")
+	}
+	parts, prices := f.Lines("part"), f.Lines("price")
+	for i, text := range f.Lines("line") {
+		l, err := v.line(text)
+		if err != nil {
+			return err
+		}
+		row := newShippingRow(l)
+		if i < len(parts) {
+			row.Part = parts[i]
+		}
+		if i < len(prices) {
+			row.Rate = prices[i]
+		} else if v.R.Method == http.MethodPost { // a single empty field
+			row.Rate = ""
+		}
+		f.Shipping = append(f.Shipping, row)
+	}
+	if f.Values["kind"] == "" && len(f.Shipping) > 0 && f.Shipping[0].State == dealer.Borrowed {
+		f.Values["kind"] = string(dealer.ReturnShipment)
+	}
+	kind, currency := dealer.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
+	locale := v.Dealer.Locale()
+	for i := range f.Shipping {
+		if err := f.Shipping[i].read(kind == dealer.SaleShipment || kind == dealer.MemoShipment, currency, locale); err != nil {
+			f.Shipping[i].Problem = site.Sentence(err.Error())
+		}
+	}
+	return nil
+}
+
+func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
+	r = dealer.ShipmentRequest{
+		Kind: dealer.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
+		To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue),
+	}
+	if t.Values["list"] != "" {
+		typed, err := dealer.ReadLineList(t.Upload)
+		if err := cmp.Or(fault.At("list", err), t.Dealer.Sync(t.Ctx)); err != nil {
+			return r, err
+		}
+		r.Lines, err = t.Dealer.ResolveLines(t.Ctx, typed)
+		return r, cmp.Or(t.Invalid, fault.At("list", err))
+	}
+	if len(t.Shipping) == 0 {
+		return r, fault.New(fault.Missing, "", "no goods are chosen; scan them below, or tick them in your stock first")
+	}
+	var bad []string
+	for _, row := range t.Shipping {
+		if r.Lines = append(r.Lines, row.request); row.Problem != "" {
+			bad = append(bad, row.Label)
+		}
+	}
+	if len(bad) > 0 {
+		return r, fault.New(fault.Invalid, "", "correct %s below", words.Some(bad, 8, "and"))
+	}
+	return r, t.Invalid
+}
+
+// sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
+func sendShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
+		r, err := t.shipmentRequest()
+		if err != nil {
+			return nil, nil, err
+		}
+		shown, err := t.Dealer.PlanShipment(t.Ctx, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		review := *shown
+		review.Warnings = append(t.resubmission(), shown.Warnings...)
+		answer, err := t.ask(t.Ctx, prompt{Shipment: &review})
+		if answer.Get("choice") != "yes" {
+			return nil, nil, cmp.Or(err, site.ErrDeclined)
+		}
+		r.Number, r.Documents = shown.Number, map[string]bool{}
+		for _, l := range shown.Lines {
+			for _, f := range l.Files {
+				r.Documents[f.SHA256] = slices.Contains(answer["document"], f.SHA256)
+			}
+		}
+		plan, err := t.Dealer.PlanShipment(t.Ctx, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
+		if plan.Question != shown.Question {
+			unseen = append(unseen, dealer.Warning{Code: dealer.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
+		}
+		return plan, unseen, nil
+	})
+}
+
+// shipmentPlanner returns a plan, and the warnings that the person has yet to confirm.
+type shipmentPlanner func() (*dealer.ShipmentPlan, []dealer.Warning, error)
+
+// commitShipment executes what plan returns, and then shows the shipment.
+func (t *task) commitShipment(plan shipmentPlanner) error {
+	var unseen []dealer.Warning
+	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+		Key: t.requestKey(),
+		Plan: func() (*dealer.Batch, error) {
+			p, warnings, err := plan()
+			unseen = warnings
+			return dealer.OfShipment(p, err)
+		},
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, unseen...) },
+	})
+	t.Text = done.Text
+	t.Shipment = cmp.Or(done.Shipment, t.Values["shipment"])
+	return err
+}
+
+// warningMarks identify warnings in a form, so that those which the person has read are not asked again.
+func warningMarks(warnings []dealer.Warning) (marks []string) {
+	for _, w := range warnings {
+		marks = append(marks, fmt.Sprintf("%.8x", sha256.Sum256([]byte(w.Message))))
+	}
+	return marks
+}
+
+func unseenWarnings(warnings []dealer.Warning, seen []string) (unseen []dealer.Warning) {
+	for i, mark := range warningMarks(warnings) {
+		if !slices.Contains(seen, mark) {
+			unseen = append(unseen, warnings[i])
+		}
+	}
+	return unseen
+}
+
+func (t *task) ticked() (items []ledger.ItemID, err error) {
+	for _, text := range t.Lines("line") {
+		item, err := ledger.ParseItemID(text)
+		if err != nil {
+			return nil, site.ErrNoPage
+		}
+		items = append(items, item)
+	}
+	return items, nil
+}
+
+func answerShipment(t *task) error {
+	return t.commitShipment(func() (_ *dealer.ShipmentPlan, _ []dealer.Warning, err error) {
+		a := dealer.ShipmentAnswer{
+			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "", Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
+		}
+		if t.Values["do"] == "accept" {
+			if a.Accept, err = t.ticked(); len(a.Accept) == 0 {
+				return nil, nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is ticked; tick what you accept, or decline all"))
+			}
+		}
+		plan, err := t.Dealer.PlanAnswer(t.Ctx, a)
+		if err != nil {
+			return nil, nil, err
+		}
+		unseen := unseenWarnings(plan.Warnings, t.Lines("seen"))
+		if len(a.Accept) == 0 {
+			unseen = append(unseen, dealer.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
+		}
+		return plan, unseen, nil
+	})
+}
+
+func settleShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
+		sh, err := t.Dealer.Shipment(t.Values["shipment"])
+		ticked, tickedErr := t.ticked()
+		if err := cmp.Or(err, tickedErr); err != nil {
+			return nil, nil, err
+		}
+		r := dealer.Settlement{Shipment: sh.ID, Keep: ticked}
+		switch t.Values["do"] {
+		case "agree":
+			r = sh.Proposed()
+		case "return":
+			r.Keep, r.Return = nil, ticked
+		case "keep-and-return":
+			for _, l := range sh.In(dealer.LineHeld) {
+				if !slices.Contains(ticked, l.Received) {
+					r.Return = append(r.Return, l.Received)
+				}
+			}
+		}
+		r.Number = t.Values["number"]
+		plan, err := t.Dealer.PlanSettlement(t.Ctx, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		return plan, append(plan.Warnings, permanent), nil
+	})
+}
+
+func withdrawShipment(t *task) error {
+	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
+		plan, err := t.Dealer.PlanShipmentWithdrawal(t.Ctx, t.Values["shipment"])
+		if err != nil {
+			return nil, nil, err
+		}
+		return plan, []dealer.Warning{{Routine: true, Message: "You sign that the goods are with you."}}, nil
+	})
+}
+
+func importShipment(t *task) error {
+	sh, err := t.Dealer.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
+	if err == nil {
+		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
+	}
+	return err
+}
+
+func sellMemoGoods(t *task) error {
+	sale, err := t.sale()
+	if err := cmp.Or(t.Invalid, err); err != nil {
+		return err
+	}
+	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+		Plan:   func() (*dealer.Batch, error) { return dealer.OfShipment(t.Dealer.PlanMemoSale(t.Ctx, t.Line.ID, sale)) },
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, b.Warnings...) },
+	})
+	t.Text = done.Text
+	return err
+}
+
+func cancelMemoSale(t *task) (err error) {
+	t.Text, err = t.Dealer.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+	return err
+}

@@ -1,0 +1,194 @@
+package shop
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	tableRowsMax = 100
+	// selectionMax keeps the ids of a selection within the size of a request's header.
+	selectionMax = 1_000
+)
+
+// option is a choice of a filter.
+type option struct{ Value, Text string }
+
+var (
+	kindOptions = []option{
+		{"", "All goods"}, {string(dealer.Jewelry), "Jewelry"}, {string(dealer.LooseStones), "Loose stones and pearls"}, {string(dealer.Metal), "Metal and findings"},
+	}
+	stateOptions = []option{
+		{"", "Anywhere"}, {string(dealer.InStock), "In stock"}, {string(dealer.Out), "Out with others"}, {string(dealer.Borrowed), "Here on memo"},
+		{string(dealer.InRepair), "Here for repair"}, {string(dealer.Sent), "Sent, not answered"}, {string(dealer.Waiting), "Waiting for you"},
+		{string(dealer.Contested), "To check"}, {string(dealer.Gone), "Sold or gone"},
+	}
+)
+
+// stockPage is the stock as a table.
+type stockPage struct {
+	*dealer.Table
+	Parameters     url.Values // filters and order
+	Kinds, States  []option
+	Previous, Next string
+	First, Last    int      // the numbers of the rows shown
+	Claims         []string // what the ledger knows of a number that was searched for
+}
+
+// heading is the top of a column that sorts the table.
+type heading struct{ Text, Address, Order string }
+
+// Heading returns the top of a column. A second click reverses the order.
+func (p *stockPage) Heading(sort, text string) heading {
+	h := heading{Text: text}
+	next := maps.Clone(p.Parameters)
+	next.Set("sort", sort)
+	next.Del("down")
+	if p.Parameters.Get("sort") == sort {
+		if h.Order = "descending"; !p.Parameters.Has("down") {
+			h.Order = "ascending"
+			next.Set("down", "1")
+		}
+	}
+	h.Address = "stock?" + next.Encode()
+	return h
+}
+
+func (v *visit) showStock() error {
+	v.Sync(site.PagePatience)
+	q, parameters, err := tableQuery(v.R.URL.Query())
+	if err != nil {
+		return err
+	}
+	v.Search = q.Text
+	if action := v.R.FormValue("do"); action != "" {
+		return v.useSelection(action, q, parameters)
+	}
+	q.Limit = tableRowsMax
+	table, err := v.Dealer.Table(q)
+	if err != nil {
+		return err
+	}
+	p := &stockPage{Table: table, Parameters: parameters, Kinds: kindOptions, States: stateOptions, First: q.Offset + 1, Last: q.Offset + len(table.Rows)}
+	from := func(offset int) string { return "stock?" + parameters.Encode() + "&from=" + strconv.Itoa(offset) }
+	if q.Offset > 0 {
+		p.Previous = from(max(q.Offset-tableRowsMax, 0))
+	}
+	if p.Last < table.Count {
+		p.Next = from(p.Last)
+	}
+	if v.Search != "" && !slices.ContainsFunc(table.Rows, func(r dealer.TableRow) bool { return r.State != dealer.Gone }) {
+		p.Claims = v.claims(len(table.Rows) > 0)
+	}
+	return v.Render("stock", cmp.Or(v.Search, "Stock"), p)
+}
+
+// tableQuery reads an address. It also returns the parameters that filter and order the table.
+func tableQuery(all url.Values) (q dealer.TableQuery, parameters url.Values, err error) {
+	parameters = url.Values{}
+	for _, name := range []string{"q", "state", "kind", "supplier", "sort", "down"} {
+		if value := strings.TrimSpace(all.Get(name)); value != "" {
+			parameters.Set(name, value)
+		}
+	}
+	q = dealer.TableQuery{
+		Kind: dealer.GoodsKind(parameters.Get("kind")), Supplier: parameters.Get("supplier"),
+		Sort: parameters.Get("sort"), Descending: parameters.Has("down"),
+		Query: dealer.Query{Text: parameters.Get("q"), Past: parameters.Has("q"), State: dealer.State(parameters.Get("state"))},
+	}
+	switch q.State {
+	case dealer.Contested:
+		q.State, q.Contested = "", true
+	case dealer.ToCall:
+		q.State, q.Advised = dealer.Gone, true
+	case dealer.Remarked:
+		q.State, q.Advised, q.Past = "", true, true
+	}
+	offset, _ := strconv.ParseUint(all.Get("from"), 10, 30) // else from the start
+	q.Offset = int(offset)
+	for _, text := range all["item"] {
+		item, err := ledger.ParseItemID(text)
+		if err != nil {
+			return q, nil, site.ErrNoPage
+		}
+		q.Items = append(q.Items, item)
+	}
+	return q, parameters, nil
+}
+
+// useSelection acts on the ticked rows or, if none is ticked, on all that the filters leave.
+func (v *visit) useSelection(action string, q dealer.TableQuery, parameters url.Values) error {
+	isFile := tableTypes[action] != ""
+	isAll := q.Items == nil && !slices.ContainsFunc([]string{"q", "state", "kind", "supplier"}, parameters.Has)
+	switch {
+	case action == "declare" && isAll:
+		return v.Redirect("declare")
+	case !isFile && !slices.Contains([]string{"declare", "bought", "do/ship", "tags"}, action):
+		return site.ErrNoPage
+	}
+	q.Offset, q.Brief = 0, !isFile
+	table, err := v.Dealer.Table(q)
+	switch {
+	case err != nil:
+		return err
+	case isFile:
+		return v.sendStock(table, action)
+	case table.Count == 0:
+		return fault.New(fault.Missing, "", "no line is chosen; go back and change the filters")
+	case table.Count > selectionMax:
+		return fault.New(fault.Invalid, "", "%d lines are chosen, and a selection has at most %d; go back and narrow it", table.Count, selectionMax)
+	}
+	items := url.Values{}
+	for _, row := range table.Rows {
+		items.Add("item", row.ID.String())
+	}
+	return v.Redirect(action + "?" + items.Encode())
+}
+
+func (v *visit) sendStock(table *dealer.Table, as string) error {
+	lines := make([]*dealer.Line, len(table.Rows))
+	for i, row := range table.Rows {
+		lines[i] = row.Line
+	}
+	export, err := v.Dealer.Export(v.Dealer.Party, v.Dealer.Contacts(), lines, as == "xlsx")
+	var file bytes.Buffer
+	if err == nil {
+		err = export.Write(&file)
+	}
+	if err != nil {
+		return err
+	}
+	v.W.Header().Set("Content-Disposition", "attachment; filename=stock."+as)
+	return v.Send(tableTypes[as], file.Bytes())
+}
+
+// claims looks the search up as a report number of other businesses' goods.
+func (v *visit) claims(stolenOnly bool) (texts []string) {
+	unchecked := []string{"This was not compared with stolen goods. Try again later."}
+	ctx, cancel := context.WithTimeout(v.R.Context(), site.NodePatience)
+	defer cancel()
+	if v.CopyState().Problem != "" {
+		return unchecked
+	}
+	claims, err := v.Dealer.Claims(ctx, v.Search)
+	if err != nil {
+		return unchecked
+	}
+	for _, claim := range claims {
+		if claim.Stolen || !stolenOnly {
+			texts = append(texts, claim.Text)
+		}
+	}
+	return texts
+}

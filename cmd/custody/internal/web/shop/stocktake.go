@@ -1,0 +1,121 @@
+package shop
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+)
+
+const (
+	latestScansMax = 30
+	// scansPerRequestMax is also in scan.js.
+	scansPerRequestMax = 50
+	// countedLinesMax bounds each list of the result, unless all is asked for.
+	countedLinesMax = 100
+)
+
+// scanPage is the page on which the shelves are scanned.
+type scanPage struct {
+	Began   time.Time
+	Count   int
+	Latest  []dealer.Sighting
+	Problem string // with what was just entered
+}
+
+func (v *visit) readScans() (p scanPage, err error) {
+	var beganErr, countErr error
+	p.Began, beganErr = v.Dealer.Records.StockTakeBegan()
+	p.Count, countErr = v.Dealer.Records.ScansCount()
+	p.Latest, err = v.Dealer.Sightings(latestScansMax)
+	return p, cmp.Or(beganErr, countErr, err)
+}
+
+func (v *visit) showStockTake() error {
+	v.Sync(site.PagePatience)
+	return v.renderScans("")
+}
+
+func (v *visit) renderScans(problem string) error {
+	p, err := v.readScans()
+	if err != nil {
+		return err
+	}
+	p.Problem = problem
+	return v.Render("stock-take", "Stock-take", p)
+}
+
+// changeStockTake needs no confirmation from a phone, except to clear: it signs nothing, and changes no record.
+func (v *visit) changeStockTake() error {
+	if err := v.R.ParseForm(); err != nil {
+		return err
+	}
+	v.Sync(site.PagePatience)
+	form := v.R.PostForm
+	var err error
+	switch action := form.Get("do"); {
+	case action == "undo":
+		err = v.Dealer.UndoScan(form.Get("code"))
+	case action == "count":
+		err = v.Dealer.CountLot(form.Get("code"), form.Get("count"))
+	case action == "clear" && v.Phone:
+		err = fault.New(fault.Invalid, "", "a phone cannot delete the count; do it on the computer")
+	case action == "clear":
+		err = v.Dealer.ClearStockTake()
+	case len(form["code"]) > scansPerRequestMax:
+		return fault.New(fault.Invalid, "", "expected at most %d codes at once", scansPerRequestMax)
+	default:
+		_, err = v.Dealer.AddScans(form["code"]...)
+	}
+	switch {
+	case form.Has("fragment"):
+		p, readErr := v.readScans()
+		if err := cmp.Or(err, readErr); err != nil {
+			return err
+		}
+		return look.Render(v.W, templates(v.Dealer.Locale()), "latest-scans", p)
+	case err != nil:
+		return v.renderScans(v.Explain(err).String())
+	}
+	return v.Redirect("stock-take")
+}
+
+// countedList is a list of the result, as far as the page shows it.
+type countedList struct {
+	dealer.CountedList
+	site.Excerpt[dealer.CountedLine]
+}
+
+func (v *visit) showStockTakeResult() error {
+	v.Sync(site.PagePatience)
+	result, err := v.Dealer.StockTake()
+	if err != nil {
+		return err
+	}
+	if as := v.R.FormValue("as"); tableTypes[as] != "" {
+		table, err := result.Table(v.Dealer.Settings, as == "xlsx")
+		if err != nil {
+			return err
+		}
+		return v.Download("stock-take."+as, tableTypes[as], table)
+	}
+	var lists []countedList
+	for _, list := range result.Lists() {
+		limit := countedLinesMax
+		if v.R.FormValue("all") != "" {
+			limit = len(list.Lines)
+		}
+		if list.Name != "found" && len(list.Lines) > 0 {
+			lists = append(lists, countedList{list, site.FirstOf(list.Lines, limit)})
+		}
+	}
+	return v.Render("stock-take-result", "Result of the stock-take", map[string]any{"Result": result, "Lists": lists})
+}
+
+func (v *visit) sendScanScript() error {
+	script, err := assets.ReadFile("assets/scan.js")
+	return cmp.Or(err, v.Send("text/javascript", script))
+}

@@ -1,0 +1,217 @@
+package shop
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// unsuppliedMax bounds the goods without a supplier that can be ticked at once.
+const unsuppliedMax = 200
+
+var (
+	chosenSupplier = site.Field{Name: "supplier", Label: "Supplier", Type: "hidden", Required: true}
+	chosenMaterial = site.Field{Name: "material", Label: "Material", Type: "hidden", Required: true}
+)
+
+var supplierForms = []*form{
+	{Name: "bought", Title: "Supplier and invoice", Button: "Save", run: saveBought,
+		Note: "An empty field keeps its value. " + ownBook,
+		Fields: []site.Field{
+			{Name: "items", Type: "hidden", Required: true, Long: true}, {Name: "shown", Label: "Goods", Type: "hidden"},
+			supplier, invoice, {Name: "date", Label: "Bought on", Type: "date"},
+			{Name: "file", Label: "The invoice or another paper", Type: "file", Wide: true},
+		}},
+	{Name: "ask", Title: "Ask the supplier", Button: "Write the request", run: writeRequest,
+		Note:   "You get an e-mail to send yourself, with a workbook that lists only this supplier's goods. The supplier needs no account.",
+		Fields: []site.Field{chosenSupplier, {Name: "only", Type: "hidden"}, {Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true}}},
+	{Name: "returned", Title: "Import an answer", Button: "Look at it", run: importReturned,
+		Note:   "You see what changes before anything is signed.",
+		Fields: []site.Field{{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true}}},
+	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
+		Note: "Countries, mining company and refiner stay on the ledger for good. The supplier's name and the file stay in your own book.",
+		Fields: []site.Field{
+			{Name: "supplier", Label: "Supplier", Required: true}, {Name: "material", Label: "Material", Example: "gold", Required: true},
+			{Name: "source", Label: "Source", Choices: inquiry.Sources, Wide: true},
+			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada", Wide: true},
+			{Name: "producer", Label: "Mining company", Wide: true},
+			{Name: "refiner", Label: "Refiner, of a metal"}, {Name: "refiner-id", Label: "Its RMI id", Example: "CID000000"},
+			{Name: "invoice", Label: "Only for this invoice"}, {Name: "numbers", Label: "Only for these numbers", Example: "R-1, R-2"},
+			{Name: "standing", Label: "It also holds for later deliveries", Choices: []string{"false", "true"}, Wide: true},
+			{Name: "file", Label: "The supplier's letter or saved e-mail", Type: "file", Required: true, Wide: true},
+		}},
+	{Name: "use-standing", Title: "Use the standing answer", Button: "Look at it", run: useStanding,
+		Note: "You see what changes before anything is signed.", Fields: []site.Field{chosenSupplier}},
+	{Name: "end-standing", Title: "End the standing answer", Button: "End it", run: endStanding,
+		Note: "It is no longer proposed for later purchases. What is recorded stays.", Fields: []site.Field{chosenSupplier, chosenMaterial}},
+}
+
+// suppliersPage is what is unknown, and what the suppliers have sent.
+type suppliersPage struct {
+	Material   string // of the chart, if only that one is shown
+	Suppliers  []*dealer.SupplierGaps
+	Unsupplied site.Excerpt[unsuppliedItem]
+	Concerns   site.Excerpt[dealer.ConcernGroup]
+	Standing   []dealer.StandingAnswer
+	Files      site.Excerpt[book.KeptFile] // the latest first
+}
+
+type unsuppliedItem struct {
+	ID        ledger.ItemID
+	Stock     string
+	Materials []string
+}
+
+func (v *visit) showSuppliers() (err error) {
+	v.Sync(site.PagePatience)
+	p := suppliersPage{Material: v.R.FormValue("material")}
+	if p.Suppliers, err = v.Dealer.GapsIn("", p.Material); err != nil {
+		return err
+	}
+	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
+		p.Unsupplied = site.FirstOf(byItem(p.Suppliers[last].Gaps), unsuppliedMax)
+		p.Suppliers = p.Suppliers[:last]
+	}
+	if p.Standing, err = v.Dealer.StandingAnswers(); err != nil {
+		return err
+	}
+	concerns, err := v.Dealer.Questioned("")
+	if err != nil {
+		return err
+	}
+	p.Concerns = site.FirstOf(concerns, listedMax)
+	files, err := v.Dealer.Files.List(ledger.ItemID{})
+	if err != nil {
+		return err
+	}
+	slices.Reverse(files)
+	p.Files = site.FirstOf(files, purchasesMax)
+	return v.Render("suppliers", "Suppliers", p)
+}
+
+func byItem(gaps []*dealer.Material) (items []unsuppliedItem) {
+	for _, m := range gaps {
+		if len(items) == 0 || items[len(items)-1].ID != m.Item {
+			items = append(items, unsuppliedItem{ID: m.Item, Stock: m.Stock})
+		}
+		if last := &items[len(items)-1]; !slices.Contains(last.Materials, m.Name) {
+			last.Materials = append(last.Materials, m.Name)
+		}
+	}
+	return items
+}
+
+func (v *visit) showBought() error {
+	f, err := v.blank("bought", "")
+	if err != nil {
+		return err
+	}
+	ids := slices.Compact(slices.Sorted(slices.Values(v.R.URL.Query()["item"])))
+	if len(ids) == 0 {
+		return fault.New(fault.Missing, "", "no goods are ticked: go back, and tick those that you bought together")
+	}
+	var labels []string
+	for _, id := range ids {
+		item, err := ledger.ParseItemID(id)
+		if err != nil {
+			return site.ErrNoPage
+		}
+		line, err := v.Dealer.Item(item)
+		if err != nil {
+			return err
+		}
+		labels = append(labels, line.Label)
+	}
+	slices.Sort(labels)
+	f.Values["items"] = strings.Join(ids, " ")
+	f.Values["shown"] = words.Some(labels, 8, "and")
+	return v.Render("form", f.Title, f)
+}
+
+func saveBought(t *task) error {
+	var items []ledger.ItemID
+	for id := range strings.FieldsSeq(t.Values["items"]) {
+		item, err := ledger.ParseItemID(id)
+		if err != nil {
+			return site.ErrNoPage
+		}
+		items = append(items, item)
+	}
+	b := dealer.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
+	if f := t.file("file"); f.Name != "" {
+		b.Files = append(b.Files, f)
+	}
+	if err := t.Dealer.SetBought(items, b); err != nil {
+		return err
+	}
+	t.Text = "Noted for " + telling.Count(len(items), "item") + "."
+	t.ToSuppliers = true
+	t.proposeStanding()
+	return nil
+}
+
+func (t *task) file(field string) book.File { return book.File{Name: t.Values[field], Data: t.Upload} }
+
+func writeRequest(t *task) error {
+	if err := t.Dealer.Sync(t.Ctx); err != nil {
+		return err
+	}
+	gaps, err := t.Dealer.GapsOf(t.Values["supplier"])
+	if err != nil {
+		return err
+	}
+	if only := t.Values["only"]; only != "" {
+		some, err := t.server.Dealer.GapsIn(gaps.Supplier, only) // that service has the materials in memory
+		if len(some) == 0 {
+			return cmp.Or[error](err, fault.New(dealer.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
+		}
+		gaps = some[0]
+	}
+	request, err := t.Dealer.PlanInquiry(gaps, t.Values["to"])
+	if err != nil {
+		return err
+	}
+	if err := t.Dealer.KeepInquiries(request); err != nil {
+		return err
+	}
+	t.Text = "The request to " + request.Supplier + " is about " + telling.Count(request.Items, "item") + ". It is not sent yet."
+	t.Request = request
+	t.ToSuppliers = true
+	return nil
+}
+
+func (v *visit) sendRequest() error {
+	j, err := v.Job()
+	if err != nil {
+		return err
+	}
+	p := outcomeOf(j)
+	switch kind := v.R.PathValue("kind"); {
+	case p.Request != nil && kind == "eml":
+		return v.Download(p.Request.FileName+".eml", "message/rfc822", p.Request.Draft)
+	case p.Request != nil && kind == "xlsx":
+		return v.Download(p.Request.FileName+".xlsx", inquiry.WorkbookType, p.Request.Workbook)
+	}
+	return site.ErrNoPage
+}
+
+// sendKeptFile never lets the browser show the file: it came from outside.
+func (v *visit) sendKeptFile() error {
+	f, err := v.Dealer.Files.Get(v.R.PathValue("sum"))
+	switch {
+	case err != nil:
+		return err
+	case f.Name == "":
+		return site.ErrNoPage
+	}
+	return v.Download(f.Name, "application/octet-stream", f.Data)
+}

@@ -1,0 +1,135 @@
+package shop
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// task is the working state of a job. Only the job's goroutine uses it.
+type task struct {
+	*site.Task
+	*work
+}
+
+func (w *work) Do(shared *site.Task) {
+	t := &task{shared, w}
+	s := w.server
+	err := checkForm(s.scopes(), t.Name)
+	if err == nil {
+		err = t.Execute(t.perform)
+	}
+	t.Conclude(err)
+	if (err == nil || t.Problem.Pending) && t.RequestID != "" {
+		s.used.Store(t.RequestID, cmp.Or(t.Text, "It is not confirmed yet."))
+	}
+	if t.form.plan != nil && errors.Is(err, client.ErrUnreachable) && !t.Problem.Pending {
+		t.Problem.Next = "Nothing was recorded. " + t.Problem.Next
+	}
+	s.backUpSoon()
+	t.End()
+	_, _ = s.Dealer.Stock(dealer.Query{Limit: 1}) // reads a large stock into memory while the person reads the result
+}
+
+func (t *task) perform() error {
+	t.Dealer.Scopes = t.server.scopes()
+	if t.form.plan != nil {
+		return t.commit()
+	}
+	return t.form.run(t)
+}
+
+func (t *task) ask(ctx context.Context, p prompt) (url.Values, error) {
+	return t.Ask(ctx, site.Prompt{Error: p.Error, Detail: p})
+}
+
+func (t *task) requestKey() dealer.RequestKey { return dealer.RequestKey{ID: "page-" + t.ID} }
+
+// commit plans the form's request, has its warnings accepted, and signs it once.
+func (t *task) commit() error {
+	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm})
+	if err != nil {
+		return err
+	}
+	result := done.Results[0]
+	t.Text = result.Text
+	if made := result.Made(); made != nil {
+		t.item = made[0]
+	} else if t.Line == nil {
+		t.item = result.Item
+	}
+	if t.Line == nil || t.Name == "document" { // the item may have a new number
+		if warning := t.Dealer.TheftWarning(t.Ctx, result.Item); warning != "" {
+			t.Notices = append(t.Notices, site.Sentence(warning))
+		}
+	}
+	return nil
+}
+
+func (t *task) planForm() (*dealer.Batch, error) {
+	plan, err := t.form.plan(t, t.target())
+	return dealer.One(plan, cmp.Or(t.Invalid, err))
+}
+
+// confirmForm refuses goods that have changed since the form showed them, and asks about the warnings.
+func (t *task) confirmForm(b *dealer.Batch) error {
+	plan := b.Plans[0]
+	if seen := t.target().Prev; t.form.scope == itemSeen && plan.Line.View != nil && !bytes.Equal(plan.Line.View.Prev, seen[:]) {
+		return &client.Refused{Reason: ledger.StalePrev}
+	}
+	return t.confirm(plan.Question, append(t.resubmission(), b.Warnings...)...)
+}
+
+// resubmission warns if the form has made a record already: the person went back and changed a value.
+func (t *task) resubmission() []dealer.Warning {
+	if t.RequestID == "" {
+		return nil
+	}
+	for _, earlier := range t.server.Jobs.Where(func(j *site.Job) bool { return j.RequestID == t.RequestID }) {
+		if earlier == t.Job {
+			break
+		}
+		earlier.Await(t.Ctx, func(p site.Progress) bool { return p.Ended || p.Prompt != nil })
+	}
+	text, used := t.server.used.Load(t.RequestID)
+	if !used {
+		return nil
+	}
+	message := fmt.Sprintf("You have sent this form before. %s Going on makes a second record, and does not correct the first.", text)
+	return []dealer.Warning{{Code: dealer.RequestIDReused, Message: message}}
+}
+
+func (t *task) target() (target dealer.Target) {
+	if t.form.scope != noItem {
+		target.Item = t.Line.ID
+	}
+	if t.form.scope == itemSeen {
+		copy(target.Prev[:], t.Line.View.GetPrev())
+		target.Prev = cmp.Or(site.Parsed(t, "prev", ledger.ParseEventID), target.Prev)
+	}
+	return target
+}
+
+func (t *task) confirm(question string, warnings ...dealer.Warning) error {
+	if len(warnings) == 0 {
+		return nil
+	}
+	toDealer := slices.ContainsFunc(warnings, func(w dealer.Warning) bool { return w.Code == dealer.BuyerIsMember })
+	answer, err := t.ask(t.Ctx, prompt{Choice: &choice{question, warnings, toDealer}})
+	if answer.Get("choice") == "yes" {
+		return nil
+	}
+	if answer.Get("choice") == "dealer" && toDealer {
+		t.Reopen = "send"
+	}
+	return cmp.Or(err, site.ErrDeclined)
+}

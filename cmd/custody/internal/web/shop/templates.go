@@ -1,0 +1,38 @@
+package shop
+
+import (
+	"embed"
+	"html/template"
+	"maps"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+//go:embed assets
+var assets embed.FS
+
+var templateCache sync.Map // by locale and scopes
+
+// templates returns the pages with amounts and dates in the conventions of a country.
+func templates(l format.Locale) *template.Template { return templatesFor(l, 0) }
+
+// templatesFor also leaves out what a key with the scopes cannot sign.
+func templatesFor(l format.Locale, scopes ledger.Scopes) *template.Template {
+	key := [2]any{l, scopes}
+	t, ok := templateCache.Load(key)
+	if !ok {
+		t, _ = templateCache.LoadOrStore(key, parseTemplates(l, scopes))
+	}
+	return t.(*template.Template)
+}
+
+func parseTemplates(l format.Locale, scopes ledger.Scopes) *template.Template {
+	funcs := template.FuncMap{"picture": pictureOf, "prev": prevOf, "rows": rowsOf, "subject": subjectOf}
+	maps.Copy(funcs, scopeFuncs(scopes))
+	return site.ParseTemplates(l, funcs, assets)
+}
+
+func (s *server) Templates(l format.Locale) *template.Template { return templatesFor(l, s.scopes()) }

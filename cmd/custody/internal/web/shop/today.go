@@ -1,0 +1,147 @@
+package shop
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	noticesMax = 20 // of one section of the first page
+	linesMax   = 50 // of stock on the first page
+)
+
+// section is one part of the first page.
+type section struct {
+	Title   string
+	Filter  string // of the stock page that shows all of it
+	Count   int
+	Notices []dealer.Notice
+}
+
+// day is the first page: what must be answered, then what is due, and the stock last.
+type day struct {
+	Jobs       []*site.Job // that wait for an answer
+	Working    []*site.Job
+	Drafts     []*dealer.PostedDraft
+	Unsettled  []string
+	Unanswered []dealer.Unanswered
+	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
+	Single     map[ledger.ItemID]*dealer.Shipment // the others, by their item
+	Sections   []*section
+	Chart      chartState
+	Stock      *listing
+}
+
+func (v *visit) showDay() error {
+	d, err := v.readDay()
+	if err != nil {
+		return err
+	}
+	return v.Render("day", "Today", d)
+}
+
+func (v *visit) readDay() (d day, err error) {
+	v.Sync(site.PagePatience)
+	notices, err := v.Dealer.Inbox()
+	if err != nil {
+		return d, err
+	}
+	loose, err := d.groupShipments(v.Dealer, notices)
+	if err != nil {
+		return d, err
+	}
+	d.Jobs, d.Sections = v.Jobs.Asking(), sections(loose)
+	d.Working = v.Jobs.Working()
+	d.Drafts = v.drafts.waiting()
+	if d.Stock, err = v.list(); err != nil {
+		return d, err
+	}
+	if d.Unsettled, err = v.Dealer.Unsettled(); err != nil {
+		return d, err
+	}
+	if d.Unanswered, err = v.Dealer.Unanswered(); err != nil {
+		return d, err
+	}
+	err = v.updateChart()
+	d.Chart = v.chart.state()
+	return d, err
+}
+
+// groupShipments fills in the shipments, and returns the notices that none of them stands for.
+func (d *day) groupShipments(shop *dealer.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
+	open, err := shop.OpenShipments(notices)
+	grouped := map[ledger.ItemID]bool{}
+	d.Single = map[ledger.ItemID]*dealer.Shipment{}
+	for _, sh := range open {
+		if len(sh.Lines) == 1 && !(sh.WaitsForAnswer() && sh.Lines[0].State == dealer.LineKept) {
+			d.Single[cmp.Or(sh.Lines[0].Received, sh.Lines[0].Item)] = sh
+			continue
+		}
+		d.Shipments = append(d.Shipments, sh)
+		for _, l := range sh.Lines {
+			grouped[cmp.Or(l.Received, l.Item)] = l.State != dealer.LineDeclined
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(notices), func(n dealer.Notice) bool {
+		return grouped[n.ID] && slices.Contains([]dealer.Kind{dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed}, n.Kind)
+	}), err
+}
+
+// sections keeps the inbox's order, in which what is late comes before what is due.
+func sections(notices []dealer.Notice) []*section {
+	all := []*section{
+		{Title: "Waiting for you", Filter: string(dealer.Waiting)},
+		{Title: "Out with others", Filter: string(dealer.Out)},
+		{Title: "Please check", Filter: string(dealer.Contested)},
+		{Title: "Customers to call", Filter: string(dealer.ToCall)},
+		{Title: "Here on memo", Filter: string(dealer.Borrowed)},
+		{Title: "Here for repair", Filter: string(dealer.InRepair)},
+		{Title: "Sent, not answered", Filter: string(dealer.Sent)},
+		{Title: "For your information", Filter: string(dealer.Remarked)},
+	}
+	for _, n := range notices {
+		state := n.State
+		switch {
+		case n.Kind == dealer.Contested || n.Kind == dealer.ToCall || n.Kind == dealer.Remarked:
+			state = n.Kind
+		case state == dealer.InStock:
+			state = dealer.Contested
+		}
+		for _, s := range all {
+			if s.Filter != string(state) {
+				continue
+			}
+			if s.Count++; s.Count <= noticesMax {
+				s.Notices = append(s.Notices, n)
+			}
+		}
+	}
+	return all
+}
+
+// listing is the start of the stock.
+type listing struct {
+	*dealer.Stock
+	Next string // address of the whole table, if there is more
+}
+
+func (v *visit) list() (*listing, error) {
+	found, err := v.Dealer.Stock(dealer.Query{State: dealer.InStock, Limit: linesMax})
+	l := &listing{Stock: found}
+	if err == nil && found.Totals.Count > linesMax {
+		l.Next = "stock?state=" + string(dealer.InStock)
+	}
+	return l, err
+}
+
+func (v *visit) showCard() error {
+	card, err := v.Dealer.Card()
+	if err != nil {
+		return err
+	}
+	return v.Render("card", "My card", card)
+}

@@ -1,0 +1,118 @@
+package shop
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// planner fills a request from a form and plans it.
+type planner func(*task, dealer.Target) (*dealer.Plan, error)
+
+func planReceipt(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanReceipt(t.Ctx, item, dealer.Receipt{
+		Label: t.label(), Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
+	})
+}
+
+func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
+}
+
+func (t *task) sale() (dealer.Sale, error) {
+	sale := dealer.Sale{
+		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
+		Price:   site.Parsed(t, "price", t.parsePrice),
+		Day:     site.Parsed(t, "date", dealer.ParseDay),
+		Country: site.Parsed(t, "country", stocklist.CountryCode),
+		Count:   site.Parsed(t, "pieces", dealer.ParseCount),
+	}
+	payment := book.Payment{Means: t.Values["paid"], Amount: site.Parsed(t, "part", dealer.ParseAmount)}
+	if payment.Means != "" {
+		sale.Payments = []book.Payment{payment}
+	} else if !payment.Amount.IsZero() {
+		return sale, fault.New(fault.Missing, "paid", "say how that amount was paid")
+	}
+	return sale, nil
+}
+
+func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
+	sale, err := t.sale()
+	if err != nil {
+		return nil, err
+	}
+	p, err := t.Dealer.PlanSale(t.Ctx, item, sale)
+	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "part" {
+		invalid.Field = "pieces" // this form's "part" is of the payment
+	}
+	return p, err
+}
+
+// parsePrice reads a bare amount in the currency of the item's own price, if the form is about an item.
+func (t *task) parsePrice(text string) (money.Price, error) {
+	if t.Line == nil {
+		return money.Parse(text)
+	}
+	return money.ParseLike(text, t.Line.Price)
+}
+
+func planOffer(mode custodyv1.Mode) planner {
+	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+		return t.Dealer.PlanOffer(t.Ctx, item, dealer.Sending{
+			OfferTerms: client.OfferTerms{Mode: mode, To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue)},
+			Price:      site.Parsed(t, "price", t.parsePrice),
+			Invoice:    t.Values["invoice"],
+		})
+	}
+}
+
+func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanWithdrawal(t.Ctx, item)
+}
+
+func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
+}
+
+func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
+	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
+	return t.Dealer.PlanTakeBack(t.Ctx, item, t.takingIn())
+}
+
+func (t *task) takingIn() dealer.TakingIn {
+	return dealer.TakingIn{
+		Identity: site.Parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: site.Parsed(t, "mass", stocklist.Weighed),
+		Metal: site.Parsed(t, "metal", dealer.ParseCount),
+	}
+}
+
+func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return t.Dealer.PlanIncident(t.Ctx, item, site.Parsed(t, "what", dealer.ParseIncident))
+}
+
+func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
+	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
+	maps.Copy(fields, t.Values)
+	return t.planGoods(dealer.ParseRegistration(fields))
+}
+
+// planGoods adds the form's label and purchase to parsed goods, and plans their registration.
+func (t *task) planGoods(r dealer.Registration, err error) (*dealer.Plan, error) {
+	r.Label = t.label()
+	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: site.Parsed(t, "cost", money.Parse)}
+	r.Discreet = t.Account.Discreet
+	if err := cmp.Or(err, t.Invalid); err != nil { // planning uses up one of the day's questions
+		return nil, err
+	}
+	return t.Dealer.PlanRegistration(t.Ctx, r)
+}

@@ -1,0 +1,137 @@
+package site
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+const (
+	callAssociation = "Call your association."
+	checkTheStone   = "Check the stone against its report."
+)
+
+// NextSteps says what to do on the page after an error or warning.
+var NextSteps = map[fault.Code]string{
+	account.BadBook:    "If the file is damaged, restore it from your backup.",
+	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
+	account.OldRules:   "Leave that out, or ask your association for the new rules.",
+
+	enroll.JoinRefused:               "Call it. If it sends a new invitation, join with that.",
+	enroll.WrongCode:                 "Type the eight words that the first computer showed with this file.",
+	enroll.ComputerInvitationExpired: "Make a new one under Computers on the first computer.",
+	enroll.ComputerNotInvited:        "Computers shows who is in. You can make a new invitation there.",
+	enroll.LedgerNotFound:            "If it is copied right, ask your association for its node's address.",
+	enroll.RecoveryRefused:           "Check that recovery key and party id are from the same sheet. If they are, call your association: a restored ledger may have lost your admission, which it can record again.",
+	enroll.UnknownKeptKey:            "Check it under Computers on the other computer. The recovery is not finished, and no key was cancelled.",
+	enroll.KeyNotSaved:               "The new key could not be saved, so nothing has changed. Free some space and try again.",
+	enroll.KeyNotInstalled:           "The recovery is not finished, and no key was cancelled. Try again; that is always safe.",
+	enroll.KeysNotRevoked:            "The new key is saved, but old keys may still work. Try again; that is always safe.",
+
+	dealer.DuplicateNumber:  checkTheStone,
+	dealer.AllPiecesGo:      "To sell fewer, go back and say how many.",
+	dealer.PaymentMismatch:  "Check the amount.",
+	dealer.StolenNumber:     checkTheStone,
+	dealer.KeysToBeReplaced: "If that is wrong, you must object before that day. Call your association now.",
+
+	dealer.ItemPending:    "It is sent again by itself. Try again when Today no longer lists it.",
+	dealer.ItemChanged:    "Send the form again if you still want this.",
+	dealer.UnknownItem:    "Look for it with Find.",
+	dealer.MistypedItem:   "Use its stock number.",
+	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
+	dealer.NoSecret:       callAssociation,
+	dealer.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
+	dealer.NoSite:         callAssociation,
+	dealer.NoLetterhead:   "Enter them under Letterhead.",
+	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
+	dealer.LabelCount:     "Try other words.",
+
+	dealer.BookIncomplete: "To go on with the book as it is, choose Backup at the foot of this page.",
+	dealer.KeyRevived:     "Choose Backup at the foot of this page now, and record the removal again.",
+	dealer.KeyLost:        "Choose Backup at the foot of this page to record it again.",
+	dealer.AdmissionLost:  "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",
+	dealer.EntriesLost:    "Choose Backup at the foot of this page to record them again.",
+	dealer.LostInRecovery: "Choose Backup at the foot of this page to see your lost entries and record them again.",
+
+	dealer.NothingToDeclare: "Add your goods first.",
+	declaration.Ended:       "Leave it out, or declare what was made of it.",
+	declaration.TooLarge:    "Declare the goods in several parts.",
+
+	dealer.OfferEnded:     "Ask the sender to send it again.",
+	dealer.DueTooEarly:    "Choose a later day.",
+	dealer.DueTooLate:     "Choose an earlier day.",
+	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
+
+	dealer.WeightGained:   "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
+	dealer.NotPolishing:   "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
+	dealer.LossNeedsRules: "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
+	dealer.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
+
+	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
+	dealer.OthersItemMissing: "Call its owner, who can report it found.",
+	dealer.ItemWaiting:       "Look at the terms under Today, and answer there.",
+	dealer.ItemSent:          "Wait for the answer, or choose Undo sending on its page.",
+	dealer.ItemReleased:      "If it has come back, say so on its page.",
+	dealer.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
+	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
+	dealer.ItemInRepair:      "It belongs to your customer.",
+	dealer.RepairOut:         "It belongs to your customer. Ask for it back.",
+	dealer.ItemSet:           "Use the page of the piece instead.",
+	dealer.ItemInStock:       "It is in your stock.",
+	dealer.ItemGone:          "Today shows what you have.",
+
+	dealer.UnknownSupplier:  "Suppliers lists those that you have noted.",
+	dealer.UnknownInvoice:   "Purchases lists your invoices.",
+	dealer.NoGaps:           "Suppliers shows what is still unknown.",
+	dealer.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
+	dealer.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
+	dealer.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
+	dealer.NoStandingAnswer: "Ask the supplier about these goods.",
+	dealer.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
+	dealer.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
+	dealer.NotCompared:      "Enter the same answer again in a few minutes.",
+	dealer.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
+	dealer.SaysOwnName:      "The rest of the answer counts.",
+
+	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	dealer.GoodsNotScreened: "Screen the stock later, under Screening.",
+	dealer.NoLists:          "Load one under Screening.",
+	dealer.NoMatch:          "The list has changed. Look under Screening again.",
+
+	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
+	dealer.ListHasErrors:   "Correct the file and choose it again.",
+	dealer.ListUnclear:     "Choose the file again, and answer what is asked.",
+	dealer.StockChanged:    "Choose the file again to see what is left to do.",
+}
+
+// reasonTexts replaces the sentences that were written for the command line.
+var reasonTexts = map[ledger.Reason]string{
+	ledger.MissingScope:       "This computer may not sign that; ask the owner.",
+	ledger.DifferenceTooLarge: "Scales do not differ by so much.",
+	ledger.BadKey:             "The new key cannot be used. " + callAssociation,
+	ledger.MissingLegalName:   "The admission lacks the legal name. " + callAssociation,
+	ledger.UnknownRevokedKey:  "That is not a key of this business.",
+	ledger.ExpiryInvalid:      "The time for an answer does not fit. Check this computer's clock.",
+	ledger.MemoTermInvalid:    "Choose a due date in the next five years, and within your own term.",
+	ledger.StalePrev:          "Something happened to these goods after you last looked. Check how they stand now, and decide again.",
+	ledger.OwnGoods:           "These goods are your own, so there is nobody to return them to.",
+	ledger.UnknownOffer:       "This is no longer open. Today shows what is waiting.",
+	ledger.GoodsLeftInvalid:   "The dealer has the goods already.",
+	ledger.ItemOutside:        "The goods are with somebody outside the ledger. Whoever gave them out must take them back first.",
+	ledger.SetInPiece:         "This is set in a piece and moves with it. Use the page of the piece instead.",
+	ledger.ReceiverIsHolder:   "The dealer has the goods already. Choose Sold to them on their page.",
+	ledger.ProcessInvalid:     "These parts cannot be worked on in this way. Check what you named.",
+	ledger.NotIssuer:          "You may not issue such a document yourself. Enter who did.",
+	ledger.TwoBodiesRequired:  "Two associations decide this together. " + callAssociation,
+	ledger.ChangeInvalid:      "The change does not fit today's members. " + callAssociation,
+	ledger.ReferenceTaken:     "You have used this stock number before. Find those goods, or choose another number.",
+
+	client.ReasonOutcomeUnknown: "It is not confirmed yet. It is sent again by itself, and Today lists it until then. Do not enter it a second time.",
+	client.ReasonReadsClosed:    "Your key is locked. Unlock it under Today.",
+	client.ReasonLoginEnded:     "Your login has ended, or this computer's clock is wrong. Check the time and try again.",
+	client.ReasonRecorded:       "This is on the ledger already.",
+}

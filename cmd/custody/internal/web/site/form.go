@@ -1,0 +1,48 @@
+package site
+
+import (
+	"slices"
+	"strings"
+)
+
+// Form is what a form shows and accepts. Each page has a table that also says what its forms do.
+type Form struct {
+	Name, Title, Note, Button string
+	Fields                    []Field
+	Reads                     bool // it neither signs nor writes to the book, so a phone may submit it by itself
+	URLEncoded                bool // it can have more values than a multipart form may
+}
+
+// Field is an input, named as the service's errors name it.
+type Field struct {
+	Name, Label, Example string
+	Type                 string // of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests the address book
+	Choices              []string
+	Required, Wide       bool
+	Money                bool // Example is then a bare amount
+	OnRequest            bool // it is shown only once a problem asks for it
+	Verbatim             bool // its choices are names
+	Long                 bool // it holds the ids of a selection
+}
+
+func (f Field) bytesMax() int {
+	if f.Long {
+		return SelectionBytesMax
+	}
+	return ValueBytesMax
+}
+
+// Shown is how a choice reads.
+func (f Field) Shown(choice string) string {
+	if f.Verbatim {
+		return choice
+	}
+	return strings.NewReplacer("kimberley", "Kimberley", "g7", "G7", "mass", "weight",
+		"false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
+}
+
+func (f Form) isMoney(name string) bool {
+	return slices.ContainsFunc(f.Fields, func(field Field) bool { return field.Name == name && field.Money })
+}
+
+var LossID = Field{Name: "event", Type: "hidden", Required: true}

@@ -1,0 +1,113 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Problem is an error as the page shows it.
+type Problem struct {
+	Field      string
+	Text, Next string
+	Detail     string // the ledger's own words
+	Pending    bool   // the request may still be recorded
+}
+
+func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
+
+func (s *Server) Explain(err error) Problem {
+	p := s.Page.ProblemOf(err)
+	p.Text = s.Dealer.Named(p.Text)
+	p.Detail = s.Dealer.Named(p.Detail)
+	return p
+}
+
+func ProblemOf(err error) Problem {
+	switch {
+	case errors.Is(err, client.ErrTampered), errors.Is(err, client.ErrOtherHistory):
+		return Problem{Text: "A node's answer could not be verified.", Next: "Do not rely on it, and call your association."}
+	case errors.Is(err, client.ErrOutcomeUnknown):
+		return Problem{Text: ReasonText(client.ReasonOutcomeUnknown), Pending: true}
+	case errors.Is(err, errNoAnswer), errors.Is(err, context.Canceled):
+		return Problem{Text: Sentence(errNoAnswer.Error())}
+	case errors.Is(err, keyfile.ErrPassphrase):
+		return Problem{Text: "That is not the passphrase.", Next: "Try again. If you have forgotten it, you need your recovery sheet."}
+	case errors.Is(err, account.ErrForeignFile):
+		return Problem{Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings."}
+	case errors.Is(err, client.ErrUnreachable):
+		return Problem{
+			Text: "Your association cannot be reached.",
+			Next: "Check your internet connection and try again. If it stays so, call your association.",
+		}
+	case book.IsFull(err):
+		return Problem{Text: "The disk is full or failing.", Next: "Your book is as it was; free some space and try again."}
+	case book.IsBusy(err):
+		return Problem{Text: "Another program is using your book.", Next: "Close it and try again."}
+	}
+	typed, isTyped := errors.AsType[*fault.Error](err)
+	refused, isRefused := errors.AsType[*client.Refused](err)
+	_, isExplained := errors.AsType[*dealer.Refusal](err)
+	switch {
+	case isRefused && !isExplained:
+		return refusalProblem(refused)
+	case isTyped:
+		return Problem{Field: typed.Field, Text: Sentence(err.Error()), Next: NextSteps[typed.Code]}
+	}
+	return Problem{Text: Sentence(err.Error())}
+}
+
+// eventFields maps fields of events to those of forms, where the names differ.
+var eventFields = map[string]string{"hs_code": "hs", "reference": "stock", "additions": "add", "inputs": "parts"}
+
+func refusalProblem(refused *client.Refused) Problem {
+	p := Problem{Text: ReasonText(refused.Reason)}
+	if refused.Reason == ledger.UnknownParty {
+		p.Next = format.OtherLedger
+	}
+	if refused.EarlierSendUnknown {
+		p.Next = ReasonText(client.ReasonOutcomeUnknown)
+		p.Pending = true
+	}
+	if slices.Contains(ledger.Reasons, refused.Reason) {
+		p.Detail = words.InTradeUnits(refused.Message)
+	}
+	if path := SplitList(refused.Field, ".["); len(path) > 1 { // attest.claims[0].level
+		p.Field = cmp.Or(eventFields[path[1]], strings.TrimSuffix(path[1], "_ms"))
+	}
+	return p
+}
+
+func ReasonText(reason ledger.Reason) string {
+	return cmp.Or(reasonTexts[reason], words.Sentence(reason), "The ledger refused this. Call your association.")
+}
+
+// Advised returns a warning with its next step.
+func Advised(w dealer.Warning) string { return words.Join(" ", Sentence(w.Message), NextSteps[w.Code]) }
+
+func Sentence(text string) string {
+	if !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") {
+		text += "."
+	}
+	return telling.Capital(text)
+}
+
+func WarningTexts(warnings []dealer.Warning) (texts []string) {
+	for _, w := range warnings {
+		texts = append(texts, Sentence(w.Message))
+	}
+	return texts
+}

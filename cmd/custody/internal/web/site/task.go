@@ -1,0 +1,100 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+var ErrDeclined = errors.New("declined")
+
+// Task is the working state of a job. Only the job's goroutine uses it.
+type Task struct {
+	*Job
+	Outcome
+	Ctx    context.Context
+	Upload []byte
+
+	// Each task opens the key for itself, so that without an agent it is locked again afterwards.
+	Account *account.Account
+	Dealer  *dealer.Service
+
+	server          *Server
+	fromPhone       bool
+	passphraseTyped bool
+	passphraseError string
+
+	Invalid error // of the first field that could not be parsed
+}
+
+// Execute validates the form, has the computer confirm what a phone sent, opens Account and Dealer, and calls run.
+func (t *Task) Execute(run func() error) (err error) {
+	if err := t.validate(); err != nil {
+		return err
+	}
+	if t.fromPhone && !t.Reads {
+		if answer, err := t.Ask(t.Ctx, Prompt{FromPhone: true}); answer.Get("choice") != "yes" {
+			return cmp.Or(err, ErrDeclined)
+		}
+	}
+	t.Account = t.server.Account.Fork(t.askPassphrase)
+	defer t.Account.Close()
+	if t.Dealer, err = dealer.Open(t.Account); err != nil {
+		return err
+	}
+	defer t.Dealer.Close()
+	t.Dealer.Signer = t.RetryPassphrase(t.Dealer.Signer)
+	err = run()
+	t.Account.KeepPromises(err)
+	t.Account.Remember(t.Ctx)
+	if err != nil && t.Account.AgentLost() && !errors.Is(err, client.ErrOutcomeUnknown) {
+		return errors.New("your key was locked meanwhile; nothing is lost, so try again")
+	}
+	return err
+}
+
+// Conclude sets the outcome for the work's error, and syncs so that the next page shows what was done.
+func (t *Task) Conclude(err error) {
+	s := t.server
+	if err != nil && !errors.Is(err, ErrDeclined) {
+		t.Problem = s.Explain(err)
+	}
+	if err != nil && !t.Problem.Pending {
+		t.Reopen = cmp.Or(t.Reopen, t.Name)
+	}
+	if !errors.Is(err, client.ErrUnreachable) && (s.CopyState().Problem == "" || t.Name == "unlock") {
+		s.Sync(NodePatience)
+	}
+}
+
+// End publishes the outcome.
+func (t *Task) End() {
+	t.update(func(p *Progress) { *p = Progress{Ended: true, Outcome: t.Outcome} })
+}
+
+// anyTask is a *Task, or a type that embeds one.
+type anyTask interface{ task() *Task }
+
+func (t *Task) task() *Task { return t }
+
+// Parsed returns the value of a field, or zero if it is empty. An error goes to t.Invalid, which keeps
+// a plan from being signed; a form without a plan must check it.
+func Parsed[T any](of anyTask, field string, parse func(string) (T, error)) (value T) {
+	t := of.task()
+	if t.Values[field] == "" {
+		return value
+	}
+	value, err := parse(t.Values[field])
+	if err != nil && t.isMoney(field) {
+		if local, err := parse(WithOwnCurrency(t.Dealer.Locale(), t.Values[field])); err == nil {
+			return local
+		}
+	}
+	t.Invalid = cmp.Or(t.Invalid, fault.At(field, err))
+	return value
+}

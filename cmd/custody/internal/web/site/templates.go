@@ -1,0 +1,29 @@
+package site
+
+import (
+	"crypto/rand"
+	"embed"
+	"html/template"
+	"io/fs"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+//go:embed assets
+var assets embed.FS
+
+//go:embed assets/page.css
+var style string
+
+// ParseTemplates returns the shared templates and those in a page's folder assets, which fill in the shared ones.
+// Amounts and dates follow the conventions of l.
+func ParseTemplates(l format.Locale, funcs template.FuncMap, page fs.FS) *template.Template {
+	shared := template.Must(look.New(style).Funcs(template.FuncMap{
+		"requestID": rand.Text, "ranked": format.Ranked, "route": telling.Route, "press": pressOf,
+		"draftSubject": DraftSubject, "kind": Field{}.Shown, "advised": Advised, "carats": parse.FormatCarats,
+	}).Funcs(localeFuncs(l)).ParseFS(assets, "assets/*.html"))
+	return template.Must(shared.Funcs(funcs).ParseFS(page, "assets/*.html"))
+}
