@@ -43,7 +43,7 @@ func (v *visit) showForm() error {
 	if err != nil {
 		return err
 	}
-	v.ReadHidden(&f)
+	v.Prefill(&f)
 	if form.complete != nil {
 		if err := form.complete(v, &f); err != nil {
 			return err

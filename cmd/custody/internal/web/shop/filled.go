@@ -69,7 +69,7 @@ func (v *visit) showForm() error {
 	if err != nil {
 		return err
 	}
-	v.ReadHidden(&f.Filled)
+	v.Prefill(&f.Filled)
 	if f.form.fromShipment {
 		return site.ErrNoPage
 	}

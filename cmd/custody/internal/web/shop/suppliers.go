@@ -40,7 +40,8 @@ var supplierForms = []*form{
 	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
 		Note: "Countries, mining company and refiner stay on the ledger for good. The supplier's name and the file stay in your own book.",
 		Fields: []site.Field{
-			{Name: "supplier", Label: "Supplier", Required: true}, {Name: "material", Label: "Material", Example: "gold", Required: true},
+			{Name: "supplier", Label: "Supplier", Required: true, Linked: true},
+			{Name: "material", Label: "Material", Example: "gold", Required: true, Linked: true},
 			{Name: "source", Label: "Source", Choices: inquiry.Sources, Wide: true},
 			{Name: "countries", Label: "Country of mining", Example: "Botswana/Canada", Wide: true},
 			{Name: "producer", Label: "Mining company", Wide: true},

@@ -32,10 +32,10 @@ func (v *Visit) Blank(form Form) Filled {
 	return f
 }
 
-// ReadHidden sets the hidden fields of a form from its address.
-func (v *Visit) ReadHidden(f *Filled) {
+// Prefill sets the hidden and the linked fields of a form from its address.
+func (v *Visit) Prefill(f *Filled) {
 	for _, field := range f.Fields {
-		if field.Type == "hidden" {
+		if field.Type == "hidden" || field.Linked {
 			f.Values[field.Name] = v.R.FormValue(field.Name)
 		}
 	}

@@ -21,6 +21,7 @@ type Field struct {
 	Required, Wide       bool
 	Money                bool // Example is then a bare amount
 	OnRequest            bool // it is shown only once a problem asks for it
+	Linked               bool // a link to the form may fill it in
 	Verbatim             bool // its choices are names
 	Long                 bool // it holds the ids of a selection
 }
