@@ -23,7 +23,7 @@ const (
 func testAdvisories(t *testing.T, b *browsertest.Browser) {
 	w := pt.New(t)
 	ring, _ := w.Ring()
-	file, report := w.Bundle(ring)
+	file, report := w.Bundle(ring, w.Matter(ring).Children[0])
 	certificate := must(provenance.OfBundle(report)).Item(ring).Papers()[0].ID
 	b.Show(Offline(w.ID))
 	b.Choose("Proof file", "ring.custody", file)

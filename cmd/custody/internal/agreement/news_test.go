@@ -78,7 +78,7 @@ var rows = []*row{
 	{news: "seller withdraws a finding", want: "warning finding-withdrawn", vague: "warning document-withdrawn",
 		against: "russia-once-stated", early: steps{declared("RU"), mistaken}},
 	{news: "report retracted", want: "warning document-withdrawn", early: steps{found("N")}, late: steps{retracted}},
-	{news: "number used before", want: "warning number-contested, warning document-reused",
+	{news: "number used before", want: "warning document-reused",
 		impossible: ownNumber, is: steps{numbered, twin}},
 	{news: "issuer revoked", want: "warning issuer-revoked", early: steps{issuerRevoked}},
 	{news: "corrected from Russia", want: "warning origin-corrected", unknown: true, against: "russia-once-stated",
@@ -87,6 +87,8 @@ var rows = []*row{
 	{news: "damaged", want: "warning damaged", impossible: reasons{ancestor: "damage ends with the item"},
 		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)}},
 	{news: "no advisory file", want: "warning not-checked", unadvised: true},
+	{news: "number used before, no advisory file", want: "warning number-contested, warning not-checked", unadvised: true,
+		impossible: ownNumber, is: steps{numbered, twin}},
 	{news: "denied by a rival, no advisory file", want: "warning denied-by-other, warning not-checked", unadvised: true,
 		early: steps{copyOf("Other Institute"), denied}},
 

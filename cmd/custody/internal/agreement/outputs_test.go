@@ -268,7 +268,7 @@ func (b *business) bundle(all ...*goods) string {
 
 // proofs reads what a buyer gets from a bundle.
 func proofs(t *testing.T, b *business, all []*goods) {
-	for some := range slices.Chunk(all, 100) {
+	for some := range slices.Chunk(all, 50) { // set stones count toward the limit of 100
 		file := b.bundle(some...)
 		check(t, "verify JSON", describes, inJSON(b.json("verify", file)), some...)
 		check(t, "report JSON", details|describes, inJSON(b.json("report", "--bundle", file)), some...)
@@ -422,6 +422,7 @@ func offers(t *testing.T, b *business, all []*goods) {
 }
 
 func memos(t *testing.T, b *business, all []*goods) {
+	b.label(all)
 	check(t, "list JSON", unchecked, inJSON(b.json("list")), all...)
 	checkScreening(t, b, all, "--stock", unchecked)
 	othersGoods(t, b, all, unchecked, unchecked)

@@ -116,27 +116,29 @@ func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) 
 
 // WithSetParts returns a bundle that is also about the items set in the subjects of another, as far as they fit.
 // A hold or dispute on a set stone is not in the bundle of its piece alone.
-func WithSetParts(ctx context.Context, c *client.Client, file []byte, proved *bundle.Report) ([]byte, *bundle.Report, error) {
+func WithSetParts(ctx context.Context, c *client.Client, file []byte, proved *bundle.Report) (WithUpstream, error) {
 	g, err := provenance.OfBundle(proved)
 	if err != nil {
-		return nil, nil, err
+		return WithUpstream{}, err
 	}
 	ids := Subjects(proved)
 	for i := 0; i < len(ids); i++ {
 		for _, child := range g.Item(ids[i]).Children {
-			if child.Set() && len(ids) < proofItemsMax && !slices.Contains(ids, child.ID) {
+			if child.Set() && !slices.Contains(ids, child.ID) {
 				ids = append(ids, child.ID)
 			}
 		}
 	}
-	if len(ids) == len(proved.Items) {
-		return file, proved, nil
+	alone := WithUpstream{file, proved, len(ids) - len(proved.Items)}
+	fitting := min(len(ids), proofItemsMax)
+	if fitting <= len(proved.Items) {
+		return alone, nil
 	}
-	whole, provedWhole, err := c.Bundle(ctx, ids...)
-	if refusesItem(err) { // readers then say that the parts are not checked
-		return file, proved, nil
+	whole, provedWhole, err := c.Bundle(ctx, ids[:fitting]...)
+	if refusesItem(err) {
+		return alone, nil
 	}
-	return whole, provedWhole, err
+	return WithUpstream{whole, provedWhole, len(ids) - fitting}, err
 }
 
 // priority ranks an upstream item by how likely later entries on it are. It is 0 for a mere step between

@@ -83,8 +83,15 @@ verify --bundle'.`,
 					return err
 				}
 				file, report, beyond = with.File, with.Report, with.Beyond
-			} else if file, report, err = proof.WithSetParts(cmd.Context(), c, file, report); err != nil {
-				return err
+			} else {
+				with, err := proof.WithSetParts(cmd.Context(), c, file, report)
+				if err != nil {
+					return err
+				}
+				if file, report = with.File, with.Report; with.Beyond > 0 {
+					a.Warn(fmt.Errorf("the file lacks the later record of %s, so readers see \"not checked\"; name fewer pieces at a time",
+						telling.Count(with.Beyond, "set part")))
+				}
 			}
 			lists, err := proof.FetchAdvisories(cmd.Context(), c, report)
 			if err != nil {
