@@ -19,7 +19,6 @@ const (
 	NoKey           fault.Code = "no-key"
 	BadKeyFile      fault.Code = "bad-key-file"
 	KeyWithoutParty fault.Code = "key-without-party"
-	BadBook         fault.Code = "bad-book"
 	OldRules        fault.Code = "old-rules"
 	SeveralProfiles fault.Code = "several-profiles"
 	NoAssociation   fault.Code = "no-association"

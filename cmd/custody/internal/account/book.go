@@ -65,7 +65,7 @@ func (a *Account) Book() (b *book.Book, err error) {
 		return nil, err
 	}
 	if err != nil {
-		return nil, fault.New(BadBook, "", "%w", err)
+		return nil, fault.New(book.BadBook, "", "%w", err)
 	}
 	if _, err := b.MigrateOpenings(a.KeyPath + ".openings"); err != nil {
 		return nil, errors.Join(err, b.Close())

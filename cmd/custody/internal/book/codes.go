@@ -8,3 +8,6 @@ const (
 	NoSharedSecret fault.Code = "no-shared-secret"
 	DamagedValue   fault.Code = "damaged-value"
 )
+
+// BadBook is the code of a book that cannot be opened or read.
+const BadBook fault.Code = "bad-book"

@@ -1,9 +1,14 @@
 package book
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"path"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -78,4 +83,21 @@ func (t *Tx) mergeFiles() {
 	t.exec(`INSERT INTO main.files SELECT * FROM other.files WHERE true ON CONFLICT DO UPDATE SET
 		changed_at = excluded.changed_at, name = excluded.name, supplier = excluded.supplier, data = excluded.data
 		WHERE (excluded.changed_at, excluded.name, excluded.supplier) > (changed_at, name, supplier)`)
+}
+
+// CheckFile refuses a file that is empty or too large to keep.
+func CheckFile(f File) error {
+	switch {
+	case len(f.Data) == 0:
+		return fault.New(fault.Invalid, "file", "%s is empty: choose another file", BaseNamed(f).Name)
+	case len(f.Data) > FileBytesMax:
+		return fault.New(fault.Invalid, "file", "%s has more than %d MiB: choose a smaller file", BaseNamed(f).Name, FileBytesMax>>20)
+	}
+	return nil
+}
+
+// BaseNamed removes the folders from a file's name.
+func BaseNamed(f File) File {
+	f.Name = cmp.Or(strings.Trim(words.OneLine(path.Base(strings.ReplaceAll(f.Name, `\`, "/"))), "./"), "file")
+	return f
 }

@@ -7,8 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 const (
@@ -270,4 +273,13 @@ func (t *Tx) MoveItem(from, to ledger.ItemID, entry uint64) {
 	t.MoveTrade(purchaseID(from), purchaseID(to), to, max(entry, 1))
 	t.SetNote("stock", old, "")
 	t.exec(`UPDATE items SET stock = '' WHERE item = ?`, old)
+}
+
+// LostEvent is empty if the journal did not have the event.
+func LostEvent(l Loss) *custodyv1.Event {
+	event := &custodyv1.Event{}
+	if proto.Unmarshal(l.Signed, event) != nil {
+		return &custodyv1.Event{}
+	}
+	return event
 }

@@ -1,6 +1,9 @@
 package book
 
-import "github.com/custodyledger/custodyledger/ledger"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/ledger"
+)
 
 // Kind says what a note is.
 type Kind string
@@ -109,4 +112,10 @@ func (b *Book) SetBusiness(own Business) error {
 		}
 		return nil
 	})
+}
+
+// LocaleOf returns the conventions of the business's country.
+func LocaleOf(b *Book) format.Locale {
+	country, _ := b.Note(Country, b.Party.String()) // without a book, the zero locale is safe
+	return format.Locale(country)
 }

@@ -73,3 +73,10 @@ func (b *Book) supplierMentions(wanted []string) (found []Mention, err error) {
 		}, string(tradeName), string(SupplierEmail), string(SupplierRequest), string(StandingAnswer))
 	return found, err
 }
+
+// What a supplier's answer can say in place of an origin.
+const (
+	SaidUnknown  = "does not know"
+	SaidGrown    = "laboratory-grown"
+	SaidContrary = "contradicts the record"
+)

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -234,4 +235,22 @@ func (t *Tx) SetCopy(v Copy, size uint64) {
 // AddPartner puts a party into the address book, without a name.
 func (t *Tx) AddPartner(party ledger.PartyID) {
 	t.exec(`INSERT OR IGNORE INTO notes VALUES (?, ?, '', 0)`, string(PartyName), party.String())
+}
+
+// RowsByID returns the rows of those items that the book has.
+func (b *Book) RowsByID(items []ledger.ItemID) (map[ledger.ItemID]*Row, error) {
+	rows, err := b.Rows(WithID(items...))
+	byID := make(map[ledger.ItemID]*Row, len(rows))
+	for _, row := range rows {
+		byID[row.ID] = row
+	}
+	return byID, err
+}
+
+// PricedWeight returns the micrograms that a price by weight applies to. Only loose stones go by the carat.
+func PricedWeight(price money.Price, row *Row) uint64 {
+	if price.Is(money.PerGram) {
+		return row.View.GetMatter().GetMicrograms()
+	}
+	return row.Micrograms
 }

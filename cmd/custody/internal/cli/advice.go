@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -51,7 +52,7 @@ var accountAdvice = advice{
 	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
 		". If it is lost, 'custody recover' restores your access from the recovery sheet.",
 	account.KeyWithoutParty: ": say --party ID, or have the key added with 'custody key add'",
-	account.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
+	book.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
 		account.BookVariable + " names another place for it.",
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -61,16 +62,9 @@ func UnconfirmedText(a advisory.Advisory) string {
 	return telling.Sentence(summary.OfAdvisories(nil, []advisory.Advisory{a})[0])
 }
 
-func appendOnce(texts []string, text string) []string {
-	if slices.Contains(texts, text) {
-		return texts
-	}
-	return append(texts, text)
-}
-
 // advisoriesOf asks for an item's advisories. Those of offered goods are signed by a quorum; others are one node's word.
 func (s *Service) advisoriesOf(ctx context.Context, view *custodyv1.ItemView) (book.Advisories, error) {
-	item := itemOf(view.Item)
+	item := wire.ItemID(view.Item)
 	if !s.owns(view) && slices.ContainsFunc(view.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) }) {
 		lists, err := s.Client.Advisories(ctx, item)
 		return book.Advisories{Counted: lists[item].Advisories}, err
@@ -79,7 +73,9 @@ func (s *Service) advisoriesOf(ctx context.Context, view *custodyv1.ItemView) (b
 	return book.Advisories{Counted: notice.Advisories, Unconfirmed: notice.Unconfirmed}, err
 }
 
-func (s *Service) sellsToMe(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) && movesTitle(o.Mode) }
+func (s *Service) sellsToMe(o *custodyv1.OpenOffer) bool {
+	return s.isMe(o.To) && wire.MovesTitle(o.Mode)
+}
 
 // Advised is an item with its advisories.
 type Advised struct {

@@ -137,7 +137,7 @@ func (a *Answer) compare(s *Service, materials []*Material) error {
 func (a *Answer) weigh(st Statement, m *Material) {
 	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
 	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
-		a.said[st.id] = saidGrown
+		a.said[st.id] = book.SaidGrown
 		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.nature), "nature unknown"))
 		return
 	}
@@ -152,8 +152,8 @@ func (a *Answer) weigh(st Statement, m *Material) {
 	case effect.Repeats && (contrary || differs):
 		a.Unchanged++
 	case contrary:
-		if m.Said != saidGrown { // which weighs more
-			a.said[st.id] = saidContrary
+		if m.Said != book.SaidGrown { // which weighs more
+			a.said[st.id] = book.SaidContrary
 		}
 		withhold(SaysContrary, describeEffect(effect))
 		return
@@ -174,11 +174,11 @@ func (a *Answer) weigh(st Statement, m *Material) {
 	default:
 		a.Unchanged++
 	}
-	if (contrary || differs) && m.Said == saidContrary { // the ledger has the contradiction
+	if (contrary || differs) && m.Said == book.SaidContrary { // the ledger has the contradiction
 		a.said[st.id] = ""
 	}
 	if st.origin.Kind == 0 && m.gap && !isObjection(m.Said) {
-		a.said[st.id] = saidUnknown
+		a.said[st.id] = book.SaidUnknown
 	}
 	if ownName {
 		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out")
@@ -331,7 +331,7 @@ func (a *Answer) keepFiles(tx *book.Tx) error {
 				items = append(items, st.id.Item)
 			}
 		}
-		tx.AddFile(baseNamed(f), a.Supplier, items...)
+		tx.AddFile(book.BaseNamed(f), a.Supplier, items...)
 	}
 	return nil
 }
@@ -346,7 +346,7 @@ func (s *Service) keepReply(tx *book.Tx, a *Answer) error {
 	}
 	tx.SetNote(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.Now().UnixMilli(), 10))
 	for _, standing := range a.Standing {
-		if err := setJSONNote(tx, book.StandingAnswer, standingKey(a.Supplier, standing.Material), standing); err != nil {
+		if err := book.SetJSONNote(tx, book.StandingAnswer, standingKey(a.Supplier, standing.Material), standing); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -274,7 +275,7 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	other.record(other.planTable(table))
 	merge(other, s)
 	purchase := must(s.Book.Trades(book.Purchases))[0]
-	if purchase.Name != castings || day(purchase.At) != "2001-02-03" || len(must(s.Files.List(items[0]))) != 2 || s.gapsCount() != 1 {
+	if purchase.Name != castings || format.ISODay(purchase.At) != "2001-02-03" || len(must(s.Files.List(items[0]))) != 2 || s.gapsCount() != 1 {
 		t.Errorf("after the merge: %+v, files %v", purchase, must(s.Files.List(items[0])))
 	}
 

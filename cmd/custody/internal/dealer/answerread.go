@@ -29,7 +29,7 @@ func ReadReturned(f book.File) (*Returned, error) {
 		return nil, nil
 	}
 	rows, err := inquiry.Read(f.Data)
-	name := baseNamed(f).Name
+	name := book.BaseNamed(f).Name
 	switch {
 	case errors.Is(err, inquiry.ErrNotAnswer) && strings.HasSuffix(strings.ToLower(name), ".eml"):
 		return nil, fault.New(EmptyAnswer, "", "%s has no filled-in request attached", name)
@@ -45,7 +45,7 @@ func ReadReturned(f book.File) (*Returned, error) {
 
 // PlanReturned compares a returned request with the stock. Call Sync first.
 func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
-	requests, err := jsonNotes[storedRequest](s.Book, book.SupplierRequest)
+	requests, err := book.JSONNotes[storedRequest](s.Book, book.SupplierRequest)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 
 // answerer returns the one supplier whose requests the rows belong to.
 func (s *Service) answerer(r *Returned, requests map[string]storedRequest) (supplier string, err error) {
-	name := baseNamed(r.file).Name
+	name := book.BaseNamed(r.file).Name
 	err = fault.New(fault.Invalid, "", "no row of %s has its reference any more; ask the supplier to fill in the workbook as it was sent", name)
 	for _, row := range r.rows {
 		request, known := requests[row.Reference.Request]

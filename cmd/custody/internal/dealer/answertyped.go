@@ -70,7 +70,7 @@ func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*M
 	for _, m := range chosen {
 		st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file}
 		effect := summary.Preview((&Statement{Material: m, origin: public}).body(), *m.part)
-		isOpen := m.gap && (m.Said == "" || m.Said == saidUnknown) // what the supplier has disputed is answered only by name
+		isOpen := m.gap && (m.Said == "" || m.Said == book.SaidUnknown) // what the supplier has disputed is answered only by name
 		switch {
 		case isOpen || t.Invoice != "" || len(t.Items) > 0:
 			a.statements = append(a.statements, st)
@@ -99,7 +99,7 @@ func (t TypedAnswer) check() (o inquiry.Origin, err error) {
 		return o, fault.New(fault.Missing, "file", "expected the supplier's letter or saved e-mail: an origin is recorded only with its document")
 	}
 	o, err = t.Reply.Parse()
-	return o, cmp.Or(err, checkFile(t.File))
+	return o, cmp.Or(err, book.CheckFile(t.File))
 }
 
 // choose returns the materials that the answer is about, at least one and all of one name.

@@ -112,9 +112,9 @@ func (s *Service) KeepInquiries(all ...*Inquiry) error {
 		for _, q := range all {
 			q.stored.Asked = s.Now()
 			q.stored.Size = size
-			err = cmp.Or(err, setJSONNote(tx, book.SupplierRequest, q.id, q.stored))
+			err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored))
 			if q.email != "" {
-				err = cmp.Or(err, setJSONNote(tx, book.SupplierEmail, book.SupplierID(q.Supplier), supplierEmail{q.Supplier, q.email}))
+				err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierEmail, book.SupplierID(q.Supplier), supplierEmail{q.Supplier, q.email}))
 			}
 		}
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -113,7 +114,7 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 	}
 	if status.Overdue {
 		warnings = append(warnings, Warning{Code: BackupOverdue, Message: "Changes to your private book have had no backup since " +
-			day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
+			format.ISODay(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -35,7 +36,7 @@ func (s *Service) CheckBought(b Bought) error {
 		}
 	}
 	for _, f := range b.Files {
-		if err := checkFile(f); err != nil {
+		if err := book.CheckFile(f); err != nil {
 			return err
 		}
 	}
@@ -76,7 +77,7 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 			tx.CorrectPurchase(p.Event, supplier, words.OneLine(b.Invoice), at)
 		}
 		for _, f := range b.Files {
-			tx.AddFile(baseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
+			tx.AddFile(book.BaseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
 		}
 		return nil
 	})
@@ -173,7 +174,7 @@ func (s *Service) pastDay(text string) (time.Time, error) {
 	}
 	at, err := time.ParseInLocation(time.DateOnly, text, s.Now().Location())
 	if err != nil || at.After(s.Now()) {
-		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, day(s.Now()))
+		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, format.ISODay(s.Now()))
 	}
 	return at.Add(12 * time.Hour), nil // the same day in most other zones
 }

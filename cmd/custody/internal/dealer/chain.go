@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -42,11 +43,11 @@ func (c chain) continued(p *Plan) *Plan {
 		}
 	}
 	for _, ref := range refs {
-		if last := c[itemOf(ref.Item)]; last != nil {
+		if last := c[wire.ItemID(ref.Item)]; last != nil {
 			ref.Item, ref.Prev = last.Item, last.Prev
 		}
 	}
-	next.Item = itemOf(refs[0].Item)
+	next.Item = wire.ItemID(refs[0].Item)
 	return &next
 }
 

@@ -2,7 +2,6 @@ package dealer
 
 import (
 	"cmp"
-	"crypto/rand"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -22,7 +21,7 @@ type change struct {
 	Trade    *book.Trade      `json:"trade,omitzero"`
 	Openings []ledger.Opening `json:"openings,omitzero"`
 	Replaces *replacement     `json:"replaces,omitzero"`
-	Notes    []note           `json:"notes,omitzero"`
+	Notes    []book.Note      `json:"notes,omitzero"`
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
 	// IsRest says that the first new item is the rest of a parcel, and keeps its tag.
 	IsRest bool `json:"is_rest,omitzero"`
@@ -32,24 +31,7 @@ type change struct {
 	OfferedPart *custodyv1.Portion `json:"offered_part,omitzero"`
 }
 
-// note is a value for book.Tx.SetNote. One of the kind book.Unposted queues its message anew.
-type note struct {
-	Kind    book.Kind `json:"kind"`
-	Subject string    `json:"subject"`
-	Value   string    `json:"value,omitzero"`
-}
-
-func (n note) write(tx *book.Tx, at time.Time) {
-	if n.Kind == book.Unposted {
-		n.Value = jsonText(posting{Since: at, Nonce: rand.Text()})
-	}
-	tx.SetNote(n.Kind, n.Subject, n.Value)
-	if offer, err := ledger.ParseEventID(n.Subject); n.Kind == book.Keeping && err == nil {
-		tx.SetKeptHere(offer)
-	}
-}
-
-func (s *Service) writeNotes(notes ...note) error {
+func (s *Service) writeNotes(notes ...book.Note) error {
 	if len(notes) == 0 {
 		return nil
 	}
@@ -57,11 +39,11 @@ func (s *Service) writeNotes(notes ...note) error {
 }
 
 // writeNotesAnd writes notes and another change in one transaction.
-func (s *Service) writeNotesAnd(notes []note, also func(*book.Tx)) error {
+func (s *Service) writeNotesAnd(notes []book.Note, also func(*book.Tx)) error {
 	at := s.Now()
 	return s.Book.Update(func(tx *book.Tx) error {
 		for _, n := range notes {
-			n.write(tx, at)
+			n.Write(tx, at)
 		}
 		also(tx)
 		return nil
@@ -86,7 +68,7 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 		tx.Invalidate(item, receipt.Index)
 	}
 	for _, n := range c.Notes {
-		n.write(tx, signedAt)
+		n.Write(tx, signedAt)
 	}
 	if c.File != nil {
 		tx.AddFile(*c.File, "", item)

@@ -13,6 +13,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -128,7 +130,7 @@ type planSubject struct {
 
 func (p *Plan) subject() planSubject {
 	document, _ := p.body.(*custodyv1.Attest)
-	return planSubject{p.Item, itemOf(document.GetPart()), document.GetBillLine()}
+	return planSubject{p.Item, wire.ItemID(document.GetPart()), document.GetBillLine()}
 }
 
 // checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question
@@ -152,8 +154,8 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 			refs = append(refs, step.readRefs()...)
 		}
 	}
-	return eachConcurrently(ctx, "Checking the lines before signing", len(refs), func(ctx context.Context, i int) error {
-		item := itemOf(refs[i].Item)
+	return meter.Each(ctx, "Checking the lines before signing", len(refs), func(ctx context.Context, i int) error {
+		item := wire.ItemID(refs[i].Item)
 		now, err := s.Client.GetItem(ctx, item, client.Linearizable)
 		if err != nil {
 			return s.Explain(ctx, item, err)
@@ -200,11 +202,11 @@ func (p *Plan) items() (items []ledger.ItemID) {
 		items = append(items, p.Item)
 	}
 	if downgrade, ok := p.body.(*custodyv1.Downgrade); ok && downgrade.Part != nil {
-		items = append(items, itemOf(downgrade.Part.Item))
+		items = append(items, wire.ItemID(downgrade.Part.Item))
 	}
 	if transform, ok := p.body.(*custodyv1.Transform); ok {
 		for _, ref := range transformRefs(transform)[1:] {
-			items = append(items, itemOf(ref.Item))
+			items = append(items, wire.ItemID(ref.Item))
 		}
 	}
 	return items

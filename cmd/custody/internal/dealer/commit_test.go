@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -263,7 +264,7 @@ func TestStalePlanIsNotSigned(t *testing.T) {
 	stale := must(s.PlanSale(t.Context(), item, Sale{Customer: "Another"}))
 	must(s.sell("", item, order))
 	s.afterStep = func(step string) { t.Errorf("the second sale was %s", step) }
-	if _, err := s.commit(t.Context(), "", stale); !refusedFor(err, ledger.StalePrev) {
+	if _, err := s.commit(t.Context(), "", stale); !wire.RefusedFor(err, ledger.StalePrev) {
 		t.Error(err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -32,7 +33,7 @@ func groupConcerns[T any](goods []T, of func(T) (label string, concerns []tellin
 		label, concerns := of(one)
 		for _, c := range concerns {
 			c.Part = 0
-			key := jsonText(c.Concern)
+			key := book.JSONText(c.Concern)
 			if at, ok := index[key]; !ok {
 				index[key] = len(groups)
 				groups = append(groups, ConcernGroup{c, []string{label}})

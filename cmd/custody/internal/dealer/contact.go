@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -158,8 +159,8 @@ func fitsName(typed, name string) bool {
 func (s *Service) WhomToCall(associations ...[]byte) string {
 	var names []string
 	for _, id := range associations {
-		name := s.PartyName(partyOf(id))
-		if telephone, _ := s.Book.Note(book.Telephone, partyOf(id).String()); telephone != "" {
+		name := s.PartyName(wire.PartyID(id))
+		if telephone, _ := s.Book.Note(book.Telephone, wire.PartyID(id).String()); telephone != "" {
 			name += " (" + telephone + ")"
 		}
 		names = append(names, name)

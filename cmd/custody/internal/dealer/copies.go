@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -164,7 +165,7 @@ func AnswerRounds(answered []FiledCopy) (rounds [][]FiledCopy) {
 // PlanAnswers plans one review for each copy of a round.
 func (s *Service) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*Plan, err error) {
 	for _, c := range answered {
-		p, err := s.newPlanAbout(ctx, Target{Item: itemOf(c.Document.Item)})
+		p, err := s.newPlanAbout(ctx, Target{Item: wire.ItemID(c.Document.Item)})
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -52,7 +53,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t Target, c Correction) (*
 		if body.Holder = p.Line.View.GetCustody().GetParty(); len(body.Holder) == 0 {
 			return nil, fault.New(HolderOutside, "", "the item is with somebody outside the ledger, who cannot countersign")
 		}
-		p.cosigners = &cosigners{ledger.ScopeReceive, []ledger.PartyID{partyOf(body.Holder)}}
+		p.cosigners = &cosigners{ledger.ScopeReceive, []ledger.PartyID{wire.PartyID(body.Holder)}}
 	}
 	if len(body.OutsideIds) > 0 && p.item != nil && IsContested(p.item.View) {
 		text := "The old number stays in the record, and so does any warning about it."

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -112,7 +113,7 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current })
 	all := map[ledger.ItemID]summary.Concerns{}
 	var mu sync.Mutex
-	return all, eachConcurrently(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
+	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
 		id, err := ledger.ParseItemID(items[i].ID)
 		_, news, _ := fetchNews(ctx, s.Client, id) // a failure is marked as not checked
 		mu.Lock()
@@ -150,7 +151,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 	if err != nil {
 		return nil, nil, err
 	}
-	matches := func(wanted, value string) bool { return wanted == "" || sameName(wanted) == sameName(value) }
+	matches := func(wanted, value string) bool { return wanted == "" || words.Lower(wanted) == words.Lower(value) }
 	chosen := func(t book.Trade) bool {
 		return matches(r.Supplier, t.Name) && matches(invoice, t.Invoice) && t.TakenBack.IsZero()
 	}
@@ -203,8 +204,6 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 	}
 	return all, err
 }
-
-func sameName(name string) string { return strings.ToLower(words.OneLine(name)) }
 
 // fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
 // of them deprives a whole bundle of its statements.
@@ -298,12 +297,12 @@ func validText(text string) string { return strings.ToValidUTF8(text, "\ufffd") 
 // supplierNames gives each supplier one spelling, or one stand-in.
 type supplierNames struct {
 	named    bool
-	shown    map[string]string // by sameName
+	shown    map[string]string // by Lower
 	standIns map[string]string
 }
 
 func (n supplierNames) purchase(t book.Trade, zone *time.Location) declaration.Purchase {
-	key := sameName(t.Name)
+	key := words.Lower(t.Name)
 	if n.shown[key] == "" {
 		n.shown[key] = validText(t.Name)
 		if !n.named {

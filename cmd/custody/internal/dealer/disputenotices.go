@@ -68,7 +68,7 @@ func (u *update) keepRulings(t *book.Tx, f *fetched) {
 		}
 	}
 	for id, d := range ended {
-		t.SetNote(book.Dispute, id.String(), jsonText(d))
+		t.SetNote(book.Dispute, id.String(), book.JSONText(d))
 	}
 }
 
@@ -102,7 +102,7 @@ func (s *Service) syncDisputes(ctx context.Context) error {
 		text := "" // a recovery lost the dispute
 		if end != nil {
 			d.Outcome, d.RuledAt = end.Outcome, end.RecordedAtMs
-			text = jsonText(d)
+			text = book.JSONText(d)
 		}
 		if err := s.Book.Derive(func(t *book.Tx) error {
 			t.SetNote(book.Dispute, id.String(), text)

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -85,8 +86,8 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	}
 	body := d.body(p, claims)
 	p.body = body
-	if d.File != nil && p.item != nil && checkFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
-		p.change.File = new(baseNamed(*d.File))
+	if d.File != nil && p.item != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
+		p.change.File = new(book.BaseNamed(*d.File))
 	}
 	if err := s.fitRules(ctx, body); err != nil {
 		return nil, err
@@ -133,7 +134,7 @@ func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.Do
 const FiledBefore fault.Code = "filed-before"
 
 func (s *Service) warnIfFiled(ctx context.Context, p *Plan, body *custodyv1.Attest) {
-	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(itemOf(a.Part), itemOf(a.Item)) }
+	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
 	for _, f := range s.filingsAbout(ctx, p.item) {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
 		if same && f.By == s.Book.Party && subject(f.Attest) == subject(body) && !p.item.withdrew(f.ID) {
@@ -286,7 +287,7 @@ const theftCheckTimeout = 5 * time.Second
 func (s *Service) TheftWarning(ctx context.Context, item ledger.ItemID) string {
 	ctx, cancel := context.WithTimeout(ctx, theftCheckTimeout)
 	defer cancel()
-	for range nestingMax + 1 { // the document may be filed on a piece around it
+	for range wire.NestingMax + 1 { // the document may be filed on a piece around it
 		response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
 		view := response.GetItem()
 		if len(view.GetStolenNumbers()) > 0 {
@@ -295,7 +296,7 @@ func (s *Service) TheftWarning(ctx context.Context, item ledger.ItemID) string {
 		if len(view.GetWithin()) == 0 {
 			break
 		}
-		item = itemOf(view.Within)
+		item = wire.ItemID(view.Within)
 	}
 	return ""
 }
@@ -318,7 +319,7 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t Target, w Docume
 	filedOn := t.Item
 	for _, f := range s.filingsAbout(ctx, p.item) {
 		if f.ID == w.Attestation {
-			filedOn = itemOf(f.Item)
+			filedOn = wire.ItemID(f.Item)
 		}
 	}
 	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}

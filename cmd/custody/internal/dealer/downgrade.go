@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -44,7 +45,7 @@ func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Pl
 	body := &custodyv1.Downgrade{Item: p.ref, BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
 	p.say("Correct"+onLine(d.Line), "Corrected"+onLine(d.Line), "to", format.Downgraded(body))
 	if within := p.Line.View.GetWithin(); len(within) > 0 {
-		piece, err := s.newPlan(ctx, Target{Item: itemOf(within)})
+		piece, err := s.newPlan(ctx, Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err
 		}

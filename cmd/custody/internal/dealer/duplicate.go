@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -68,7 +69,7 @@ func (s *Service) duplicates(ctx context.Context, self ledger.ItemID, numbers []
 			}
 		}
 		switch {
-		case refusedFor(err, contract.ReasonTooManyQuestions) && self == ledger.ItemID{}:
+		case wire.RefusedFor(err, contract.ReasonTooManyQuestions) && self == ledger.ItemID{}:
 			d = &Duplicate{Number: numberText(number), Text: numberText(number) + " could not be checked: you have asked about as many numbers as you may today."}
 		case errors.Is(err, client.ErrRefused): // a node may take events and answer no questions
 		case err != nil:
@@ -102,7 +103,7 @@ func (s *Service) ownDuplicate(ctx context.Context, self ledger.ItemID, number *
 			if err != nil {
 				return nil, err
 			}
-			if id := itemOf(view.Item); id != self {
+			if id := wire.ItemID(view.Item); id != self {
 				if d, err := s.duplicateAt(ctx, id, number); d != nil || err != nil {
 					return d, err
 				}

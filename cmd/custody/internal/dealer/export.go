@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -65,7 +66,7 @@ func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lin
 func (s *Service) withSetParts(goods *custodyv1.ItemRegister, view *custodyv1.ItemView) (*custodyv1.ItemRegister, error) {
 	var children []ledger.ItemID
 	for _, child := range view.GetMatter().GetChildren() {
-		children = append(children, itemOf(child))
+		children = append(children, wire.ItemID(child))
 	}
 	if children == nil {
 		return goods, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -17,9 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// nestingMax bounds how deep pieces within pieces are followed, whatever a node says.
-const nestingMax = 4
 
 // fetched is an item as a node has just shown it.
 type fetched struct {
@@ -45,11 +43,11 @@ func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.I
 		return nil, err
 	}
 	for _, child := range view.Matter.GetChildren() {
-		if depth == nestingMax {
+		if depth == wire.NestingMax {
 			break
 		}
-		part, err := s.fetch(ctx, itemOf(child), nil, depth+1)
-		if refusedFor(err, contract.ReasonNotFound) {
+		part, err := s.fetch(ctx, wire.ItemID(child), nil, depth+1)
+		if wire.RefusedFor(err, contract.ReasonNotFound) {
 			continue
 		}
 		if err != nil {
@@ -65,9 +63,9 @@ func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.I
 // fetchWhole gives, for a set stone, the piece: its line describes the stone too.
 func (s *Service) fetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*fetched, error) {
 	f, err := s.fetch(ctx, id, view, 0)
-	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < nestingMax; depth++ {
-		piece, pieceErr := s.fetch(ctx, itemOf(f.View.Within), nil, 0)
-		if refusedFor(pieceErr, contract.ReasonNotFound) {
+	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < wire.NestingMax; depth++ {
+		piece, pieceErr := s.fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
+		if wire.RefusedFor(pieceErr, contract.ReasonNotFound) {
 			break
 		}
 		f, err = piece, pieceErr
@@ -155,9 +153,9 @@ func (s *Service) withParts(item book.Copy, depth int) *fetched {
 	f := &fetched{Copy: item}
 	var ids []ledger.ItemID
 	for _, child := range item.View.GetMatter().GetChildren() {
-		ids = append(ids, itemOf(child))
+		ids = append(ids, wire.ItemID(child))
 	}
-	if len(ids) == 0 || depth == nestingMax {
+	if len(ids) == 0 || depth == wire.NestingMax {
 		return f
 	}
 	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -57,7 +58,7 @@ func (f *fetched) find(id ledger.ItemID) *fetched {
 
 // previewDocument returns the effect of a document on an item, which is nil if the node does not show it.
 func (s *Service) previewDocument(ctx context.Context, item *fetched, body *custodyv1.Attest) (summary.Effect, error) {
-	subject := item.find(cmp.Or(itemOf(body.Part), itemOf(body.Item)))
+	subject := item.find(cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item)))
 	if subject == nil {
 		return summary.Preview(body), nil
 	}

@@ -57,10 +57,10 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 	var total uint64
 	first := 0
 	for i, r := range all {
-		for total = money.AddCents(total, r.cents); day(all[first].at.AddDate(1, 0, 0)) < day(r.at); first++ {
+		for total = money.AddCents(total, r.cents); format.ISODay(all[first].at.AddDate(1, 0, 0)) < format.ISODay(r.at); first++ {
 			total -= all[first].cents
 		}
-		if total <= form8300Above || i+1 < len(all) && day(all[i+1].at) == day(r.at) {
+		if total <= form8300Above || i+1 < len(all) && format.ISODay(all[i+1].at) == format.ISODay(r.at) {
 			continue
 		}
 		bySale, most := map[string]uint64{}, uint64(0)

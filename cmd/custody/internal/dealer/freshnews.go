@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -27,7 +28,7 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 	for i, l := range lines {
 		ids[i] = l.ID
 	}
-	known, err := s.rowsOf(ids)
+	known, err := s.Book.RowsByID(ids)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (s *Service) isUpToDate(ctx context.Context) bool {
 func (s *Service) fetchAdvisories(ctx context.Context, l *Line) error {
 	return s.awaitNews(ctx, func(ctx context.Context) error {
 		found, err := s.advisoriesOf(ctx, l.View)
-		if errors.Is(err, client.ErrNoAdvisories) || refusedFor(err, client.ReasonNotPermitted) {
+		if errors.Is(err, client.ErrNoAdvisories) || wire.RefusedFor(err, client.ReasonNotPermitted) {
 			return nil
 		}
 		if err == nil {

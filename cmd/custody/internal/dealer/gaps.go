@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -55,7 +56,7 @@ func (s *Service) Questioned(supplier string) ([]ConcernGroup, error) {
 // groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
 func (s *Service) groupGaps(materials []*Material, supplier string) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
-	emails, emailsErr := jsonNotes[supplierEmail](s.Book, book.SupplierEmail)
+	emails, emailsErr := book.JSONNotes[supplierEmail](s.Book, book.SupplierEmail)
 	standing, standingErr := s.standingAnswers()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr); err != nil {
 		return nil, err
@@ -76,8 +77,8 @@ func (s *Service) groupGaps(materials []*Material, supplier string) ([]*Supplier
 		g := groups[key]
 		id := book.SupplierID(g.Supplier)
 		g.Email = emails[id].Address
-		g.Asked = day(exchanges[id].asked)
-		g.Answered = day(exchanges[id].answered)
+		g.Asked = format.ISODay(exchanges[id].asked)
+		g.Answered = format.ISODay(exchanges[id].answered)
 		g.count(standing)
 		all = append(all, g)
 	}
@@ -110,7 +111,7 @@ func (g *SupplierGaps) count(standing standingAnswers) {
 		answer, has := standing[standingKey(g.Supplier, name)]
 		for _, m := range byName[name] {
 			switch {
-			case m.Said == saidUnknown:
+			case m.Said == book.SaidUnknown:
 				c.Unknown++
 			case m.Said != "":
 				c.Disputed++
@@ -173,7 +174,7 @@ type exchange struct {
 
 // exchanges returns them by book.SupplierID.
 func (s *Service) exchanges() (map[string]exchange, error) {
-	requests, requestsErr := jsonNotes[storedRequest](s.Book, book.SupplierRequest)
+	requests, requestsErr := book.JSONNotes[storedRequest](s.Book, book.SupplierRequest)
 	replies, err := s.Book.Notes(book.SupplierReplied)
 	all := map[string]exchange{}
 	for _, r := range requests {

@@ -309,7 +309,7 @@ func UseAccount(ctx context.Context, f *stocklist.File, a *account.Account) {
 			return false
 		}
 		defer b.Close()
-		return localeOf(b).Currency() == "USD"
+		return book.LocaleOf(b).Currency() == "USD"
 	})
 	f.RulesVersion = sync.OnceValue(func() uint32 { return a.RulesVersion(ctx) })
 	f.NeedVersion3 = sync.OnceValue(func() error {

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -81,7 +82,7 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (S
 
 func (s *Service) compareImport(ctx context.Context, i *Import, signer Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if _, err := s.FindLosses(ctx); err != nil && !refusedFor(err, client.ReasonReadsClosed) {
+	if _, err := s.FindLosses(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
 	fresh, err := importer.Refresh(ctx, s.Client, s.Book, i.List)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -14,7 +15,7 @@ import (
 // keepSplits notes the items that an entry parted from another: by a split, or by the receipt of less than all.
 func keepSplits(t *book.Tx, entry client.Entry) {
 	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
-		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: itemOf(from.GetItem()), Entry: entry.Index, Sent: sent})
+		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: wire.ItemID(from.GetItem()), Entry: entry.Index, Sent: sent})
 	}
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Transform:

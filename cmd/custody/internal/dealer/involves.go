@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -18,7 +19,7 @@ func (s *Service) Involves(ctx context.Context, entry client.Entry) (bool, error
 		return true, nil
 	}
 	for _, item := range entry.Event.Touches() {
-		for range nestingMax {
+		for range wire.NestingMax {
 			if rows, err := s.Book.Rows(book.WithID(item).Brief()); len(rows) > 0 || err != nil {
 				return err == nil, err
 			}
@@ -32,7 +33,7 @@ func (s *Service) Involves(ctx context.Context, entry client.Entry) (bool, error
 			if len(now.Item.GetWithin()) == 0 {
 				break
 			}
-			item = itemOf(now.Item.Within)
+			item = wire.ItemID(now.Item.Within)
 		}
 	}
 	return false, nil

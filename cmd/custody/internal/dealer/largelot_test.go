@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -84,7 +85,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 		"another's ring":         {rival, []ledger.ItemID{parcel, last}},
 		"another's parcel":       {rival, []ledger.ItemID{rival.stone("X-1").Item, parcel}},
 	} {
-		if _, _, err := try.by.Client.Bundle(ctx, try.items...); !refusedFor(err, client.ReasonNotFound) {
+		if _, _, err := try.by.Client.Bundle(ctx, try.items...); !wire.RefusedFor(err, client.ReasonNotFound) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -66,12 +67,12 @@ type Line struct {
 
 // MayWork reports whether the shop may set or change the goods: they are its own, or with it for service.
 func (l *Line) MayWork() bool {
-	return l.State == InStock || l.State == Borrowed && lastTerm(l.View).GetMode() == custodyv1.Mode_MODE_SERVICE
+	return l.State == InStock || l.State == Borrowed && wire.LastTerm(l.View).GetMode() == custodyv1.Mode_MODE_SERVICE
 }
 
 // OnMemo reports whether the shop holds another's goods on memo.
 func (l *Line) OnMemo() bool {
-	return l.State == Borrowed && lastTerm(l.View).GetMode() == custodyv1.Mode_MODE_MEMO
+	return l.State == Borrowed && wire.LastTerm(l.View).GetMode() == custodyv1.Mode_MODE_MEMO
 }
 
 // What describes the goods, with the shop's own name for them.
@@ -99,7 +100,7 @@ func (s *Service) Item(id ledger.ItemID) (*Line, error) {
 
 // Look gives an item as a node has just shown it, with its record if the reader gets that, and what else has its report number.
 func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []Duplicate, error) {
-	f, err := s.fetch(ctx, itemOf(view.Item), view, 0)
+	f, err := s.fetch(ctx, wire.ItemID(view.Item), view, 0)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -163,7 +164,7 @@ func (n namer) placed(row *book.Row) *Line {
 		return l
 	}
 	if row.Place != book.Busy {
-		l.State, l.Status, l.With = Gone, n.whereGone(row), partyOf(row.View.GetCustody().GetParty())
+		l.State, l.Status, l.With = Gone, n.whereGone(row), wire.PartyID(row.View.GetCustody().GetParty())
 	}
 	if row.Place == book.Gone {
 		return l
@@ -194,16 +195,16 @@ func (n namer) addTerm(l *Line) {
 			l.Status += " until " + n.deadline(l.Due)
 		}
 	case !n.holds(v):
-		l.State, l.With = Out, partyOf(v.Custody.GetParty())
+		l.State, l.With = Out, wire.PartyID(v.Custody.GetParty())
 		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.party(l.With)
 		if l.Repair {
 			l.Status = "a customer's repair, " + l.Status
 		}
 	case !n.owns(v):
-		l.State, l.With = Borrowed, partyOf(v.GetTitle().GetManagingOwner().GetParty())
+		l.State, l.With = Borrowed, wire.PartyID(v.GetTitle().GetManagingOwner().GetParty())
 		if len(v.Terms) > 0 {
 			term = v.Terms[len(v.Terms)-1]
-			l.With = partyOf(term.From)
+			l.With = wire.PartyID(term.From)
 		}
 		l.Status = cmp.Or(modes[term.GetMode()], "borrowed") + " from " + n.party(l.With)
 	}
@@ -225,20 +226,20 @@ func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	switch {
 	case over && !o.GoodsLeft:
 		if n.isMe(o.From) && n.now.Sub(due) < lapsedShown {
-			l.Late, l.Status = true, fmt.Sprintf("%s; %s did not answer by %s", l.Status, n.party(partyOf(o.To)), n.deadline(due))
+			l.Late, l.Status = true, fmt.Sprintf("%s; %s did not answer by %s", l.Status, n.party(wire.PartyID(o.To)), n.deadline(due))
 		}
 		return
 	case n.isMe(o.To) && !o.Declined:
-		l.State, l.With = Waiting, partyOf(o.From)
+		l.State, l.With = Waiting, wire.PartyID(o.From)
 		l.IsPurchase = o.Mode == custodyv1.Mode_MODE_SALE || o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE || o.Mode == custodyv1.Mode_MODE_TITLE
 		l.Status = fmt.Sprintf("from %s %s; answer by %s", n.party(l.With), terms, n.deadline(due))
 	case !n.isMe(o.From):
 		return
 	case o.Declined:
-		l.State, l.With = Sent, partyOf(o.To)
+		l.State, l.With = Sent, wire.PartyID(o.To)
 		l.Status = fmt.Sprintf("declined by %s; withdraw it when the goods are back", n.party(l.With))
 	default:
-		l.State, l.With = Sent, partyOf(o.To)
+		l.State, l.With = Sent, wire.PartyID(o.To)
 		l.Status = fmt.Sprintf("sent to %s %s; answer due by %s", n.party(l.With), terms, n.deadline(due))
 	}
 	if l.Late {
@@ -280,13 +281,13 @@ func (n namer) whereGone(row *book.Row) string {
 	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE:
 		return "destroyed"
 	case len(v.Within) > 0:
-		return "set in " + n.ItemName(itemOf(v.Within))
+		return "set in " + n.ItemName(wire.ItemID(v.Within))
 	case n.isMe(v.Custody.GetOutside().GetReleasedBy()):
 		return "sold to " + n.customer(row.ID)
 	case v.Custody.GetOutside() != nil:
 		return "with a non-member"
 	default:
-		return "last seen with " + n.party(partyOf(v.Custody.GetParty()))
+		return "last seen with " + n.party(wire.PartyID(v.Custody.GetParty()))
 	}
 }
 

@@ -67,7 +67,7 @@ func (l *Line) keyOf(c summary.Concern) string {
 		return digest(l.ID, c.Code, l.View.GetDisputes())
 	}
 	c.Part = 0
-	return digest(l.ID, jsonText(c))
+	return digest(l.ID, book.JSONText(c))
 }
 
 // unhandled returns the news that the shop has not dealt with. handled has keys of concerns and handles of advisories.
@@ -92,7 +92,7 @@ func refines(c, advised summary.Concern) bool { return len(summary.Concerns{c}.W
 
 // MarkHandled takes the present concerns of items out of the inbox. They stay on the goods.
 func (s *Service) MarkHandled(items ...ledger.ItemID) error {
-	var notes []note
+	var notes []book.Note
 	for _, item := range items {
 		l, err := s.Item(item)
 		if err != nil {
@@ -102,10 +102,10 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning", l.Title())
 		}
 		for _, a := range l.Advisories.All() {
-			notes = append(notes, note{book.Handled, a.Handle.String(), "yes"})
+			notes = append(notes, book.Note{book.Handled, a.Handle.String(), "yes"})
 		}
 		for _, c := range l.News() {
-			notes = append(notes, note{book.Handled, l.keyOf(c), "yes"})
+			notes = append(notes, book.Note{book.Handled, l.keyOf(c), "yes"})
 		}
 	}
 	return s.writeNotes(notes...)

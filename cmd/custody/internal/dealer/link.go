@@ -101,7 +101,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 // completeTerms checks the terms and fills in the site.
 func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTerms, err error) {
 	if !terms.Until.After(s.Now()) || terms.Until.Unix() > math.MaxUint32 {
-		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", day(terms.Until))
+		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", format.ISODay(terms.Until))
 	}
 	if terms.Site != "" {
 		terms.Site, err = rememberSite(s.Book, terms.Site)

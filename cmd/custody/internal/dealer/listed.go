@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -24,7 +25,7 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			if err != nil {
 				return nil, err
 			}
-			views[itemOf(view.Item)] = view
+			views[wire.ItemID(view.Item)] = view
 		}
 	}
 	found, err := fetchEach(ctx, slices.Collect(maps.Keys(views)), func(ctx context.Context, id ledger.ItemID) (*fetched, error) {
@@ -38,7 +39,7 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 		private[item.ID] = item.Private
 		return nil
 	})
-	known, knownErr := s.rowsOf(slices.Collect(maps.Keys(views)))
+	known, knownErr := s.Book.RowsByID(slices.Collect(maps.Keys(views)))
 	if err := cmp.Or(err, knownErr); err != nil {
 		return nil, err
 	}

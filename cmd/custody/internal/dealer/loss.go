@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -83,8 +83,8 @@ func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
 }
 
 func (s *Service) describeLoss(l book.Loss) Loss {
-	told := Loss{Event: l.Event, Item: l.Item, Text: l.Title + ", of " + day(l.At)}
-	switch event := lostEvent(l); {
+	told := Loss{Event: l.Event, Item: l.Item, Text: l.Title + ", of " + format.ISODay(l.At)}
+	switch event := book.LostEvent(l); {
 	case l.Imported:
 		told.Needs = "Import its list again."
 	case event.GetPartyAdmit() != nil:
@@ -102,20 +102,11 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 }
 
 func isVote(event *custodyv1.Event) bool {
-	switch bodyOf(event).(type) {
+	switch wire.Body(event).(type) {
 	case *custodyv1.PolicyPropose, *custodyv1.MembersPropose, *custodyv1.PolicyApprove, *custodyv1.ProposalWithdraw:
 		return true
 	}
 	return false
-}
-
-// lostEvent is empty if the journal did not have the event.
-func lostEvent(l book.Loss) *custodyv1.Event {
-	event := &custodyv1.Event{}
-	if proto.Unmarshal(l.Signed, event) != nil {
-		return &custodyv1.Event{}
-	}
-	return event
 }
 
 // ExplainLoss turns the refusal of an item as not found into a *Refusal that names a recovery of the ledger as its
@@ -173,7 +164,7 @@ func (s *Service) settleLosses() error {
 		case l.Settled || err != nil:
 		case l.Imported:
 			change, err = s.importedAgain(l)
-		case lostEvent(l).GetAccept() != nil:
+		case book.LostEvent(l).GetAccept() != nil:
 			change, err = s.receivedAgain(l)
 		}
 		if change != nil {
@@ -213,7 +204,7 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 	}
 	purchases, err := s.Book.TradesOf(l.Item, book.Purchases)
 	var offer ledger.EventID
-	copy(offer[:], lostEvent(l).GetAccept().Offer)
+	copy(offer[:], book.LostEvent(l).GetAccept().Offer)
 	old := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == offer })
 	if old >= 0 && !s.owns(rows[0].View) { // it is still on memo
 		return nil, err
@@ -235,7 +226,7 @@ func (s *Service) lossWarnings() (warnings []Warning, err error) {
 		warnings = append(warnings, Warning{Code: KeyMisused, Message: text})
 	}
 	if at := s.lossNoticed(); s.Now().Sub(at) < recoveryNews && len(s.RecentRecoveries()) == 0 {
-		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + day(at) + " this computer found that " +
+		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + format.ISODay(at) + " this computer found that " +
 			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
 	}
 	losses, err := s.Losses()
@@ -260,7 +251,7 @@ func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.Ite
 	}
 	for old, id := range s.replacedIDs(losses) {
 		if slices.Equal(id, goods.ID[:]) {
-			items = append(items, itemOf([]byte(old)))
+			items = append(items, wire.ItemID([]byte(old)))
 		}
 	}
 	for _, l := range losses { // only the next sync settles a list that was just imported again
@@ -301,6 +292,6 @@ func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
 		}
 		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
 		p.warn(Warning{Code: SoldBefore, Message: fmt.Sprintf(
-			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Line.Title(), to, day(sale.At))})
+			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Line.Title(), to, format.ISODay(sale.At))})
 	}
 }

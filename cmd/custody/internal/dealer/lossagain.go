@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -45,13 +46,13 @@ func (s *Service) PlanJointAgain(ctx context.Context, event ledger.EventID) (*Pl
 
 // otherAssociation returns the party that signed a decision of two associations with this one, or else zero.
 func (s *Service) otherAssociation(event *custodyv1.Event) ledger.PartyID {
-	body, ok := bodyOf(event).(interface{ GetSecond() []byte })
+	body, ok := wire.Body(event).(interface{ GetSecond() []byte })
 	switch {
 	case !ok || len(event.Signers) != 2 || len(body.GetSecond()) == 0:
 	case s.isMe(event.Party):
-		return partyOf(body.GetSecond())
+		return wire.PartyID(body.GetSecond())
 	case s.isMe(body.GetSecond()):
-		return partyOf(event.Party)
+		return wire.PartyID(event.Party)
 	}
 	return ledger.PartyID{}
 }
@@ -86,7 +87,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	if lost, err := s.isLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
-	switch bodyOf(lostEvent(l)).(type) {
+	switch wire.Body(book.LostEvent(l)).(type) {
 	case *custodyv1.Offer, *custodyv1.Withdraw:
 		return s.planSendingAgain(ctx, g, all)
 	case *custodyv1.Accept, *custodyv1.Decline:
@@ -109,22 +110,22 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 	for _, o := range openings {
 		p.private[o.Field] = o.Value
 	}
-	if p.body = bodyOf(lostEvent(l)); p.body == nil {
+	if p.body = wire.Body(book.LostEvent(l)); p.body == nil {
 		if p.body, err = s.releaseOf(ctx, l, p); err != nil {
 			return nil, err
 		}
 	}
 	if told.Joint {
 		m := p.body.ProtoReflect()
-		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(lostEvent(l)))))
+		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(book.LostEvent(l)))))
 	}
-	p.change.Replaces = &replacement{Event: l.Event, Outputs: outputsOf(p.body)}
+	p.change.Replaces = &replacement{Event: l.Event, Outputs: wire.Outputs(p.body)}
 	var refs []*custodyv1.ItemRef
 	replaceIDs(p.body.ProtoReflect(), newIDs, &refs)
 	if _, isNew := p.body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
 		p.Item = l.Item
 		if id, ok := newIDs[string(l.Item[:])]; ok {
-			p.Item = itemOf(id)
+			p.Item = wire.ItemID(id)
 		}
 		if !s.MayPost() { // an association decides on goods that it may not read
 			if _, err := s.currentPrev(ctx, p.Item); err != nil {
@@ -133,12 +134,12 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 		}
 	}
 	for _, ref := range refs {
-		prev, err := s.currentPrev(ctx, itemOf(ref.Item))
+		prev, err := s.currentPrev(ctx, wire.ItemID(ref.Item))
 		if err != nil {
 			return nil, err
 		}
 		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
-			p.warn(Warning{Code: ChangedSince, Message: s.ItemName(itemOf(ref.Item)) + " has another history now than it had then. Check that this still holds."})
+			p.warn(Warning{Code: ChangedSince, Message: s.ItemName(wire.ItemID(ref.Item)) + " has another history now than it had then. Check that this still holds."})
 		}
 		ref.Prev = prev
 	}
@@ -147,13 +148,8 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 
 // bothRegister reports whether a lost reference and prev both name the item's registration, as after a second import.
 func bothRegister(ref *custodyv1.ItemRef, prev []byte, newIDs map[string][]byte) bool {
-	old := ledger.NewItemID(eventIDOf(ref.Prev), 0)
-	return bytes.Equal(newIDs[string(old[:])], ref.Item) && ledger.NewItemID(eventIDOf(prev), 0) == itemOf(ref.Item)
-}
-
-func eventIDOf(raw []byte) (id ledger.EventID) {
-	copy(id[:], raw)
-	return id
+	old := ledger.NewItemID(wire.EventID(ref.Prev), 0)
+	return bytes.Equal(newIDs[string(old[:])], ref.Item) && ledger.NewItemID(wire.EventID(prev), 0) == wire.ItemID(ref.Item)
 }
 
 func newPlanAgain(title string, told Loss) *Plan {
@@ -167,7 +163,7 @@ func newPlanAgain(title string, told Loss) *Plan {
 
 func (s *Service) currentPrev(ctx context.Context, item ledger.ItemID) ([]byte, error) {
 	response, err := s.Client.GetItem(ctx, item, client.Linearizable)
-	if refusedFor(err, contract.ReasonNotFound) {
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return nil, fault.New(LossWaits, "", "The goods are missing from the ledger too, and must be recorded first.")
 	}
 	return response.GetItem().GetPrev(), err
@@ -191,25 +187,6 @@ func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *Plan) (proto.Me
 	}, nil
 }
 
-func bodyOf(event *custodyv1.Event) proto.Message {
-	m := event.ProtoReflect()
-	if field := m.WhichOneof(m.Descriptor().Oneofs().ByName("body")); field != nil {
-		return m.Get(field).Message().Interface()
-	}
-	return nil
-}
-
-// outputsOf counts the items that a body makes.
-func outputsOf(body proto.Message) int {
-	switch body := body.(type) {
-	case *custodyv1.ItemRegister:
-		return 1
-	case *custodyv1.Transform:
-		return len(body.Outputs)
-	}
-	return 0
-}
-
 // replacedIDs returns the new id of each event that was recorded again, and of the items that it made.
 func (s *Service) replacedIDs(losses []book.Loss) map[string][]byte {
 	ids := map[string][]byte{}
@@ -228,7 +205,7 @@ func (s *Service) replacedIDs(losses []book.Loss) map[string][]byte {
 			continue
 		}
 		ids[string(l.Event[:])] = l.Replacement[:]
-		for i := range uint32(outputsOf(bodyOf(lostEvent(l)))) {
+		for i := range uint32(wire.Outputs(wire.Body(book.LostEvent(l)))) {
 			old, replacement := ledger.NewItemID(l.Event, i), ledger.NewItemID(l.Replacement, i)
 			ids[string(old[:])] = replacement[:]
 		}

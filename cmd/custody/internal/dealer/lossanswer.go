@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -115,7 +117,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 func (s *Service) lostAnswers() (lostAnswers, error) {
 	all, err := s.Book.Losses()
 	open := slices.DeleteFunc(slices.Clone(all), func(l book.Loss) bool {
-		return l.Settled || lostEvent(l).GetAccept() == nil && lostEvent(l).GetDecline() == nil
+		return l.Settled || book.LostEvent(l).GetAccept() == nil && book.LostEvent(l).GetDecline() == nil
 	})
 	if len(open) == 0 || err != nil {
 		return nil, err
@@ -149,20 +151,20 @@ func (m *answerMatcher) renewal(was receivedLine) (latest *book.Offer, err error
 }
 
 func (m *answerMatcher) match(l book.Loss) (*lostAnswer, error) {
-	event := lostEvent(l)
+	event := book.LostEvent(l)
 	a := &lostAnswer{event: l.Event, decline: event.GetDecline()}
-	answered := cmp.Or(eventIDOf(event.GetAccept().GetOffer()), eventIDOf(a.decline.GetOffer()))
+	answered := cmp.Or(wire.EventID(event.GetAccept().GetOffer()), wire.EventID(a.decline.GetOffer()))
 	was := m.lines[answered]
 	if was.of == nil { // no manifest had come
-		was = receivedLine{manifestLine{Offer: answered}, &manifest{From: partyOf(event.GetAccept().GetFrom())}}
+		was = receivedLine{manifestLine{Offer: answered}, &manifest{From: wire.PartyID(event.GetAccept().GetFrom())}}
 	}
 	a.shipment = was.of.Shipment
 	o, err := m.renewal(was)
-	if o == nil || a.decline == nil && movesTitle(o.Mode) != m.bought[answered] {
+	if o == nil || a.decline == nil && wire.MovesTitle(o.Mode) != m.bought[answered] {
 		return a, err
 	}
 	had := currentID(l.Item, m.newIDs)
-	sameItem := had == itemOf(o.Item.Item)
+	sameItem := had == wire.ItemID(o.Item.Item)
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
 	} else if !sameItem { // a sender's word must not take the label of goods that are still there
@@ -220,7 +222,7 @@ func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*Plan, err
 		leftOut[l.Event] = cmp.Or(a.needs(), "Its offer has ended. Ask the sender to send it again.")
 		if a.needs() == "" {
 			due[a.move.Offer] = a
-			shipments = appendOnce(shipments, a.offer.Shipment)
+			shipments = words.AppendOnce(shipments, a.offer.Shipment)
 		}
 	}
 	whole := &ShipmentPlan{}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -82,7 +84,7 @@ func (s *Service) findLosses(ctx context.Context) error {
 func (s *Service) lossReturned(ctx context.Context) (bool, error) {
 	losses, err := s.Book.Losses()
 	for i, l := range slices.DeleteFunc(losses, func(l book.Loss) bool { return l.Settled }) {
-		if i > 0 && lostEvent(l).GetPartyAdmit() == nil {
+		if i > 0 && book.LostEvent(l).GetPartyAdmit() == nil {
 			continue
 		}
 		if lost, err := s.isLost(ctx, l); !lost {
@@ -192,7 +194,7 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 		return lost, nil
 	}
 	var mu sync.Mutex
-	err := eachConcurrently(ctx, "Comparing your book with the ledger", len(records), func(ctx context.Context, i int) error {
+	err := meter.Each(ctx, "Comparing your book with the ledger", len(records), func(ctx context.Context, i int) error {
 		isLost, err := s.isLost(ctx, records[i])
 		if isLost {
 			mu.Lock()
@@ -207,13 +209,13 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
 	if !l.Imported {
 		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
-		if admit := lostEvent(l).GetPartyAdmit(); admit != nil && receipt == nil && err == nil {
+		if admit := book.LostEvent(l).GetPartyAdmit(); admit != nil && receipt == nil && err == nil {
 			return s.isUnknownParty(ctx, admit) // it may have joined again by a new invitation
 		}
 		return receipt == nil && err == nil, err
 	}
 	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
-	if refusedFor(err, contract.ReasonNotFound) {
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return true, nil
 	}
 	return false, err
@@ -225,7 +227,7 @@ func (s *Service) isUnknownParty(ctx context.Context, admit *custodyv1.PartyAdmi
 		return true, nil
 	}
 	_, err = s.Client.GetParty(ctx, ledger.NewPartyID(key.ID()), client.Linearizable)
-	if refusedFor(err, contract.ReasonNotFound) {
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return true, nil
 	}
 	return false, err

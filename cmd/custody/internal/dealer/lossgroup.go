@@ -10,6 +10,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -55,11 +57,11 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 
 // groupKey returns what the losses of a group share, and their shipment's id if that is known. answer may be nil.
 func groupKey(l book.Loss, answer *lostAnswer) (key, shipment string) {
-	switch event := lostEvent(l); {
+	switch event := book.LostEvent(l); {
 	case l.Imported:
 		return "list " + l.Source, ""
 	case event.GetOffer() != nil:
-		head := &ledger.Event{ID: l.Event, Party: partyOf(event.Party)}
+		head := &ledger.Event{ID: l.Event, Party: wire.PartyID(event.Party)}
 		if event.Group != nil {
 			head.Group = &ledger.Group{}
 			copy(head.Group.ID[:], event.Group.Id)
@@ -118,17 +120,17 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 	}
 	name := cmp.Or(m.Number, "a shipment")
 	var what string
-	switch event := lostEvent(first); {
+	switch event := book.LostEvent(first); {
 	case first.Imported:
 		what = "Register an imported list"
 	case event.GetOffer() != nil:
-		what = "Send " + name + " to " + s.PartyName(partyOf(event.GetOffer().To))
+		what = "Send " + name + " to " + s.PartyName(wire.PartyID(event.GetOffer().To))
 	case event.GetWithdraw() != nil:
 		what = "Withdraw " + name
 	case event.GetDecline() != nil:
 		what = "Decline " + name
 	default:
-		what = "Receive " + name + " from " + s.PartyName(partyOf(event.GetAccept().GetFrom()))
+		what = "Receive " + name + " from " + s.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
 	all, _ := s.Book.Losses() // without them an id will do for a name
 	newIDs := s.replacedIDs(all)
@@ -139,12 +141,12 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 	if more := len(lines) - namedMax; more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))
 	}
-	return fmt.Sprintf("%s, %d lines (%s), of %s", what, len(lines), telling.List(names, "and"), day(first.At))
+	return fmt.Sprintf("%s, %d lines (%s), of %s", what, len(lines), telling.List(names, "and"), format.ISODay(first.At))
 }
 
 func currentID(item ledger.ItemID, newIDs map[string][]byte) ledger.ItemID {
 	if id, ok := newIDs[string(item[:])]; ok {
-		return itemOf(id)
+		return wire.ItemID(id)
 	}
 	return item
 }

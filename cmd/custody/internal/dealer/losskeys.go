@@ -101,8 +101,8 @@ func (s *Service) SignedAfterRemoval(namesMax int) (notices []string) {
 			} else if act.Key != (sign.KeyID{}) {
 				name = s.computerName(act.Key)
 			}
-			deed := "On " + day(act.At) + " it " + verb
-			deeds = appendOnce(deeds, deed)
+			deed := "On " + format.ISODay(act.At) + " it " + verb
+			deeds = words.AppendOnce(deeds, deed)
 			names[deed] = append(names[deed], name)
 		}
 		text := telling.Capital(s.computerName(m.Key)) + " could sign in your name while the ledger lacked a removal."
@@ -165,7 +165,7 @@ func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
 	}
 	body := &custodyv1.KeyRevoke{KeyId: c.Key[:], Reason: custodyv1.RevokeReason_REVOKE_REASON_LOST}
 	if c.Event != nil {
-		body.Reason = cmp.Or(lostEvent(book.Loss{Signed: c.Event.Event}).GetKeyRevoke().GetReason(), body.Reason)
+		body.Reason = cmp.Or(book.LostEvent(book.Loss{Signed: c.Event.Event}).GetKeyRevoke().GetReason(), body.Reason)
 	} else if c.Intruder {
 		body.Reason = custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED
 	} else {

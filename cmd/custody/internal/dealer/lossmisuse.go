@@ -25,7 +25,7 @@ func (s *Service) shareMisuses() error {
 		subject := fmt.Sprint(ledger.KeyIDText(m.Key), " ", m.Found.UnixMilli())
 		noted, err := s.Book.Note(keyMisuse, subject)
 		if noted == "" && err == nil {
-			err = s.Book.SetNote(keyMisuse, subject, jsonText(m))
+			err = s.Book.SetNote(keyMisuse, subject, book.JSONText(m))
 		}
 		if err != nil && !book.IsFull(err) {
 			return err

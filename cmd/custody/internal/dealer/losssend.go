@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -55,7 +56,7 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 		return nil, err
 	}
 	p, err := s.joinLines(g, plans, leftOut)
-	if err == nil && lostEvent(g.lines[0]).GetOffer() != nil {
+	if err == nil && book.LostEvent(g.lines[0]).GetOffer() != nil {
 		p.note("The other business must receive it again.")
 	}
 	return p, err
@@ -78,7 +79,7 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 		if earlier.Settled || earlier.Entry >= l.Entry {
 			continue
 		}
-		for i := range uint32(max(1, outputsOf(bodyOf(lostEvent(earlier))))) {
+		for i := range uint32(max(1, wire.Outputs(wire.Body(book.LostEvent(earlier))))) {
 			if earlier.Item == l.Item || ledger.NewItemID(earlier.Event, i) == l.Item {
 				return &earlier
 			}
@@ -104,9 +105,9 @@ func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
 	case checkPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == Out && otherSide(offer.Mode, goods.View) == partyOf(offer.To)
+		fits = goods.State == Out && otherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
 	case goods.State == Borrowed || goods.State == InRepair:
-		fits = !movesTitle(offer.Mode)
+		fits = !wire.MovesTitle(offer.Mode)
 	default:
 		fits = goods.State == InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
 	}

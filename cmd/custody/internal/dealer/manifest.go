@@ -2,9 +2,7 @@ package dealer
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -97,28 +96,10 @@ func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
 // manifestOf returns nil if the book has none.
 func (s *Service) manifestOf(shipment string) (*manifest, error) {
 	m := &manifest{}
-	if found, err := s.noted(book.Manifest, shipment, m); !found {
+	if found, err := s.Book.DecodeNote(book.Manifest, shipment, m); !found {
 		return nil, err
 	}
 	return m, nil
-}
-
-// noted decodes a note that is JSON.
-func (s *Service) noted(kind book.Kind, subject string, target any) (found bool, err error) {
-	text, err := s.Book.Note(kind, subject)
-	if text == "" || err != nil {
-		return false, err
-	}
-	if err := json.Unmarshal([]byte(text), target); err != nil {
-		return false, fmt.Errorf("private book %s: a note (%s) is damaged: %w", s.Book.Path, kind, err)
-	}
-	return true, nil
-}
-
-// jsonText encodes a value of this package's own types, which cannot fail.
-func jsonText(value any) string {
-	text, _ := json.Marshal(value)
-	return string(text)
 }
 
 // addManifests makes a manifest for each shipment among a request's offers.
@@ -139,7 +120,7 @@ func (s *Service) addManifests(r *request, plans []*Plan) error {
 			if err != nil {
 				return err
 			}
-			byID[id] = &manifest{Shipment: id, From: event.Party, To: partyOf(offer.To), Number: p.number, Sender: sender}
+			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: p.number, Sender: sender}
 			r.Manifests = append(r.Manifests, byID[id])
 		}
 		line := *p.listed
@@ -152,7 +133,7 @@ func (s *Service) addManifests(r *request, plans []*Plan) error {
 		if p.item != nil {
 			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
 			c := &r.Events[i].Change
-			c.Notes = append(slices.Clip(c.Notes), note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: jsonText(sent)})
+			c.Notes = append(slices.Clip(c.Notes), book.Note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent)})
 		}
 	}
 	return nil
@@ -190,7 +171,7 @@ func (m *manifest) verified(offers []*book.Offer, rows map[ledger.ItemID]*book.R
 
 // verified checks a line against its offer. row may be nil.
 func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v manifestLine, err error) {
-	if l.Item != itemOf(o.Item.Item) {
+	if l.Item != wire.ItemID(o.Item.Item) {
 		return v, errors.New("it names other goods")
 	}
 	opened := map[custodyv1.PrivateField]string{}
@@ -225,7 +206,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		if !hexHash.MatchString(f.SHA256) {
 			return v, errors.New("a document has no hash")
 		}
-		v.Files = append(v.Files, manifestFile{f.SHA256, shortText(baseNamed(book.File{Name: f.Name}).Name, textBytesMax)})
+		v.Files = append(v.Files, manifestFile{f.SHA256, shortText(book.BaseNamed(book.File{Name: f.Name}).Name, textBytesMax)})
 	}
 	return v, nil
 }
@@ -241,7 +222,7 @@ func (o *manifestOpening) describes(item ledger.ItemID) bool {
 // linePrice returns the total of a line, and the price itself if that is by weight or each. A total is rounded
 // once for each line, half a cent up. It is empty if the price cannot be read or does not fit the goods.
 func linePrice(price money.Price, part *custodyv1.Portion, row *book.Row) (rate, total money.Price) {
-	count, micrograms := row.View.GetMatter().GetCount(), pricedWeight(price, row)
+	count, micrograms := row.View.GetMatter().GetCount(), book.PricedWeight(price, row)
 	if part != nil {
 		if count = part.Count; micrograms > 0 {
 			micrograms = part.Micrograms

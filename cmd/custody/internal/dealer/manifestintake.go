@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -67,7 +68,7 @@ func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*bo
 		return nil, err
 	case len(offers) == 0:
 		return nil, fault.New(ManifestStranger, "", "%w", errNoSuchOffers)
-	case offers[0].Event.Party != from || partyOf(offers[0].To) != to:
+	case offers[0].Event.Party != from || wire.PartyID(offers[0].To) != to:
 		return nil, fault.New(ManifestStranger, "", "it is about a shipment of another business")
 	}
 	return offers, nil
@@ -78,10 +79,10 @@ func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) erro
 		return err
 	}
 	var last keepNotice
-	if _, err := s.noted(book.KeptByHolder, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
+	if _, err := s.Book.DecodeNote(book.KeptByHolder, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
 		return err
 	}
-	return s.Book.SetNote(book.KeptByHolder, notice.Shipment, jsonText(notice))
+	return s.Book.SetNote(book.KeptByHolder, notice.Shipment, book.JSONText(notice))
 }
 
 func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
@@ -102,9 +103,9 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	}
 	items := make([]ledger.ItemID, len(offers))
 	for i, o := range offers {
-		items[i] = itemOf(o.Item.Item)
+		items[i] = wire.ItemID(o.Item.Item)
 	}
-	rows, err := s.rowsOf(items)
+	rows, err := s.Book.RowsByID(items)
 	if err == nil {
 		m, err = m.verified(offers, rows)
 	}
@@ -113,11 +114,11 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	}
 	m.Digest = digest
 	return m, s.Book.Update(func(t *book.Tx) error {
-		t.SetNote(book.Manifest, m.Shipment, jsonText(m))
+		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		for _, l := range m.Lines {
 			if l.Sealed != nil {
 				t.SetNote(book.Sealed, l.Item.String(), l.Sealed.Value)
-				t.SetNote(book.SealedOpening, l.Item.String(), jsonText(l.Sealed))
+				t.SetNote(book.SealedOpening, l.Item.String(), book.JSONText(l.Sealed))
 				t.Invalidate(l.Item, 0)
 			}
 		}
@@ -160,7 +161,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 			return err
 		case photoOf != nil:
 			if photo, err := book.Reencode(data); err == nil { // the goods are no worse without it
-				batch = append(batch, func(t *book.Tx) { t.FillPicture(photo, itemOf(photoOf.Item.Item), photoOf.Received) })
+				batch = append(batch, func(t *book.Tx) { t.FillPicture(photo, wire.ItemID(photoOf.Item.Item), photoOf.Received) })
 			}
 		case file.SHA256() != info.Name || len(data) == 0:
 			return fault.New(ManifestAltered, "", "the document %q does not match its hash", name)

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -46,13 +47,6 @@ type Material struct {
 	shares     []declaration.Share
 	part       *summary.Part // nil until loadParts
 }
-
-// What a supplier's answer can say in place of an origin.
-const (
-	saidUnknown  = "does not know"
-	saidGrown    = "laboratory-grown"
-	saidContrary = "contradicts the record"
-)
 
 // String returns the subject of the part's notes in the book.
 func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
@@ -133,14 +127,14 @@ func (l *materialLister) load(lines []*Line) error {
 	var children []ledger.ItemID
 	addChildren := func(row *book.Row) {
 		for _, child := range row.View.Matter.GetChildren() {
-			children = append(children, itemOf(child))
+			children = append(children, wire.ItemID(child))
 		}
 	}
 	for _, line := range lines {
 		addChildren(&line.Row)
 	}
 	l.parts = map[ledger.ItemID]*book.Row{}
-	for depth := 0; depth < nestingMax && len(children) > 0; depth++ {
+	for depth := 0; depth < wire.NestingMax && len(children) > 0; depth++ {
 		rows, err := l.Book.Rows(book.WithID(children...))
 		if err != nil {
 			return err
@@ -181,16 +175,16 @@ func (l *materialLister) add(line *Line, found *ItemSummary) {
 // addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
 func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
 	row := cmp.Or(l.parts[m.Part], outermost)
-	for range nestingMax + 1 {
+	for range wire.NestingMax + 1 {
 		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
 			m.Supplier = p.Name
 			m.Invoice = words.OneLine(p.Invoice)
-			m.Day = day(p.At)
+			m.Day = format.ISODay(p.At)
 			m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
 			m.registered = p.Entry
 			return
 		}
-		row = cmp.Or(l.parts[itemOf(row.View.Within)], outermost)
+		row = cmp.Or(l.parts[wire.ItemID(row.View.Within)], outermost)
 	}
 }
 

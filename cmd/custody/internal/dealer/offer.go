@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -89,7 +90,7 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 	}
 	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
-		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), pricedWeight(o.Price, &p.Line.Row)))
+		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
 	}
 	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price.String())))
 	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
@@ -102,7 +103,7 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 			p.note("Your asking price becomes " + rate.String() + ".")
 		}
 	}
-	if movesTitle(o.Mode) {
+	if wire.MovesTitle(o.Mode) {
 		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
@@ -169,11 +170,11 @@ func otherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 	switch mode {
 	case custodyv1.Mode_MODE_RETURN:
 		if view.GetTitle().GetManagingOwner().GetOutside() != nil { // a customer's piece goes back to the shop
-			return partyOf(lastTerm(view).GetFrom())
+			return wire.PartyID(wire.LastTerm(view).GetFrom())
 		}
-		return partyOf(view.GetTitle().GetManagingOwner().GetParty())
+		return wire.PartyID(view.GetTitle().GetManagingOwner().GetParty())
 	case custodyv1.Mode_MODE_MEMO_TO_SALE:
-		return partyOf(view.GetCustody().GetParty())
+		return wire.PartyID(view.GetCustody().GetParty())
 	}
 	return ledger.PartyID{}
 }

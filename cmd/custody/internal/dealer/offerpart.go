@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -31,7 +33,7 @@ func (s *Service) completePortion(ctx context.Context, p *Plan, field string, pa
 }
 
 func isDivisible(m *custodyv1.MatterView) bool {
-	return m.Form == custodyv1.Form_FORM_COUNTED_PARCEL || m.Form == custodyv1.Form_FORM_BULK || isAlike(m)
+	return m.Form == custodyv1.Form_FORM_COUNTED_PARCEL || m.Form == custodyv1.Form_FORM_BULK || wire.IsAlike(m)
 }
 
 // checkPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
@@ -69,7 +71,7 @@ func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {
 		return "is counted; say how many go, as in " + examplePart(m, part)
 	case part.Count > m.Count:
 		return "is not counted; give the weight alone, as in " + examplePart(m, part)
-	case isAlike(m) && part.Micrograms != m.Micrograms/uint64(m.Count)*uint64(part.Count):
+	case wire.IsAlike(m) && part.Micrograms != m.Micrograms/uint64(m.Count)*uint64(part.Count):
 		return fmt.Sprintf("has equal pieces of %s each; give the part as in %s",
 			telling.Weight(m.Micrograms/uint64(m.Count), m.Material), examplePart(m, part))
 	}
@@ -91,7 +93,7 @@ func examplePart(m *custodyv1.MatterView, typed *custodyv1.Portion) string {
 	}
 	all := uint64(m.Count)
 	if count == 0 && mass > 0 {
-		count = share(all, mass, m.Micrograms)
+		count = money.Prorate(all, mass, m.Micrograms)
 	}
 	if count == 0 || count >= all {
 		count = all / 2
@@ -99,7 +101,7 @@ func examplePart(m *custodyv1.MatterView, typed *custodyv1.Portion) string {
 	switch average := m.Micrograms / all * count; {
 	case m.Form == custodyv1.Form_FORM_PIECE:
 		return fmt.Sprint(count)
-	case isAlike(m):
+	case wire.IsAlike(m):
 		mass = average
 	case mass == 0:
 		mass = rounded(average)

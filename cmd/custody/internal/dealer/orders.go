@@ -12,9 +12,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -47,7 +49,7 @@ type Orders struct {
 	Lines   []*OrderLine      `json:"lines"`
 	Columns orderfile.Columns `json:"columns"`
 
-	notes []note // cancellations and installments, which another export may lack
+	notes []book.Note // cancellations and installments, which another export may lack
 }
 
 // OrderLine is one SKU of one order.
@@ -385,12 +387,12 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 	if from.Currency != "" {
 		part := func(cents uint64) uint64 {
 			before, all := uint64(step.record.Before), uint64(from.Quantity)
-			return share(cents, before+uint64(step.record.Count), all) - share(cents, before, all)
+			return money.Prorate(cents, before+uint64(step.record.Count), all) - money.Prorate(cents, before, all)
 		}
 		sale.Price = money.New(part(from.Cents), from.Currency)
 		for _, p := range from.Payments {
 			at, err := ParseDay(p.Day)
-			if err != nil || p.Day > day(s.Now()) {
+			if err != nil || p.Day > format.ISODay(s.Now()) {
 				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
 			}
 			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
@@ -405,9 +407,9 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 	for _, e := range p.item.history {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
-			return t.Event == e.Event.ID && (t.Invoice != "" || day(t.At) < from.Day && !t.Price.IsZero())
+			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
 		})
-		if on := telling.Date(e.RecordedAt); release != nil && isSale(release.Reason) && e.Event.Party == s.Book.Party && on >= from.Day && !explained {
+		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) && e.Event.Party == s.Book.Party && on >= from.Day && !explained {
 			return nil, fault.New(SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
 		}
 	}

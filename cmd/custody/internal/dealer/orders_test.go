@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -26,7 +27,7 @@ const (
 )
 
 func (s *Service) planOrders(file string) *Orders {
-	return must(s.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", day(s.Now()))), orderfile.Options{}))
+	return must(s.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))), orderfile.Options{}))
 }
 
 // wantOrders imports a file and checks the outcome of each line.
@@ -161,7 +162,7 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 	terms := LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
 	list := must(s.OriginList(ctx, OriginListRequest{LinkTerms: terms}))
 	wantEqual(t, "products", len(list.Products), 72)
-	wantText(t, list.Notes, "1 item", day(terms.Until))
+	wantText(t, list.Notes, "1 item", format.ISODay(terms.Until))
 	for _, p := range []ProductOrigin{list.Products[0], list.Products[71]} {
 		c, _, err := s.Certificate(ctx, CertificateRequest{Item: must(s.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
 		wantEqual(t, "origin", p.Origin, must(c, err).Origin)

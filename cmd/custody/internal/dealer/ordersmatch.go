@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -42,7 +43,7 @@ func (r orderRecord) id() string {
 	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before)))
 }
 
-func (r orderRecord) note() note { return note{importedOrder, r.id(), jsonText(r)} }
+func (r orderRecord) note() book.Note { return book.Note{importedOrder, r.id(), book.JSONText(r)} }
 
 var formattedNumber = regexp.MustCompile(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
 
@@ -95,7 +96,7 @@ type orderMatcher struct {
 	soldAs   map[string][]ledger.ItemID // by stock number, and by that of the pieces that it is a part of
 	returned map[string]bool            // orders of which a piece came back
 	skus     map[string]*skuState
-	notes    []note
+	notes    []book.Note
 	// installments are those of earlier files.
 	installments map[orderSKU][]installment
 	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
@@ -122,7 +123,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		}
 		m.records[r.SKU] = append(m.records[r.SKU], r)
 	}
-	installments, err := jsonNotes[installment](s.Book, seenInstallment)
+	installments, err := book.JSONNotes[installment](s.Book, seenInstallment)
 	if err != nil {
 		return nil, err
 	}
@@ -220,11 +221,11 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 			})
 		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: nameKey(t.Name), day: day(t.At), count: count,
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: nameKey(t.Name), day: format.ISODay(t.At), count: count,
 			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
-			sale.back, sale.backByHand = day(t.TakenBack), !recorded(orderfile.Return)
+			sale.back, sale.backByHand = format.ISODay(t.TakenBack), !recorded(orderfile.Return)
 		}
 		st.sales = append(st.sales, sale)
 	}

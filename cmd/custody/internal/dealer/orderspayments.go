@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -94,7 +95,7 @@ func (m *orderMatcher) rememberInstallments(l *OrderLine) {
 	for t, cents := range l.tenders() {
 		i := installment{orderKey(l.Order), l.SKU, t, cents, l.from.Open}
 		if l.from.Itemized && (i.Deposit || t.Day != l.Day) && !slices.Contains(m.installments[orderSKU{i.Order, i.SKU}], i) {
-			m.notes = append(m.notes, note{seenInstallment, i.id(), jsonText(i)})
+			m.notes = append(m.notes, book.Note{seenInstallment, i.id(), book.JSONText(i)})
 		}
 	}
 }
@@ -130,7 +131,7 @@ func (m *orderMatcher) matchPayments(st *skuState, l *OrderLine) error {
 	for _, sale := range sales {
 		for _, p := range sale.payments {
 			if cents, ok := p.Amount.CentsIn(l.from.Currency); ok {
-				t := tender{day(p.At), p.Means}
+				t := tender{format.ISODay(p.At), p.Means}
 				booked[t] = money.AddCents(booked[t], cents)
 			} else if !p.Amount.Is(money.Total) {
 				l.check("your book has the unclear payment %.40q; compare the payments yourself", p.Amount)
@@ -196,7 +197,7 @@ func (l *OrderLine) missingPayments(booked tenders, count uint32) tenders {
 	paid := l.tenders()
 	if count > 0 && count < l.Quantity {
 		for t, cents := range paid {
-			paid[t] = share(cents, uint64(count), uint64(l.Quantity))
+			paid[t] = money.Prorate(cents, uint64(count), uint64(l.Quantity))
 		}
 	}
 	differing := func(file, have tenders) tenders {
@@ -218,7 +219,7 @@ func (m *orderMatcher) areNew(l *OrderLine, missing, booked tenders) bool {
 	paid := l.tenders()
 	seen := m.installments[orderSKU{orderKey(l.Order), l.SKU}]
 	for t := range missing {
-		if t.Day <= l.Day || t.Day > day(m.Now()) {
+		if t.Day <= l.Day || t.Day > format.ISODay(m.Now()) {
 			return false
 		}
 		for b, cents := range booked {
@@ -247,7 +248,7 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 			if err != nil || len(earlier) > 0 || !sale.imported || sale.back != "" {
 				return err
 			}
-			cents := share(left, uint64(sale.count), pieces)
+			cents := money.Prorate(left, uint64(sale.count), pieces)
 			left -= cents
 			pieces -= uint64(sale.count)
 			requests = append(requests, PaymentRequest{
@@ -268,7 +269,7 @@ func (l *OrderLine) commitPayments(ctx context.Context, s *Service) error {
 		_, err := s.changePayments(ctx, r, func(r PaymentRequest, sales []book.Trade) (*Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
-			reminders[day(r.At)] = cmp.Or(s.cashReminder(paid), reminders[day(r.At)])
+			reminders[format.ISODay(r.At)] = cmp.Or(s.cashReminder(paid), reminders[format.ISODay(r.At)])
 			return s.pay(r, sales)
 		})
 		if err != nil && !concernsOneLine(err) {

@@ -43,10 +43,10 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 		list.Notes = append(list.Notes, "Your export has no column for custom.origin. If that field has text of your own, "+
 			"do not import this file: define the field in Shopify, and export all columns again.")
 	}
-	var notes []note
+	var notes []book.Note
 	for _, v := range products.Values {
 		if !products.Written(v) {
-			notes = append(notes, note{exportedOrigin, key(v), "yes"})
+			notes = append(notes, book.Note{exportedOrigin, key(v), "yes"})
 		}
 	}
 	if notes == nil || s.Mail.CheckWrite() != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
@@ -144,7 +145,7 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 	if err != nil {
 		return nil, err
 	}
-	list.LinksEnd = day(terms.Until)
+	list.LinksEnd = format.ISODay(terms.Until)
 	list.Notes = append(list.Notes, "The links work until "+list.LinksEnd+" and cannot be taken back. Export again before then, and after new papers or warnings.")
 	signer, err := s.Signer()
 	return func(l *Line) (string, error) {

@@ -9,9 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -63,7 +64,7 @@ func (s *Service) pending() ([]*request, error) {
 	for i, text := range encoded {
 		requests[i] = &request{stored: true}
 		if json.Unmarshal([]byte(text), requests[i]) != nil || len(requests[i].Events) == 0 {
-			return nil, fault.New(account.BadBook, "", "private book %s: its outbox is damaged", s.Book.Path)
+			return nil, fault.New(book.BadBook, "", "private book %s: its outbox is damaged", s.Book.Path)
 		}
 	}
 	return requests, err
@@ -175,8 +176,8 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 			s.keepSigned(tx, e, receipts[i])
 		}
 		for _, m := range r.Manifests {
-			tx.SetNote(book.Manifest, m.Shipment, jsonText(m))
-			note{Kind: book.Unposted, Subject: m.Shipment}.write(tx, r.SignedAt)
+			tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
+			book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, r.SignedAt)
 		}
 		return r.Key.store(tx, r.id(), results)
 	})
@@ -193,7 +194,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 		return
 	}
 	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
-		tx.SetNote(book.Dispute, event.ID.String(), jsonText(disputeNote{Item: itemOf(dispute.Item), Ground: dispute.Ground, By: event.Party}))
+		tx.SetNote(book.Dispute, event.ID.String(), book.JSONText(disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}))
 	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	if accept, ok := event.Body.(*custodyv1.Accept); ok {
@@ -209,7 +210,7 @@ func (s *Service) drop(r *request, late *client.Refused) error {
 		if late != nil {
 			for _, e := range r.Events {
 				notice := fmt.Sprintf("Not recorded: %s, signed on %s. The ledger refused it (%s). Enter it again if it still holds.",
-					e.Title, day(r.SignedAt), late.Reason)
+					e.Title, format.ISODay(r.SignedAt), late.Reason)
 				tx.SetFailure(e.Item, s.Now(), notice)
 			}
 		}

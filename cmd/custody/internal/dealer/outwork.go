@@ -23,14 +23,14 @@ type outwork struct {
 
 const outworkNote book.Kind = "outwork"
 
-func (o outwork) note(item ledger.ItemID) note {
-	return note{Kind: outworkNote, Subject: item.String(), Value: jsonText(o)}
+func (o outwork) note(item ledger.ItemID) book.Note {
+	return book.Note{Kind: outworkNote, Subject: item.String(), Value: book.JSONText(o)}
 }
 
 // addOutwork names the non-member who has a line's goods, and sets their due date.
 func (n namer) addOutwork(l *Line) (with string) {
 	var o outwork
-	if found, _ := n.noted(outworkNote, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
+	if found, _ := n.Book.DecodeNote(outworkNote, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
 		return "a non-member"
 	}
 	if !o.Due.IsZero() {

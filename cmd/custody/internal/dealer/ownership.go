@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -32,13 +33,13 @@ func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Pl
 		signers = append(signers, stake.Owner)
 	}
 	for _, share := range p.Line.View.GetTitle().GetShares() {
-		if owner := share.GetOwner().GetParty(); len(owner) > 0 && !slices.Contains(signers, partyOf(owner)) {
+		if owner := share.GetOwner().GetParty(); len(owner) > 0 && !slices.Contains(signers, wire.PartyID(owner)) {
 			body.Leaving = append(body.Leaving, owner)
 		}
 	}
 	slices.SortFunc(body.Leaving, bytes.Compare)
 	for _, owner := range body.Leaving {
-		signers = append(signers, partyOf(owner))
+		signers = append(signers, wire.PartyID(owner))
 	}
 	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.Book.Party })
 	p.say("Change the owners of", "Changed the owners of")
@@ -57,7 +58,7 @@ func (s *Service) PlanReclaim(ctx context.Context, t Target, association ledger.
 	if len(holder) == 0 {
 		return nil, fault.New(ItemOutside, "", "the item is outside the ledger")
 	}
-	p.say("Reclaim", "Reclaimed", "from", s.PartyName(partyOf(holder)))
+	p.say("Reclaim", "Reclaimed", "from", s.PartyName(wire.PartyID(holder)))
 	p.body = &custodyv1.Reclaim{Item: p.ref, From: holder, Association: p.cosignWith(association)}
 	return p, nil
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/bits"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -68,7 +68,7 @@ func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custod
 	}
 	if sealed != "" { // discreet grades stay in the book
 		for _, o := range outputs {
-			o.Description = speciesOnly(o.Description)
+			o.Description = wire.SpeciesOnly(o.Description)
 		}
 	}
 	kept, taken := whole, whole
@@ -94,7 +94,7 @@ func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custod
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
 	p.Text += " Left: " + describePart(outputs[keptOutput]) + "."
-	if m := p.Line.View.Matter; outputs[takenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !isAlike(m) {
+	if m := p.Line.View.Matter; outputs[takenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
 		p.note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
 	return p, s.fitRules(ctx, body)
@@ -112,11 +112,6 @@ func describePart(o *custodyv1.Output) string {
 		return words.Join(" of ", telling.Count(int(max(o.Count, 1)), "piece"), weight)
 	}
 	return weight
-}
-
-// isAlike reports whether each of several things weighs the same.
-func isAlike(m *custodyv1.MatterView) bool {
-	return m.Count > 1 && (m.EqualPieces || m.Form == custodyv1.Form_FORM_PIECE || m.Form == custodyv1.Form_FORM_PART)
 }
 
 // parted returns the rest of goods and the part that is taken out.
@@ -140,7 +135,7 @@ func parted(l *Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
 	case m.Count <= 1:
 		count = 0
 	case count == 0:
-		count = uint32(min(max(share(uint64(m.Count), mass, m.Micrograms), 1), uint64(m.Count-1)))
+		count = uint32(min(max(money.Prorate(uint64(m.Count), mass, m.Micrograms), 1), uint64(m.Count-1)))
 	case mass == 0:
 		mass, basis = m.Micrograms/uint64(m.Count)*uint64(count), custodyv1.MassBasis_MASS_BASIS_CALCULATED
 	}
@@ -169,21 +164,11 @@ func outputLike(l *Line, micrograms uint64, basis custodyv1.MassBasis, count uin
 		return o
 	}
 	o.Material, o.Nature, o.Stage = m.Material, m.Nature, m.Stage
-	o.Description = speciesOnly(&custodyv1.Description{Species: m.Species})
+	o.Description = wire.SpeciesOnly(&custodyv1.Description{Species: m.Species})
 	if d := l.Goods.GetDescription(); telling.IsStone(m.Material) && proto.Size(d) > 0 {
 		o.Description = d
 	}
 	return o
-}
-
-// share returns total × part / whole, rounded to the nearest. The part is at most the whole.
-func share(total, part, whole uint64) uint64 {
-	high, low := bits.Mul64(total, part)
-	quotient, rest := bits.Div64(high, low, whole)
-	if rest >= whole-rest {
-		quotient++
-	}
-	return quotient
 }
 
 // priceOfPart returns a part's share of a total price. It leaves a price per carat or per piece alone.
@@ -203,7 +188,7 @@ func unitPrice(l *Line) money.Price {
 	switch m := l.View.GetMatter(); {
 	case l.Micrograms > 0:
 		return l.Price.Rate(money.PerCarat, l.Micrograms)
-	case m.GetCount() > 1 && (isAlike(m) || m.Micrograms == 0):
+	case m.GetCount() > 1 && (wire.IsAlike(m) || m.Micrograms == 0):
 		return l.Price.Rate(money.Each, uint64(m.Count))
 	default:
 		return l.Price.Rate(money.PerGram, m.GetMicrograms())

@@ -210,7 +210,7 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 // chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.
 func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
 	exact := func(t book.Trade) bool {
-		return text != "" && (sameName(text) == sameName(t.Name) || strings.EqualFold(text, t.Invoice) ||
+		return text != "" && (words.Lower(text) == words.Lower(t.Name) || strings.EqualFold(text, t.Invoice) ||
 			text == t.Event.String() || t.Waits() && text == t.MemoOffer.String())
 	}
 	for _, fits := range []func(book.Trade) bool{exact, SalesQuery{Text: text}.names} {

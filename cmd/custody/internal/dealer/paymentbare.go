@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,7 +23,7 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 		if !ok {
 			continue
 		}
-		if entry.Event.Party != s.Book.Party || itemOf(release.Item.GetItem()) != item ||
+		if entry.Event.Party != s.Book.Party || wire.ItemID(release.Item.GetItem()) != item ||
 			release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 			break
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -52,7 +53,7 @@ func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {
 	return err == nil && amount.Times(1).Equal(p.Amount.Times(1)) &&
 		(r.ID == "" || r.ID == newPayment(p).ID) &&
 		(r.Means == "" || r.Means == p.Means) &&
-		(r.At.IsZero() || day(r.At) == day(p.At))
+		(r.At.IsZero() || format.ISODay(r.At) == format.ISODay(p.At))
 }
 
 func newPayment(p book.Payment) PaymentRecord {
@@ -60,7 +61,7 @@ func newPayment(p book.Payment) PaymentRecord {
 		p.ID = fmt.Sprintln(p.At.UnixMilli(), p.Amount, p.Means, p.Note)
 	}
 	id := fmt.Sprintf("%.12x", sha256.Sum256([]byte(p.ID))) // the book's id can be any text
-	return PaymentRecord{ID: id, Day: day(p.At), Amount: p.Amount.String(), Means: p.Means, Note: p.Note}
+	return PaymentRecord{ID: id, Day: format.ISODay(p.At), Amount: p.Amount.String(), Means: p.Means, Note: p.Note}
 }
 
 func (p PaymentRecord) String() string { return fmt.Sprintf("%s (%s, %s)", p.Amount, p.Means, p.Day) }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -265,7 +266,7 @@ func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 		d.What = "Item " + n.ItemName(items[0]) + ": " + n.Named(format.EventText(event.Body))
 	}
 	for i, party := range status.Parties {
-		if id := partyOf(party); id != (ledger.PartyID{}) {
+		if id := wire.PartyID(party); id != (ledger.PartyID{}) {
 			d.Signers = append(d.Signers, DraftSigner{id.String(), n.party(id), draft.Signatures[i] != nil})
 		}
 	}
@@ -282,7 +283,7 @@ func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 		}
 	}
 	end := func(state DraftState, ms uint64, how string) {
-		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+day(time.UnixMilli(int64(ms)).In(n.now.Location()))
+		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.now.Location()))
 	}
 	switch closing := d.posted.Closing; {
 	case status.Receipt != nil:
@@ -291,7 +292,7 @@ func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 			d.Signers[i].Signed = true
 		}
 	case closing != nil:
-		d.closedBy = partyOf(status.Parties[closing.Signer])
+		d.closedBy = wire.PartyID(status.Parties[closing.Signer])
 		state := DraftDeclined
 		if d.closedBy == d.Received.Event.Party {
 			state = DraftWithdrawn

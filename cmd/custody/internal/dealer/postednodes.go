@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -39,7 +40,7 @@ func (s *Service) nodesOf(ctx context.Context, parties ...ledger.PartyID) ([]led
 			return nil, err
 		}
 		for _, m := range response.Party.GetMemberships() {
-			names = append(names, members.Name(partyOf(m.Association)))
+			names = append(names, members.Name(wire.PartyID(m.Association)))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(members.InForce.Nodes), func(n ledger.PolicyNode) bool {

@@ -193,7 +193,7 @@ func (p *screeningSetup) findObjections() error {
 	for subject, said := range notes {
 		id, lineText, _ := strings.Cut(subject, " ")
 		line, _ := strconv.ParseUint(lineText, 10, 32)
-		if item, err := ledger.ParseItemID(id); err == nil && (said == saidGrown || said == saidContrary) {
+		if item, err := ledger.ParseItemID(id); err == nil && (said == book.SaidGrown || said == book.SaidContrary) {
 			p.objections[PartPlace{item, uint32(line)}] = said
 		}
 	}
@@ -236,7 +236,7 @@ func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error)
 // unrecordedAnswers returns the concerns of an objection to a line of some items, unless the record has come to agree.
 func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, said string) (list summary.Concerns) {
 	c := summary.Concern{Code: summary.AnswerUnrecorded}
-	if said == saidGrown {
+	if said == book.SaidGrown {
 		c.Found.Nature = "lab-grown"
 	}
 	placed := false
@@ -248,7 +248,7 @@ func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, s
 			c.Part = i + 1
 			c.Material = summary.MaterialOf(part.Matter)
 		}
-		if said != saidGrown || part.Matter.Nature != custodyv1.Nature_NATURE_LAB_GROWN {
+		if said != book.SaidGrown || part.Matter.Nature != custodyv1.Nature_NATURE_LAB_GROWN {
 			list = append(list, c)
 		}
 	}
@@ -296,11 +296,11 @@ func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
 			switch {
 			case reason.Verdict != screen.Flagged:
 			case reason.Match != nil:
-				causes = appendOnce(causes, "the list "+reason.Match.List)
+				causes = words.AppendOnce(causes, "the list "+reason.Match.List)
 			case reason.Rule != "" && c.Verdict != screen.Flagged:
-				causes = appendOnce(causes, reason.Rule+" while loose")
+				causes = words.AppendOnce(causes, reason.Rule+" while loose")
 			case reason.Rule != "":
-				causes = appendOnce(causes, reason.Rule)
+				causes = words.AppendOnce(causes, reason.Rule)
 			}
 		}
 	}

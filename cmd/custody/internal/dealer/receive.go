@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -48,7 +49,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if err := s.checkTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	if err := s.namer().accept(p, offer, cmp.Or(t.From, partyOf(offer.From)), r); err != nil {
+	if err := s.namer().accept(p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
 		return nil, err
 	}
 	lost, err := s.lostAnswers()
@@ -86,8 +87,8 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 			return err
 		}
 	}
-	if movesTitle(offer.Mode) {
-		weight := cmp.Or(part.GetMicrograms(), pricedWeight(r.Cost, &p.Line.Row))
+	if wire.MovesTitle(offer.Mode) {
+		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Line.Row))
 		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
 		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if !r.Cost.IsZero() || r.Invoice != "" {
@@ -103,7 +104,7 @@ func (s *Service) PlanDecline(ctx context.Context, t Target, reason custodyv1.De
 		return nil, err
 	}
 	reason = cmp.Or(reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED)
-	p.say("Decline", "Declined", "from", s.PartyName(partyOf(offer.From))+":", vocabulary.Word(reason))
+	p.say("Decline", "Declined", "from", s.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
 	p.body = &custodyv1.Decline{Item: p.ref, Offer: offer.EventId, Reason: reason}
 	return p, nil
 }
@@ -114,7 +115,7 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t Target) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(partyOf(offer.To)))
+	p.say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(wire.PartyID(offer.To)))
 	p.body = &custodyv1.Withdraw{Item: p.ref, Offer: offer.EventId}
 	return p, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -157,12 +158,12 @@ func (s *Service) story(f *fetched) (story string) {
 func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOffer) string {
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
-		return "you sent it to " + n.party(partyOf(body.To)) + " " + modes[body.Mode]
+		return "you sent it to " + n.party(wire.PartyID(body.To)) + " " + modes[body.Mode]
 	case *custodyv1.Accept:
 		if mode := offers[string(body.Offer)].GetMode(); (rules.Offer{Mode: mode}).Lends() {
-			return "you received it " + modes[mode] + " from " + n.party(partyOf(body.From))
+			return "you received it " + modes[mode] + " from " + n.party(wire.PartyID(body.From))
 		}
-		return "you received it from " + n.party(partyOf(body.From))
+		return "you received it from " + n.party(wire.PartyID(body.From))
 	case *custodyv1.Decline:
 		return "you declined it"
 	case *custodyv1.Withdraw:
@@ -177,13 +178,13 @@ func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOff
 		}
 		return "you took it in for repair"
 	case *custodyv1.Release:
-		if isSale(body.Reason) {
+		if wire.IsSale(body.Reason) {
 			return "you sold it to " + n.customer(f.ID)
 		}
 		return "you gave it to a non-member (" + words.Of(body.Reason) + ")"
 	case *custodyv1.Transform:
 		if len(f.View.Within) > 0 {
-			return "you set it in " + n.ItemName(itemOf(f.View.Within))
+			return "you set it in " + n.ItemName(wire.ItemID(f.View.Within))
 		}
 		if f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
 			return "you made other goods of it (" + vocabulary.Word(body.Process) + ")"

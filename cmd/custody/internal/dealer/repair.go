@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -24,7 +25,7 @@ func (s *Service) PlanRepair(ctx context.Context, t Target, r Repair) (*Plan, er
 		return nil, err
 	}
 	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 {
-		t.Item = itemOf(line.View.Within)
+		t.Item = wire.ItemID(line.View.Within)
 	}
 	p, err := s.newPlan(ctx, t)
 	if err != nil {

@@ -52,7 +52,7 @@ type Objection struct {
 	Items   []string `json:"items"` // by their labels
 }
 
-func isObjection(said string) bool { return said == saidGrown || said == saidContrary }
+func isObjection(said string) bool { return said == book.SaidGrown || said == book.SaidContrary }
 
 // objections returns those to some items, by material and kind.
 func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
@@ -68,9 +68,9 @@ func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
 			continue
 		}
 		switch m.Said {
-		case saidGrown:
+		case book.SaidGrown:
 			groups.add(m, SaysGrown, "A supplier said that the "+m.Name+" is laboratory-grown, and your record does not.")
-		case saidContrary:
+		case book.SaidContrary:
 			groups.add(m, SaysContrary, "A supplier's answer on the origin of the "+m.Name+" contradicts your record or an earlier answer.")
 		}
 	}
@@ -92,7 +92,7 @@ func (s *Service) lotsSaidUnknown() (map[string]bool, error) {
 	for subject, reply := range said {
 		text, _, _ := strings.Cut(subject, " ") // see PartPlace.String
 		item, idErr := ledger.ParseItemID(text)
-		if reply != saidUnknown || idErr != nil {
+		if reply != book.SaidUnknown || idErr != nil {
 			continue
 		}
 		lots[text] = true

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -162,7 +163,7 @@ func (s *Service) onLedger(ctx context.Context, text string) (none ledger.ItemID
 			if err != nil {
 				return none, err
 			}
-			ids = append(ids, itemOf(view.Item).String())
+			ids = append(ids, wire.ItemID(view.Item).String())
 		}
 	}
 	switch {

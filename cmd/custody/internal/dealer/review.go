@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -59,7 +60,7 @@ func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, er
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.newPlanAbout(ctx, Target{Item: itemOf(f.Item)})
+	p, err := s.newPlanAbout(ctx, Target{Item: wire.ItemID(f.Item)})
 	if err != nil {
 		return nil, err
 	}
@@ -155,16 +156,16 @@ func (s *Service) filingsFor(ctx context.Context, t Target, file []byte) (all []
 
 // filingsAbout returns the documents that the node shows on an item, which may be nil, and those about it on its pieces.
 func (s *Service) filingsAbout(ctx context.Context, item *fetched) (all []filing) {
-	for f, depth := item, 0; f != nil && depth <= nestingMax; depth++ {
+	for f, depth := item, 0; f != nil && depth <= wire.NestingMax; depth++ {
 		for _, entry := range f.history {
-			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || itemOf(body.Part) == item.ID) {
+			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || wire.ItemID(body.Part) == item.ID) {
 				all = appendFiling(all, entry.Event)
 			}
 		}
 		if len(f.View.Within) == 0 {
 			break
 		}
-		f, _ = s.fetch(ctx, itemOf(f.View.Within), nil, nestingMax) // nil if the piece is not shown
+		f, _ = s.fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
 	}
 	return all
 }

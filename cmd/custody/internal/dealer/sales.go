@@ -103,7 +103,7 @@ func (q SalesQuery) names(sale book.Trade) bool {
 }
 
 func (q SalesQuery) covers(sale book.Trade) bool {
-	within := func(t time.Time) bool { return day(t) >= q.From && (q.To == "" || day(t) <= q.To) }
+	within := func(t time.Time) bool { return format.ISODay(t) >= q.From && (q.To == "" || format.ISODay(t) <= q.To) }
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
@@ -129,7 +129,7 @@ func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) 
 
 func newSale(s *Service, from book.Trade) SaleRecord {
 	sale := SaleRecord{
-		Day: day(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
+		Day: format.ISODay(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price.String(), Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
 	}
 	if from.Waits() {
@@ -153,12 +153,10 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	if from.TakenBack.IsZero() {
 		sale.Unpaid = Unpaid(from).String()
 	} else {
-		sale.TakenBack = day(from.TakenBack)
+		sale.TakenBack = format.ISODay(from.TakenBack)
 	}
 	for _, p := range from.Payments {
 		sale.Payments = append(sale.Payments, newPayment(p))
 	}
 	return sale
 }
-
-func day(t time.Time) string { return format.ISODay(t) }

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -88,7 +89,7 @@ func scopesOf(body proto.Message) (needed ledger.Scopes) {
 			needed = ledger.ScopeHandOver
 		}
 	case *custodyv1.Release:
-		if needed = ledger.ScopeHandOver; isSale(body.Reason) {
+		if needed = ledger.ScopeHandOver; wire.IsSale(body.Reason) {
 			needed |= ledger.ScopePassTitle
 		}
 	case *custodyv1.Offer:

@@ -5,13 +5,12 @@ import (
 	"context"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -97,7 +96,7 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		return repeated
 	})
 	lines := make([]*Line, len(items))
-	err := eachConcurrently(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
+	err := meter.Each(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
 		f, err := s.fetch(ctx, items[i], nil, 0)
 		if err != nil {
 			return s.Explain(ctx, items[i], err)
@@ -109,24 +108,6 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		return nil, err
 	}
 	return s.screenLines(ctx, with, lines, nil)
-}
-
-// screenFetchers is the number of items that are asked for at a time.
-const screenFetchers = 8
-
-// eachConcurrently calls do for each index, and shows the progress as what.
-func eachConcurrently(ctx context.Context, what string, count int, do func(context.Context, int) error) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(screenFetchers)
-	step := meter.Begin(ctx, what, count)
-	defer step.End()
-	for i := range count {
-		group.Go(func() error {
-			defer step.Add(1)
-			return do(ctx, i)
-		})
-	}
-	return group.Wait()
 }
 
 func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line, names []string) (*Screening, error) {
@@ -170,9 +151,9 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 		}
 	}
 	hidden := make([]error, len(held))
-	err = eachConcurrently(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
+	err = meter.Each(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
 		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
-		if refusedFor(err, client.ReasonNotFound) {
+		if wire.RefusedFor(err, client.ReasonNotFound) {
 			hidden[i] = err
 			return nil
 		}
@@ -246,7 +227,7 @@ func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.It
 		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {
-		u.Owners = append(u.Owners, partyOf(share.GetOwner().GetParty()))
+		u.Owners = append(u.Owners, wire.PartyID(share.GetOwner().GetParty()))
 	}
 	for open := []*fetched{f}; len(open) > 0; open = append(open[1:], open[0].parts...) {
 		u.Parts = append(u.Parts, open[0].View.GetMatter())

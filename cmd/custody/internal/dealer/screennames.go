@@ -79,7 +79,7 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.Now().Format(time.DateOnly), Reason: d.Reason}
 			if d.Finding == Undecided {
 				tx.SetNote(book.MatchDecision, m.ID, "")
-			} else if err := setJSONNote(tx, book.MatchDecision, m.ID, decision); err != nil {
+			} else if err := book.SetJSONNote(tx, book.MatchDecision, m.ID, decision); err != nil {
 				return err
 			}
 		}

@@ -68,7 +68,7 @@ func (i ScreenedItem) Origin() (origins []string) {
 			origin = ": origin " + c.OriginText()
 		}
 		if i.Offered != "" { // What has the weight of the whole parcel
-			origins = appendOnce(origins, c.Material+origin)
+			origins = words.AppendOnce(origins, c.Material+origin)
 		} else {
 			origins = append(origins, c.What+origin)
 		}

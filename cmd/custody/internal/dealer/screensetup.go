@@ -67,12 +67,12 @@ func (s *Service) SetRules(r Rules) error {
 	if _, err := r.Parse(); err != nil {
 		return err
 	}
-	return s.Book.Update(func(tx *book.Tx) error { return setJSONNote(tx, book.ScreeningRules, "", r) })
+	return s.Book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, book.ScreeningRules, "", r) })
 }
 
 // Rules returns the default rule file.
 func (s *Service) Rules() (Rules, error) {
-	chosen, err := jsonNotes[Rules](s.Book, book.ScreeningRules)
+	chosen, err := book.JSONNotes[Rules](s.Book, book.ScreeningRules)
 	return cmp.Or(chosen[""], Rules{Name: NoRules}), err
 }
 
@@ -135,7 +135,7 @@ func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop)
 	}
 	return added, s.Book.Update(func(tx *book.Tx) error {
 		for _, l := range lists {
-			if err := setJSONNote(tx, book.SanctionsList, listKey(l.Name), l); err != nil {
+			if err := book.SetJSONNote(tx, book.SanctionsList, listKey(l.Name), l); err != nil {
 				return err
 			}
 		}
@@ -186,7 +186,7 @@ func (s *Service) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error)
 		}
 		watchlist = sanctions.Watchlist(sortedLists(kept)...)
 	}
-	decisions, err := jsonNotes[screen.Decision](s.Book, book.MatchDecision)
+	decisions, err := book.JSONNotes[screen.Decision](s.Book, book.MatchDecision)
 	return watchlist.WithDecisions(decisions), err
 }
 
@@ -206,7 +206,7 @@ func (s *Service) keptLists() (map[string]*sanctions.List, *screen.Watchlist, er
 	if err != nil || c.watchlist != nil && version == c.version {
 		return c.lists, c.watchlist, err
 	}
-	lists, err := jsonNotes[*sanctions.List](s.Book, book.SanctionsList)
+	lists, err := book.JSONNotes[*sanctions.List](s.Book, book.SanctionsList)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -24,16 +25,8 @@ func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed
 		}
 	}
 	public = proto.CloneOf(goods)
-	public.Description, public.OutsideIds = speciesOnly(goods.Description), nil
+	public.Description, public.OutsideIds = wire.SpeciesOnly(goods.Description), nil
 	return public, stocklist.FormatGoods(goods.Description, goods.OutsideIds), nil
-}
-
-// speciesOnly returns what the rules need of a description, or nil.
-func speciesOnly(d *custodyv1.Description) *custodyv1.Description {
-	if d.GetSpecies() == "" {
-		return nil
-	}
-	return &custodyv1.Description{Species: d.Species}
 }
 
 // unseal adds to goods what the book knows of them.
@@ -74,7 +67,7 @@ func (s *Service) sealedDuplicates(ctx context.Context, r Registration) ([]Dupli
 		for _, row := range rows {
 			if d, err := s.duplicateAt(ctx, row.ID, number); d != nil {
 				return []Duplicate{*d}, nil
-			} else if err != nil && !refusedFor(err, contract.ReasonNotFound) {
+			} else if err != nil && !wire.RefusedFor(err, contract.ReasonNotFound) {
 				return nil, err
 			}
 		}

@@ -9,7 +9,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -61,14 +63,14 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	if err := s.separate(ctx, p, to.Count); err != nil {
 		return nil, err
 	}
-	if !isSale(reason) {
+	if !wire.IsSale(reason) {
 		if to.hasDetails() {
 			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
 		p.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
 		p.change.Notes = append(p.change.Notes, outwork{to.Customer, to.Due}.note(t.Item))
 		if !to.Due.IsZero() && to.Due.Before(s.Now()) {
-			return nil, fault.New(DueTooEarly, "until", "the goods would be due back by %s, which is in the past", day(to.Due))
+			return nil, fault.New(DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
 		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
@@ -125,18 +127,14 @@ func ParseDay(text string) (time.Time, error) {
 	return start.Add(12 * time.Hour), nil
 }
 
-func isSale(reason custodyv1.OutsideReason) bool {
-	return reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || reason == custodyv1.OutsideReason_OUTSIDE_REASON_SOLD
-}
-
 func (s *Service) addSale(p *Plan, to Sale) error {
-	if day(to.Day) > day(s.Now()) {
-		return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", day(to.Day))
+	if format.ISODay(to.Day) > format.ISODay(s.Now()) {
+		return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", format.ISODay(to.Day))
 	}
 	count := p.Line.View.GetMatter().GetCount()
-	weight := pricedWeight(to.Price, &p.Line.Row)
+	weight := book.PricedWeight(to.Price, &p.Line.Row)
 	if 0 < to.Count && to.Count < count {
-		weight = share(weight, uint64(to.Count), uint64(count))
+		weight = money.Prorate(weight, uint64(to.Count), uint64(count))
 	}
 	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
 	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
@@ -152,7 +150,7 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 	}
 	terms := words.After("for ", words.OneLine(to.Price.String()))
 	if !to.Day.IsZero() {
-		terms = words.Join(" ", terms, "on", day(to.Day))
+		terms = words.Join(" ", terms, "on", format.ISODay(to.Day))
 	}
 	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
 	p.change.Trade = &sale
@@ -185,7 +183,7 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 		return s.planMadeOutside(ctx, t, in)
 	}
 	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
-		t.Item = itemOf(line.View.Within)
+		t.Item = wire.ItemID(line.View.Within)
 	}
 	p, err := s.newPlan(ctx, t)
 	if err != nil {

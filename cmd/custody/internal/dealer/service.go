@@ -10,7 +10,6 @@ package dealer
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -153,22 +152,5 @@ func (s *Service) lent(v *custodyv1.ItemView) *custodyv1.Term {
 	return nil
 }
 
-// partyOf reads a node's bytes, which may have any length.
-func partyOf(b []byte) (id ledger.PartyID) {
-	copy(id[:], b)
-	return id
-}
-
-func itemOf(b []byte) ledger.ItemID { return ledger.ItemID(partyOf(b)) }
-
-func refusedFor(err error, reason ledger.Reason) bool {
-	return errors.Is(err, &client.Refused{Reason: reason})
-}
-
 // Locale returns the conventions of the business's country. It asks no node.
-func (s *Service) Locale() format.Locale { return localeOf(s.Book) }
-
-func localeOf(b *book.Book) format.Locale {
-	country, _ := b.Note(book.Country, b.Party.String()) // without a book, the zero locale is safe
-	return format.Locale(country)
-}
+func (s *Service) Locale() format.Locale { return book.LocaleOf(s.Book) }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -148,7 +149,7 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 	}
 	owner.do(owner.PlanWithdrawal(ctx, long))
 	owner.do(owner.PlanOffer(ctx, long, memoTo(s, 30)))
-	if _, err := s.PlanReceipt(ctx, first, Receipt{}); !refusedFor(err, ledger.UnknownOffer) {
+	if _, err := s.PlanReceipt(ctx, first, Receipt{}); !wire.RefusedFor(err, ledger.UnknownOffer) {
 		t.Errorf("terms that were never shown: %v", err)
 	}
 	s.stone("1")

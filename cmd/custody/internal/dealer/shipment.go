@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -181,7 +182,7 @@ func (l *ShipmentLine) now() ledger.ItemID { return cmp.Or(l.Received, l.Item) }
 func totalOfLines(lines []*ShipmentLine) []string { return sumOfLines(lines).Texts() }
 
 // NotInTotal says how many prices Total leaves out, or returns "".
-func (sh *Shipment) NotInTotal() string { return notInTotal(sumOfLines(sh.Lines)) }
+func (sh *Shipment) NotInTotal() string { return money.NotInTotal(sumOfLines(sh.Lines)) }
 
 func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
 	for _, l := range lines {
@@ -229,7 +230,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 	}
 	named := map[string]bool{}
 	for _, n := range numbers {
-		named[n.Shipment] = sameName(n.Number) == sameName(text)
+		named[n.Shipment] = words.Lower(n.Number) == words.Lower(text)
 	}
 	var found, preferred []*Shipment
 	var choices []string
@@ -290,9 +291,9 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	sh := r.head(offers[0], m)
 	var items []ledger.ItemID
 	for _, o := range offers {
-		items = append(items, itemOf(o.Item.Item), o.Received)
+		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := r.rowsOf(items)
+	rows, err := r.Book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}
@@ -308,27 +309,20 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	sh.Total = totalOfLines(sh.Lines)
 	if !sh.Incoming {
 		var p posting
-		_, err = r.noted(book.Unposted, id, &p)
+		_, err = r.Book.DecodeNote(book.Unposted, id, &p)
 		sh.Undelivered = p.reason()
 	}
 	return sh, err
 }
 
-func lends(mode custodyv1.Mode) bool { return !movesTitle(mode) && mode != custodyv1.Mode_MODE_RETURN }
-
-func (s *Service) rowsOf(items []ledger.ItemID) (map[ledger.ItemID]*book.Row, error) {
-	rows, err := s.Book.Rows(book.WithID(items...))
-	byID := make(map[ledger.ItemID]*book.Row, len(rows))
-	for _, row := range rows {
-		byID[row.ID] = row
-	}
-	return byID, err
+func lends(mode custodyv1.Mode) bool {
+	return !wire.MovesTitle(mode) && mode != custodyv1.Mode_MODE_RETURN
 }
 
 // head returns a shipment without lines. m may be nil.
 func (n namer) head(o *book.Offer, m *manifest) *Shipment {
 	sh := &Shipment{
-		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: n.isMe(o.To), Partner: partyOf(o.To),
+		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: n.isMe(o.To), Partner: wire.PartyID(o.To),
 		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
 	}
 	if sh.Incoming {
@@ -349,7 +343,7 @@ func (n namer) head(o *book.Offer, m *manifest) *Shipment {
 
 func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) *ShipmentLine {
 	l := &ShipmentLine{
-		Item: itemOf(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
+		Item: wire.ItemID(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
 		State: r.stateOf(o, rows), Short: o.Outcome == book.AcceptedShort,
 	}
@@ -407,7 +401,7 @@ func (n namer) stateOf(o *book.Offer, rows map[ledger.ItemID]*book.Row) LineStat
 	case book.Withdrawn:
 		return LineWithdrawn
 	}
-	row := rows[itemOf(o.Item.Item)]
+	row := rows[wire.ItemID(o.Item.Item)]
 	listed := func(open *custodyv1.OpenOffer) bool { return bytes.Equal(open.EventId, o.Event.ID[:]) }
 	copyIsOlder := row != nil && !n.isMe(o.To) && row.View.LastIndex < o.Entry
 	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.now.UnixMilli()
@@ -429,10 +423,10 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 	}
 	later := map[ledger.ItemID][]*book.Offer{}
 	for _, o := range offers {
-		later[itemOf(o.Item.Item)] = append(later[itemOf(o.Item.Item)], o)
+		later[wire.ItemID(o.Item.Item)] = append(later[wire.ItemID(o.Item.Item)], o)
 	}
 	var told keepNotice
-	if _, err := r.noted(book.KeptByHolder, sh.ID, &told); err != nil {
+	if _, err := r.Book.DecodeNote(book.KeptByHolder, sh.ID, &told); err != nil {
 		return err
 	}
 	for _, l := range sh.In(LineAccepted) {
@@ -450,10 +444,10 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 }
 
 func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) {
-	holder := partyOf(l.offer.To)
+	holder := wire.PartyID(l.offer.To)
 	for _, o := range offers {
 		returns := o.Mode == custodyv1.Mode_MODE_RETURN && o.Event.Party == holder
-		sells := o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE && partyOf(o.To) == holder
+		sells := o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE && wire.PartyID(o.To) == holder
 		if o.Entry <= l.offer.Entry || o.Part != nil || !returns && !sells {
 			continue
 		}
@@ -480,7 +474,7 @@ func (s *Service) keepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint6
 			t.AddOffer(event, body, entry, atMs)
 		}
 	case *custodyv1.Accept:
-		outcome, item := book.Accepted, itemOf(body.Item.GetItem())
+		outcome, item := book.Accepted, wire.ItemID(body.Item.GetItem())
 		id := ledger.EventID(body.Offer)
 		if offers[id] == nil { // the history of a part begins with its acceptance
 			offers[id] = t.Offer(id)
@@ -513,9 +507,9 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 	for _, l := range sh.Lines {
 		all = append(all, l.now())
 	}
-	rows, err := s.rowsOf(all)
+	rows, err := s.Book.RowsByID(all)
 	for _, l := range sh.Lines {
-		row, sale := rows[l.now()], movesTitle(l.offer.Mode)
+		row, sale := rows[l.now()], wire.MovesTitle(l.offer.Mode)
 		switch {
 		case l.void():
 		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel

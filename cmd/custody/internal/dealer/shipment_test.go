@@ -302,7 +302,7 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 		sent := must(seller.manifestOf(id))
 		offer := sent.Lines[0].Offer
 		edit(sent)
-		return mail.Letter{To: buyer.Book.Party, ID: mail.IDOf(jsonText(sent)), Trade: offer, Body: letterBody{Manifest: sent}.encode()}
+		return mail.Letter{To: buyer.Book.Party, ID: mail.IDOf(book.JSONText(sent)), Trade: offer, Body: letterBody{Manifest: sent}.encode()}
 	}
 	deliver := func(from *mail.Box, l mail.Letter) fault.Code {
 		var file bytes.Buffer

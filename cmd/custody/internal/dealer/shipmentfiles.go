@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -98,13 +99,13 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 	if err != nil {
 		return err
 	}
-	return eachConcurrently(ctx, "Preparing the lines", len(plans), func(ctx context.Context, i int) error {
+	return meter.Each(ctx, "Preparing the lines", len(plans), func(ctx context.Context, i int) error {
 		p := plans[i]
 		if mode := p.body.(*custodyv1.Offer).Mode; sealed[p.Item.String()] == "" || !isPriced(mode) {
 			return nil
 		}
 		passedOn := &manifestOpening{}
-		if found, err := s.noted(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
+		if found, err := s.Book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
 			p.listed.Sealed = passedOn
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -70,15 +71,15 @@ func (s *Service) fixGoods() error {
 	}
 	var items []ledger.ItemID
 	for _, o := range offers {
-		items = append(items, itemOf(o.Item.Item), o.Received)
+		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := s.rowsOf(items)
+	rows, err := s.Book.RowsByID(items)
 	if err != nil {
 		return err
 	}
 	texts := map[*book.Offer]string{}
 	for _, o := range offers {
-		row := rows[itemOf(o.Item.Item)]
+		row := rows[wire.ItemID(o.Item.Item)]
 		if received := rows[o.Received]; received != nil && (row == nil || row.Entry == 0) {
 			if row = received; row.Entry == 0 { // it is about to be read again
 				continue
@@ -89,7 +90,7 @@ func (s *Service) fixGoods() error {
 			if err := s.Describe(l); err != nil {
 				return err
 			}
-			texts[o] = jsonText(sentGoods{goodsText(row, o.Part), row.Report, l.Treatments})
+			texts[o] = book.JSONText(sentGoods{goodsText(row, o.Part), row.Report, l.Treatments})
 		}
 	}
 	if len(texts) == 0 {
@@ -134,8 +135,8 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 }
 
 func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
-	id := itemOf(o.Item.Item)
-	rows, rowsErr := s.rowsOf([]ledger.ItemID{id, o.Received})
+	id := wire.ItemID(o.Item.Item)
+	rows, rowsErr := s.Book.RowsByID([]ledger.ItemID{id, o.Received})
 	sealed, err := s.Book.Note(book.Sealed, id.String())
 	parcel := rows[id]
 	if err := cmp.Or(rowsErr, err); err != nil || parcel == nil || rows[o.Received] == nil {

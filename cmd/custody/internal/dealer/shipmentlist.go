@@ -209,7 +209,7 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 	for _, l := range lines {
 		items = append(items, l.Item)
 	}
-	rows, err := s.rowsOf(items)
+	rows, err := s.Book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}

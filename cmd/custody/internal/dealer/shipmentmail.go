@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -41,12 +42,11 @@ type letterBody struct {
 	Keep     *keepNotice `json:"keep,omitzero"`
 }
 
-func (b letterBody) encode() []byte { return []byte(letterFormat + jsonText(b)) }
+func (b letterBody) encode() []byte { return []byte(letterFormat + book.JSONText(b)) }
 
 // posting is a message that its receiver has not confirmed. The book stores it as JSON.
 type posting struct {
-	Since time.Time `json:"since"`
-	Nonce string    `json:"nonce"` // tells it from an earlier message of the same name
+	book.Queued
 	// Keep is fixed at the first try, so that a letter's id always stands for the same contents.
 	Keep    *keepNotice `json:"keep,omitzero"`
 	Code    fault.Code  `json:"code,omitzero"`
@@ -85,7 +85,7 @@ func (s *Service) post(ctx context.Context) {
 	queued, _ := s.Book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
-	_ = eachConcurrently(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
+	_ = meter.Each(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
 		s.postOne(ctx, names[i], queued[names[i]])
 		return nil
 	})
@@ -115,7 +115,7 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 	var letters []mail.Letter
 	if isKeep {
 		if p.Keep == nil {
-			if p.Keep, err = s.nextKeepNotice(offers); err != nil || replace(jsonText(p)) != nil {
+			if p.Keep, err = s.nextKeepNotice(offers); err != nil || replace(book.JSONText(p)) != nil {
 				return
 			}
 		}
@@ -134,10 +134,10 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 		_ = replace("")
 	case err == nil:
 		p.Code, p.Problem = "", ""
-		_ = replace(jsonText(p))
+		_ = replace(book.JSONText(p))
 	case code != "":
 		p.Code, p.Problem = code, err.Error()
-		_ = replace(jsonText(p))
+		_ = replace(book.JSONText(p))
 	}
 }
 
@@ -169,7 +169,7 @@ func (s *Service) sendLetters(ctx context.Context, letters []mail.Letter) (confi
 func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 	var last int64
 	id := offers[0].Shipment
-	_, lastErr := s.noted(book.KeepSerial, id, &last)
+	_, lastErr := s.Book.DecodeNote(book.KeepSerial, id, &last)
 	keeping, err := s.Book.Notes(book.Keeping)
 	if err := cmp.Or(lastErr, err); err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 			notice.Offers = append(notice.Offers, o.Event.ID)
 		}
 	}
-	return notice, s.Book.SetNote(book.KeepSerial, id, jsonText(notice.Serial))
+	return notice, s.Book.SetNote(book.KeepSerial, id, book.JSONText(notice.Serial))
 }
 
 func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
@@ -327,8 +327,8 @@ type refusal struct {
 func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
-	if _, err := s.noted(book.RefusedMail, from.String(), &last); err != nil || last.Cause != text || s.Now().Sub(last.At) > noticeDays {
-		_ = s.Book.SetNote(book.RefusedMail, from.String(), jsonText(refusal{s.Now(), text}))
+	if _, err := s.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil || last.Cause != text || s.Now().Sub(last.At) > noticeDays {
+		_ = s.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.Now(), text}))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -191,7 +192,7 @@ func counted(lines []*ShipmentLine, what string, withTotal bool) string {
 	text := telling.Count(len(lines), "line") + " " + what
 	if withTotal {
 		text += words.After(" for ", strings.Join(totalOfLines(lines), " and "))
-		text += words.After(", ", notInTotal(sumOfLines(lines)))
+		text += words.After(", ", money.NotInTotal(sumOfLines(lines)))
 	}
 	return text
 }
@@ -207,12 +208,12 @@ type keepNotice struct {
 const keepSuffix = " keep"
 
 // keepNotes mark the goods of a memo's offer as kept or not, and queue a keepNotice.
-func keepNotes(o *book.Offer, keep bool) []note {
-	mark := note{Kind: book.Keeping, Subject: o.Event.ID.String()}
+func keepNotes(o *book.Offer, keep bool) []book.Note {
+	mark := book.Note{Kind: book.Keeping, Subject: o.Event.ID.String()}
 	if keep {
 		mark.Value = "yes"
 	}
-	return []note{mark, {Kind: book.Unposted, Subject: o.Shipment + keepSuffix}}
+	return []book.Note{mark, {Kind: book.Unposted, Subject: o.Shipment + keepSuffix}}
 }
 
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
@@ -295,7 +296,7 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*P
 		}
 		p.say("Record the sale of", "Recorded the sale of")
 		p.body = &custodyv1.Release{Item: p.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country}
-		p.change = change{Trade: &sale.Trade, Notes: []note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
+		p.change = change{Trade: &sale.Trade, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
 		p.change.PaidUnder = sale.id
 		p.waited = true
 		plans = append(plans, p)
@@ -327,7 +328,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 	for _, o := range offers {
 		memos[o.Shipment] = memos[o.Shipment] || o.KeptHere
 	}
-	var done []note
+	var done []book.Note
 	saleIsDue := false
 	for id, here := range memos {
 		if !here {
@@ -340,7 +341,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		for _, l := range sh.In(LineSold, LineReturned) {
 			saleIsDue = saleIsDue || l.SaleWaits
 			if !l.SaleWaits && slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer }) {
-				done = append(done, note{Kind: book.Keeping, Subject: l.Offer.String()})
+				done = append(done, book.Note{Kind: book.Keeping, Subject: l.Offer.String()})
 			}
 		}
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
@@ -380,7 +381,7 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 	byPartner := map[ledger.PartyID][]string{}
 	for _, o := range declined {
 		if !s.isMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
-			byPartner[partyOf(o.To)] = append(byPartner[partyOf(o.To)], s.ItemName(itemOf(o.Item.Item)))
+			byPartner[wire.PartyID(o.To)] = append(byPartner[wire.PartyID(o.To)], s.ItemName(wire.ItemID(o.Item.Item)))
 		}
 	}
 	for partner, labels := range byPartner {

@@ -50,7 +50,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	var used, invoices []string
 	taken := map[string]bool{}
 	for _, n := range numbers {
-		if taken[sameName(n.Number)] = true; series[n.Number] == start {
+		if taken[words.Lower(n.Number)] = true; series[n.Number] == start {
 			used = append(used, n.Number)
 		}
 	}
@@ -62,12 +62,12 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		}
 		for _, sale := range sales {
 			if sale.Invoice != "" && series[sale.Invoice] == "" {
-				taken[sameName(sale.Invoice)], invoices = true, append(invoices, sale.Invoice)
+				taken[words.Lower(sale.Invoice)], invoices = true, append(invoices, sale.Invoice)
 			}
 		}
 	}
 	next := continueSeries(append(slices.Compact(invoices), used...), start, len(taken)+1)
-	return next[slices.IndexFunc(next, func(number string) bool { return !taken[sameName(number)] })], nil
+	return next[slices.IndexFunc(next, func(number string) bool { return !taken[words.Lower(number)] })], nil
 }
 
 // shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
@@ -81,7 +81,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 	}
 	numbers, err := s.sentNumbers()
 	for _, n := range numbers {
-		if sameName(n.Number) != sameName(number) {
+		if words.Lower(n.Number) != words.Lower(number) {
 			continue
 		}
 		what := "a shipment that the ledger does not show"
@@ -106,7 +106,7 @@ func (s *Service) checkStillUnused(number string) error {
 		return nil
 	}
 	numbers, err := s.sentNumbers()
-	if slices.ContainsFunc(numbers, func(n book.ShipmentNumber) bool { return sameName(n.Number) == sameName(number) }) {
+	if slices.ContainsFunc(numbers, func(n book.ShipmentNumber) bool { return words.Lower(n.Number) == words.Lower(number) }) {
 		return fault.New(NumberUsed, "number", "nothing was sent, because another shipment has just got the number %s; send it with the next one", number)
 	}
 	return err
@@ -119,7 +119,7 @@ func (s *Service) numberNotices() (notices []string, err error) {
 	byNumber := map[string][]string{}
 	for _, n := range numbers {
 		if series[n.Number] != "" { // single offers may share an invoice
-			byNumber[sameName(n.Number)] = append(byNumber[sameName(n.Number)], n.Shipment)
+			byNumber[words.Lower(n.Number)] = append(byNumber[words.Lower(n.Number)], n.Shipment)
 		}
 	}
 	for _, ids := range byNumber {

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -163,7 +164,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		} else if isPriced(mode) && (line.Line.Stock == "" || l.Part != "") {
 			l.NextStock, r.Stock, numbers = numbers[0], numbers[0], numbers[1:]
 		}
-		if movesTitle(mode) {
+		if wire.MovesTitle(mode) {
 			r.Cost, r.Invoice = l.Price, sh.Number
 		}
 		o := l.offer
@@ -207,9 +208,9 @@ func (p *ShipmentPlan) nameSender(n namer, sh *Shipment) {
 			return
 		}
 	}
-	p.notes = append(p.notes, note{Kind: book.PartyName, Subject: sh.Partner.String(), Value: sh.sender.Name})
+	p.notes = append(p.notes, book.Note{Kind: book.PartyName, Subject: sh.Partner.String(), Value: sh.sender.Name})
 	if sh.sender.Telephone != "" {
-		p.notes = append(p.notes, note{Kind: book.Telephone, Subject: sh.Partner.String(), Value: sh.sender.Telephone})
+		p.notes = append(p.notes, book.Note{Kind: book.Telephone, Subject: sh.Partner.String(), Value: sh.sender.Telephone})
 	}
 }
 
@@ -248,7 +249,7 @@ func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*
 			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]
 			var causes []string
 			for _, reason := range item.mainReasons() {
-				causes = appendOnce(causes, reason.Cause())
+				causes = words.AppendOnce(causes, reason.Cause())
 			}
 			p.Warnings = append(p.Warnings, Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
 				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -56,8 +57,8 @@ type ShipmentPlan struct {
 	Concerns       []ItemConcern // of the goods that are sent, accepted or sold
 
 	plans []*Plan
-	notes []note     // written with the events, or alone
-	paid  book.Trade // the payments of a waiting sale, under its memo's offer
+	notes []book.Note // written with the events, or alone
+	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
 	// newNumber is the number of the shipment that the plan sends, if no other had it then.
 	newNumber string
 }
@@ -157,12 +158,12 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	n := s.namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.now, Until: r.Until, HasManifest: true}
-	p := &ShipmentPlan{Shipment: sh, notes: []note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
+	p := &ShipmentPlan{Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
 	}
 	terms.To = cmp.Or(terms.To, otherSide(terms.Mode, plans[0].Line.View))
-	if movesTitle(terms.Mode) {
+	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
 	if err := s.checkNotSold(items...); err != nil {
@@ -193,14 +194,14 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 }
 
 func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
-	if movesTitle(mode) {
+	if wire.MovesTitle(mode) {
 		return fieldInvoice
 	}
 	return fieldMemoNumber
 }
 
 func linesText(lines []*ShipmentLine) string {
-	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "), notInTotal(sumOfLines(lines)))
+	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "), money.NotInTotal(sumOfLines(lines)))
 }
 
 func labelsOf(lines []*ShipmentLine) string {
@@ -211,7 +212,9 @@ func labelsOf(lines []*ShipmentLine) string {
 	return words.Some(labels, 8, "and")
 }
 
-func isPriced(mode custodyv1.Mode) bool { return movesTitle(mode) || mode == custodyv1.Mode_MODE_MEMO }
+func isPriced(mode custodyv1.Mode) bool {
+	return wire.MovesTitle(mode) || mode == custodyv1.Mode_MODE_MEMO
+}
 
 func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
 	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
@@ -229,7 +232,7 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 // Execute reads each item again before it signs.
 func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
 	behind, behindErr := s.Book.AdvisoriesBehind()
-	rows, err := s.rowsOf(items)
+	rows, err := s.Book.RowsByID(items)
 	if err := cmp.Or(behindErr, err); err != nil {
 		return nil, err
 	}

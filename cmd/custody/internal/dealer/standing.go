@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -26,7 +27,7 @@ type StandingAnswer struct {
 func (a StandingAnswer) String() string { return a.Material + ": " + a.Origin.Of(a.Material) }
 
 func (s *Service) newStanding(supplier string, f book.File) StandingAnswer {
-	return StandingAnswer{Supplier: supplier, File: f.SHA256(), Day: day(s.Now()), Size: s.Synced()}
+	return StandingAnswer{Supplier: supplier, File: f.SHA256(), Day: format.ISODay(s.Now()), Size: s.Synced()}
 }
 
 func (a StandingAnswer) usable() bool {
@@ -46,7 +47,7 @@ type standingAnswers map[string]StandingAnswer
 func standingKey(supplier, material string) string { return book.SupplierID(supplier) + " " + material }
 
 func (s *Service) standingAnswers() (standingAnswers, error) {
-	return jsonNotes[StandingAnswer](s.Book, book.StandingAnswer)
+	return book.JSONNotes[StandingAnswer](s.Book, book.StandingAnswer)
 }
 
 // StandingAnswers lists all standing answers, by supplier and material.

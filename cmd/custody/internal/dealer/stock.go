@@ -233,7 +233,7 @@ func Total(lines []*Line) Totals {
 			continue
 		}
 		t.Micrograms += l.Micrograms
-		if !sum.Add(l.Price.For(l.View.GetMatter().GetCount(), pricedWeight(l.Price, &l.Row))) {
+		if !sum.Add(l.Price.For(l.View.GetMatter().GetCount(), book.PricedWeight(l.Price, &l.Row))) {
 			t.Unpriced++
 		}
 	}

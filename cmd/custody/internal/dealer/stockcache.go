@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -238,7 +239,7 @@ func (s *Service) reachesOthers(changes book.Changes) (bool, error) {
 	}
 	rows, err := s.Book.Rows(book.WithID(changes.Items...))
 	return slices.ContainsFunc(rows, func(row *book.Row) bool {
-		isInOther := len(row.View.GetWithin()) > 0 && !changed[itemOf(row.View.Within)]
+		isInOther := len(row.View.GetWithin()) > 0 && !changed[wire.ItemID(row.View.Within)]
 		return isInOther || row.Place != book.Gone && len(row.View.GetMatter().GetChildren()) > 0
 	}), cmp.Or(splitsErr, err)
 }

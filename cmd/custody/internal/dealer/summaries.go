@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -112,7 +113,7 @@ func (s *Service) hasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.
 func (s *Service) isPlain(row *book.Row) bool {
 	v := row.View
 	return row.Place == book.Shelf && v.Registration != nil && v.LastIndex == v.RegisteredIndex &&
-		len(v.GetTitle().GetShares()) == 1 && len(row.Advisories.Counted) == 0 && partyOf(v.RegisteredBy) == s.Book.Party
+		len(v.GetTitle().GetShares()) == 1 && len(row.Advisories.Counted) == 0 && wire.PartyID(v.RegisteredBy) == s.Book.Party
 }
 
 // ownRecord returns the business's role and country, as the first sync has copied them.
@@ -173,7 +174,7 @@ func (s *Service) graphOfView(c book.Copy, me rules.Party) (*provenance.Item, er
 		body.ExportedFrom = v.Registration.GetExportedFrom()
 		body.HsCode = cmp.Or(v.Registration.GetHsCode(), v.Output.GetHsCode())
 	}
-	owner := partyOf(v.GetTitle().GetManagingOwner().GetParty())
+	owner := wire.PartyID(v.GetTitle().GetManagingOwner().GetParty())
 	event := &ledger.Event{Party: owner, OccurredAt: v.RegisteredAtMs, Body: body}
 	copy(event.ID[:], v.CreatedBy)
 	id := event.Outputs()[0]

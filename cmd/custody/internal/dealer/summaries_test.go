@@ -36,7 +36,7 @@ func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 		t.Error("a plain item has a stored summary")
 	}
 	seller.do(seller.PlanOffer(t.Context(), stone, Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
-	must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", saidGrown))
+	must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
 	checkCached(t, seller, stone.Item)
 	checkCached(t, buyer, stone.Item)
 	if found := must(seller.privateConcerns(t.Context(), stone.Item)); !found[stone.Item].Has(summary.AnswerUnrecorded) {
@@ -62,7 +62,7 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	parcel := s.do(plan, nil).Item
 	must(0, s.fresh().Book.Update(func(tx *book.Tx) error {
 		tx.CorrectPurchase(tx.StartPurchase(parcel, 1), supplier, "", time.Time{})
-		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", saidGrown)
+		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", book.SaidGrown)
 		return nil
 	}))
 	rest := must(s.commit(t.Context(), "", must(s.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, Label{}))))[0].Made()[0]

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -214,7 +215,7 @@ func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep fun
 	case signsLists:
 		timeout = recordTimeout
 		s.remember(book.NewsTimedOut, "")
-	case !errors.Is(err, client.ErrNoAdvisories) && !refusedFor(err, client.ReasonNotFound) && !refusedFor(err, client.ReasonNotPermitted):
+	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) && !wire.RefusedFor(err, client.ReasonNotPermitted):
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -1,13 +1,10 @@
 package dealer
 
 import (
-	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -58,30 +55,4 @@ func findSupplier(text string, purchases map[ledger.ItemID]book.Trade) (string, 
 		return "", fault.New(fault.Invalid, "", "%.60q may be %s: expected the whole name", text, words.Some(names, 4, "or"))
 	}
 	return names[0], nil
-}
-
-// jsonNotes returns the notes of a kind that are not deleted, by subject.
-func jsonNotes[T any](b *book.Book, kind book.Kind) (map[string]T, error) {
-	notes, err := b.Notes(kind)
-	all := map[string]T{}
-	for subject, text := range notes {
-		var value T
-		if text == "" {
-			continue
-		}
-		if err := json.Unmarshal([]byte(text), &value); err != nil {
-			return nil, fault.New(account.BadBook, "", "private book %s: a %s is damaged: %w", b.Path, kind, err)
-		}
-		all[subject] = value
-	}
-	return all, err
-}
-
-func setJSONNote(tx *book.Tx, kind book.Kind, subject string, value any) error {
-	text, err := json.Marshal(value)
-	if err != nil {
-		return fmt.Errorf("store a %s: %w", kind, err)
-	}
-	tx.SetNote(kind, subject, string(text))
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -150,7 +151,7 @@ func (u *update) covered() uint64 { return min(u.size, u.marks.latest.Size) }
 func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, err error) {
 	for next := from; next > 0 && len(u.stale) <= changedMax; {
 		changes, err := u.Client.ListChanged(ctx, u.Book.Party, next)
-		if refusedFor(err, contract.ReasonMethodClosed) {
+		if wire.RefusedFor(err, contract.ReasonMethodClosed) {
 			break
 		}
 		if err != nil {
@@ -204,13 +205,13 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 	}
 	for _, query := range queries {
 		for view, err := range u.Client.ListItems(ctx, query, client.Linearizable) {
-			if refusedFor(err, ledger.UnknownField) { // a node of an earlier version lacks this list
+			if wire.RefusedFor(err, ledger.UnknownField) { // a node of an earlier version lacks this list
 				break
 			}
 			if err != nil {
 				return err
 			}
-			id := itemOf(view.Item)
+			id := wire.ItemID(view.Item)
 			listed[id] = true
 			// A stone in a piece can become contested while the piece's view stays the same.
 			row := known[id]
@@ -264,7 +265,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 
 func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*fetched, error) {
 	f, err := u.fetchWhole(ctx, id, u.stale[id])
-	if refusedFor(err, contract.ReasonNotFound) {
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return u.outOfSight(id)
 	}
 	return f, err
@@ -308,7 +309,7 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		u.keepShipped(t, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
-			t.AddPartner(partyOf(body.To))
+			t.AddPartner(wire.PartyID(body.To))
 			offers[entry.Event.ID] = body
 		case *custodyv1.Accept:
 			if trade, ok := u.tradeOf(entry, body, offers[ledger.EventID(body.Offer)]); ok {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -61,7 +63,7 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	}
 	var ids []ledger.ItemID
 	for _, t := range found {
-		ids = append(ids, itemOf(t.Item.Item), itemOf(t.Piece))
+		ids = append(ids, wire.ItemID(t.Item.Item), wire.ItemID(t.Piece))
 	}
 	lines, err := s.lines(book.WithID(ids...))
 	own := map[ledger.ItemID]*Line{}
@@ -76,7 +78,7 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 }
 
 func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Traced {
-	id := itemOf(t.Item.Item)
+	id := wire.ItemID(t.Item.Item)
 	r := Traced{
 		Item: id.String(), State: words.Of(t.State), BehindMelt: t.BehindMelt,
 		Owner: idText(t.Owner), Holder: idText(t.Holder), SoldBy: idText(t.SoldBy), Piece: idText(t.Piece),
@@ -90,8 +92,8 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 	r.Where = n.whereTraced(t)
 	whole := own[id]
 	if len(t.Piece) > 0 {
-		r.Where = "set in " + n.ItemName(itemOf(t.Piece)) + ", " + r.Where
-		whole = own[itemOf(t.Piece)]
+		r.Where = "set in " + n.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
+		whole = own[wire.ItemID(t.Piece)]
 	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
@@ -104,7 +106,7 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 
 // GoodsText describes an item that the book does not have: "polished natural diamond, 1.05 ct".
 func GoodsText(v *custodyv1.ItemView) string {
-	m := proof.MatterOf(itemOf(v.Item), v.Matter)
+	m := proof.MatterOf(wire.ItemID(v.Item), v.Matter)
 	m.Nature, m.Stage, m.Species = v.Matter.GetNature(), v.Matter.GetStage(), v.Matter.GetSpecies()
 	return telling.Goods(m) + ", " + telling.TagWeight(m.Mass, m.Material)
 }
@@ -114,7 +116,7 @@ func idText(id []byte) string {
 	if len(id) == 0 {
 		return ""
 	}
-	return partyOf(id).String()
+	return wire.PartyID(id).String()
 }
 
 func (n namer) whereTraced(t *custodyv1.TracedItem) string {
@@ -125,7 +127,7 @@ func (n namer) whereTraced(t *custodyv1.TracedItem) string {
 		case n.isMe(party):
 			return "you"
 		}
-		return n.party(partyOf(party))
+		return n.party(wire.PartyID(party))
 	}
 	switch t.State {
 	case custodyv1.TraceState_TRACE_STATE_IN_TRADE:
@@ -154,7 +156,7 @@ func (s *Service) buyerOf(l *Line) *Buyer {
 		if sale.TakenBack.IsZero() && sale.Part == 0 {
 			return &Buyer{
 				Name: words.OneLine(sale.Name), Member: sale.WithMember(), Address: words.OneLine(sale.Address),
-				Day: day(sale.At), Invoice: words.OneLine(sale.Invoice), Goods: l.Title(),
+				Day: format.ISODay(sale.At), Invoice: words.OneLine(sale.Invoice), Goods: l.Title(),
 			}
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -33,17 +33,15 @@ func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
 	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost.For(goods.Count, goods.Mass.GetMicrograms())}
 }
 
-func movesTitle(mode custodyv1.Mode) bool { return rules.Offer{Mode: mode}.MovesTitle() }
-
 // tradeOf returns the trade that an acceptance completes, if the business is its seller or buyer.
 // offer is nil if the node does not show it.
 func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *custodyv1.Offer) (t book.Trade, ok bool) {
 	t = book.Trade{
-		Event: ledger.EventID(accept.Offer), Item: itemOf(accept.Item.GetItem()),
+		Event: ledger.EventID(accept.Offer), Item: wire.ItemID(accept.Item.GetItem()),
 		Entry: entry.Index, At: time.UnixMilli(int64(entry.RecordedAt)),
 	}
 	switch {
-	case !movesTitle(offer.GetMode()):
+	case !wire.MovesTitle(offer.GetMode()):
 		return t, false
 	case s.isMe(accept.From):
 		t.Partner = entry.Event.Party
@@ -61,7 +59,7 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 		t.Item = ledger.NewItemID(entry.Event.ID, 0)
 	}
 	t.Purchase = true
-	t.Partner = partyOf(accept.From)
+	t.Partner = wire.PartyID(accept.From)
 	return t, entry.Event.Party == s.Book.Party
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -51,7 +52,7 @@ func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) err
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.Item(itemOf(r.Goods.EarlierItem)); l != nil && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+	if l, _ := s.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
 		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
 		p.warn(Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -21,11 +22,11 @@ const tradeInPercentMax = 5
 // compareEarlier says what the earlier record of a trade-in describes, and warns if the goods are different.
 func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.ItemRegister, token string) error {
 	const signed = "You sign, for good, that these are the goods of that record."
-	earlier, err := s.earlierRecord(ctx, itemOf(goods.EarlierItem), token)
+	earlier, err := s.earlierRecord(ctx, wire.ItemID(goods.EarlierItem), token)
 	if err != nil {
 		return err
 	}
-	if err := s.warnOfEarlier(ctx, p, itemOf(goods.EarlierItem), earlier); err != nil {
+	if err := s.warnOfEarlier(ctx, p, wire.ItemID(goods.EarlierItem), earlier); err != nil {
 		return err
 	}
 	if earlier == nil {

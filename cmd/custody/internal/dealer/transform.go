@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -199,9 +200,9 @@ func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) erro
 	if refused.Reason != ledger.TitleDiffers {
 		return nil
 	}
-	term := lastTerm(inputs[0])
+	term := wire.LastTerm(inputs[0])
 	for _, input := range inputs[1:] {
-		other := lastTerm(input)
+		other := wire.LastTerm(input)
 		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
 			continue
 		}
@@ -212,12 +213,4 @@ func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) erro
 		}
 	}
 	return nil
-}
-
-func lastTerm(view *custodyv1.ItemView) *custodyv1.Term {
-	terms := view.GetTerms()
-	if len(terms) == 0 {
-		return nil
-	}
-	return terms[len(terms)-1]
 }

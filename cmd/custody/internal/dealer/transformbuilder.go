@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -82,7 +83,7 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 		return nil
 	}
 	for _, child := range b.inputs[0].Matter.GetChildren() {
-		_, ref, err := b.view(ctx, itemOf(child))
+		_, ref, err := b.view(ctx, wire.ItemID(child))
 		if err != nil {
 			return err
 		}
@@ -114,7 +115,7 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 	if slices.ContainsFunc(view.Matter.Bill, isUnweighed) || view.Matter.BillIncomplete {
 		first = "weigh its parts and take it apart"
 	}
-	item := itemOf(view.Item).String()
+	item := wire.ItemID(view.Item).String()
 	return &Refusal{
 		&client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
 		fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),

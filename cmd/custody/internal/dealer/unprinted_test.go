@@ -14,7 +14,7 @@ func TestPrivateConcernsWarnWhoeverPrintsAndReachNoBuyer(t *testing.T) {
 	m, ctx := newMarket(t), t.Context()
 	s := m.open(m.Dealer())
 	item := s.stone("A-1").Item
-	must(0, s.Book.SetNote(book.SupplierSaid, item.String()+" 0", saidGrown))
+	must(0, s.Book.SetNote(book.SupplierSaid, item.String()+" 0", book.SaidGrown))
 	terms := LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
 
 	list := must(s.OriginList(ctx, OriginListRequest{LinkTerms: terms}))

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -75,7 +76,7 @@ func TestUnknownValuesAreFilledInOnce(t *testing.T) {
 		t.Errorf("filled in as %v", got)
 	}
 	_, err := s.commit(ctx, "", must(s.PlanDetails(ctx, ring, Details{Lines: []string{"1 mass=2g"}})))
-	if !refusedFor(err, ledger.AlreadyKnown) {
+	if !wire.RefusedFor(err, ledger.AlreadyKnown) {
 		t.Errorf("a second weight: %v", err)
 	}
 }
@@ -180,7 +181,7 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 	wantWarnings(t, must(s.PlanDocument(ctx, ruby, originDocument(report, "Example Lab", "Mozambique"))))
 	p := must(s.PlanDocument(ctx, ruby, originDocument(report, "Example Lab", "MM")))
 	wantWarnings(t, p, ContraryFinding)
-	if body := p.body.(*custodyv1.Attest); itemOf(body.Item) != ring.Item || itemOf(body.Part) != ruby.Item {
+	if body := p.body.(*custodyv1.Attest); wire.ItemID(body.Item) != ring.Item || wire.ItemID(body.Part) != ruby.Item {
 		t.Errorf("not filed on the piece: %v", body)
 	}
 	s.do(p, nil)
@@ -225,7 +226,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	wantWarnings(t, p, PublicWord, OtherIssuer)
 	lab.do(p, nil)
 	second.do(second.PlanAccreditationEnd(ctx, AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
-	if _, err := lab.PlanReview(ctx, ruby, denial); !refusedFor(err, ledger.NotAccredited) {
+	if _, err := lab.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
 		t.Errorf("after the revocation: %v", err)
 	}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -34,8 +35,8 @@ type waitingSale struct {
 	paid  []book.Payment
 }
 
-func (sale waitingSale) note() note {
-	return note{Kind: book.WaitingSale, Subject: sale.id.String(), Value: jsonText(sale)}
+func (sale waitingSale) note() book.Note {
+	return book.Note{Kind: book.WaitingSale, Subject: sale.id.String(), Value: book.JSONText(sale)}
 }
 
 // trade returns the sale as lists show it.
@@ -107,7 +108,7 @@ func (s *Service) findMemo(sale *waitingSale) error {
 // keepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
 func (s *Service) keepAgain(ctx context.Context) error {
 	sales, err := s.waitingSales()
-	var notes []note
+	var notes []book.Note
 	for _, sale := range sales {
 		if sale.Canceled || sale.offer == nil || sale.offer.Event.ID == sale.Offer {
 			continue
@@ -149,7 +150,7 @@ func (s *Service) checkNotSold(items ...ledger.ItemID) error {
 	for _, sale := range sales {
 		if slices.Contains(items, sale.Item) {
 			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
-				s.ItemName(sale.Item), customerOf(sale.Trade), day(sale.Trade.At)).With("item", s.ItemName(sale.Item))
+				s.ItemName(sale.Item), customerOf(sale.Trade), format.ISODay(sale.Trade.At)).With("item", s.ItemName(sale.Item))
 		}
 	}
 	return err
@@ -191,7 +192,7 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	text := s.cancelText(sale, sales)
 	sale.Canceled = true
 	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
-	notes := []note{sale.note()}
+	notes := []book.Note{sale.note()}
 	if sale.id == sale.Offer { // the release that wrote it takes any value for a sale
 		notes[0].Value = ""
 	}

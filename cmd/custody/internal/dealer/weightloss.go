@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -95,7 +96,7 @@ func (s *Service) weighReturn(ctx context.Context, p *Plan, in TakingIn) error {
 	}
 	piece := weighedPiece{view: p.item.View, name: p.Line.Label}
 	for _, child := range piece.view.Matter.GetChildren() {
-		found, err := s.Client.GetItem(ctx, itemOf(child), client.Linearizable)
+		found, err := s.Client.GetItem(ctx, wire.ItemID(child), client.Linearizable)
 		if err != nil {
 			return err
 		}
@@ -160,7 +161,7 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 	} else {
 		body.LineLoss = &custodyv1.LineLoss{BillLine: metal.line, Micrograms: lost}
 	}
-	p.then = append(p.then, p.step(body, itemOf(piece.view.Item)))
+	p.then = append(p.then, p.step(body, wire.ItemID(piece.view.Item)))
 	message := fmt.Sprintf("It is %s lighter: %s instead of %s. You sign that only metal was lost (%s), and that every stone is there, unchanged.",
 		weight(lost), weight(now), weight(was), metal.name)
 	if stoneFits {

@@ -4,8 +4,11 @@ import (
 	"maps"
 	"math"
 	"math/big"
+	"math/bits"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Sum adds up totals by currency, without overflow. The zero value is empty.
@@ -62,3 +65,21 @@ func (s Sum) Texts() []string {
 
 // AddCents returns a + b, or the largest uint64 if that is less.
 func AddCents(a, b uint64) uint64 { return a + min(b, math.MaxUint64-a) }
+
+// NotInTotal says how many prices a sum leaves out, or returns "".
+func NotInTotal(sum Sum) string {
+	if sum.Omitted == 0 {
+		return ""
+	}
+	return telling.Count(sum.Omitted, "unclear price") + " not added up"
+}
+
+// Prorate returns total × part / whole, rounded to the nearest. The part is at most the whole.
+func Prorate(total, part, whole uint64) uint64 {
+	high, low := bits.Mul64(total, part)
+	quotient, rest := bits.Div64(high, low, whole)
+	if rest >= whole-rest {
+		quotient++
+	}
+	return quotient
+}

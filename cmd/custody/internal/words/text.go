@@ -48,3 +48,14 @@ func After(label, value string) string {
 
 // Unspaced removes the spaces that copying puts into an id.
 func Unspaced(text string) string { return strings.Join(strings.Fields(text), "") }
+
+// AppendOnce appends a text unless the list has it.
+func AppendOnce(texts []string, text string) []string {
+	if slices.Contains(texts, text) {
+		return texts
+	}
+	return append(texts, text)
+}
+
+// Lower returns a name on one line and in lower case, for comparing.
+func Lower(name string) string { return strings.ToLower(OneLine(name)) }

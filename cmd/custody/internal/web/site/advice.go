@@ -2,6 +2,7 @@ package site
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -17,7 +18,7 @@ const (
 
 // NextSteps says what to do on the page after an error or warning.
 var NextSteps = map[fault.Code]string{
-	account.BadBook:    "If the file is damaged, restore it from your backup.",
+	book.BadBook:       "If the file is damaged, restore it from your backup.",
 	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
 
