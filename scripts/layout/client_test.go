@@ -22,6 +22,8 @@ var clientLayers = [][]string{
 	{"web/site"},
 	{"office", "shoplives"},
 	{"enroll"},
+	{"businesstest"},
+	{"business"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},
@@ -42,6 +44,11 @@ func clientLayer(name string) int {
 	return slices.IndexFunc(clientLayers, func(layer []string) bool { return slices.Contains(layer, name) })
 }
 
+// isBusiness reports whether a package is the core, a feature, or joins them. Their tests run a whole business.
+func isBusiness(name string) bool {
+	return clientLayer("businesstest") <= clientLayer(name) && clientLayer(name) <= clientLayer("dealer")
+}
+
 // checkClient returns the violations of a file below clientRoot.
 func checkClient(f file) (bad []string) {
 	name, ok := strings.CutPrefix(f.dir, clientRoot)
@@ -53,7 +60,8 @@ func checkClient(f file) (bad []string) {
 	}
 	for _, imported := range f.imports {
 		other, ours := strings.CutPrefix(imported, module+"/"+clientRoot)
-		if ours && other != name && clientLayer(other) <= clientLayer(name) {
+		testsBusiness := f.isTest() && isBusiness(name) && isBusiness(other)
+		if ours && other != name && !testsBusiness && clientLayer(other) <= clientLayer(name) {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which is not in a later layer", f, other))
 		}
 		if slices.Contains(commandLineLibraries, imported) && !below(name, "cli") {

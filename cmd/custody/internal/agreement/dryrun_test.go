@@ -16,7 +16,7 @@ import (
 )
 
 // state returns the size of the ledger, and the tables of the book that are not a copy of it.
-func (b *business) state() string {
+func (b *company) state() string {
 	var at struct{ Book string }
 	must(0, json.Unmarshal([]byte(b.json("book", "path")), &at))
 	db := must(sql.Open("sqlite", at.Book))
@@ -44,7 +44,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		Warnings warnings
 	}
 	for i, c := range []struct {
-		by      *business
+		by      *company
 		line    string
 		exit    int
 		warning fault.Code

@@ -36,7 +36,7 @@ type goods struct {
 	*world
 	*row
 	placement          placement
-	seller, registrant *business
+	seller, registrant *company
 
 	record   *custodyv1.ItemRegister
 	subject  ledger.ItemID // what the news is about
@@ -125,7 +125,7 @@ func (g *goods) hash() []byte {
 }
 
 // file records a document about the subject, with one claim.
-func (g *goods) file(by *business, claim custodyv1.Claim, a *custodyv1.Attest) {
+func (g *goods) file(by *company, claim custodyv1.Claim, a *custodyv1.Attest) {
 	level := custodyv1.Evidence_EVIDENCE_STATED
 	if a.Own = a.Issuer == ""; a.Own {
 		level = custodyv1.Evidence_EVIDENCE_EXAMINED

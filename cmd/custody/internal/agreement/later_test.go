@@ -15,7 +15,7 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 		dispute := g.guild.do(&custodyv1.Dispute{Item: g.subject[:], Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN})
 		g.guild.do(&custodyv1.Ruling{Item: g.subject[:], Dispute: dispute, Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD})
 	}
-	play := func(seller *business, move step) []*goods {
+	play := func(seller *company, move step) []*goods {
 		all := []*goods{
 			{placement: loose, row: &row{news: "no news"}},
 			{placement: loose, row: &row{news: "upheld", want: "stop dispute-upheld", late: steps{upheldLater}}},

@@ -36,8 +36,8 @@ func TestOutputsAgree(t *testing.T) {
 	lent := w.playAll(w.vendor, movable, func(g *goods) { w.vendor.pass(g.item, w.holder, memo) })
 
 	// Each business has its own book, so they can look at the same time. The outputs of one run in order.
-	type output func(*testing.T, *business, []*goods)
-	view := func(name string, b *business, all []*goods, outputs ...output) {
+	type output func(*testing.T, *company, []*goods)
+	view := func(name string, b *company, all []*goods, outputs ...output) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, o := range outputs {
@@ -47,7 +47,7 @@ func TestOutputsAgree(t *testing.T) {
 	}
 	view("owner and customer", w.owner, stock,
 		declarations, calmDeclaration, lists, gaps, screening, proofs, webShop, pages, shipments, sales, certificates, checkPages)
-	view("maker", w.vendor, stones, assemblies, func(t *testing.T, b *business, _ []*goods) { proofs(t, b, unadvised) })
+	view("maker", w.vendor, stones, assemblies, func(t *testing.T, b *company, _ []*goods) { proofs(t, b, unadvised) })
 	view("prospect", w.prospect, offered, offers)
 	view("memo holder", w.holder, lent, memos)
 }
@@ -65,7 +65,7 @@ func recovered(f func()) (err any) {
 	return nil
 }
 
-func (w *world) playAll(seller *business, wanted func(*goods) bool, move step) (all []*goods) {
+func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (all []*goods) {
 	for i, r := range rows {
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
@@ -115,7 +115,7 @@ func decode[T any](text string) (value T) {
 	return value
 }
 
-func declarations(t *testing.T, b *business, all []*goods) {
+func declarations(t *testing.T, b *company, all []*goods) {
 	folder := b.path("")
 	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json("declare", "--all", "--out", folder)), all...)
 	check(t, "declare", private|describes|statement, inGroupedText(b.types("declare", "--all", "--out", b.path(""))), all...)
@@ -165,7 +165,7 @@ func (g *goods) filed() []string {
 	return g.adverse()
 }
 
-func calmDeclaration(t *testing.T, b *business, all []*goods) {
+func calmDeclaration(t *testing.T, b *company, all []*goods) {
 	folder := b.path("")
 	honest := filter(all, func(g *goods) bool { return len(g.adverse()) == 0 && g.against == "" })
 	text := b.types(withIDs(honest, "declare", "--out", folder)...) + b.types("verify", folder)
@@ -175,7 +175,7 @@ func calmDeclaration(t *testing.T, b *business, all []*goods) {
 	}
 }
 
-func lists(t *testing.T, b *business, all []*goods) {
+func lists(t *testing.T, b *company, all []*goods) {
 	check(t, "list JSON", private, inJSON(b.json("list")), all...)
 	check(t, "list", private, inLines(b.types("list", "--limit=1000")), all...)
 	export := b.run("list", "--csv")
@@ -189,7 +189,7 @@ func lists(t *testing.T, b *business, all []*goods) {
 	})
 }
 
-func gaps(t *testing.T, b *business, all []*goods) {
+func gaps(t *testing.T, b *company, all []*goods) {
 	output := b.json("gaps")
 	find := inJSON(output)
 	check(t, "gaps JSON", private|partial, find, all...)
@@ -232,11 +232,11 @@ func gaps(t *testing.T, b *business, all []*goods) {
 
 const policy = "--policy=us-russian-diamonds"
 
-func screening(t *testing.T, b *business, all []*goods) {
+func screening(t *testing.T, b *company, all []*goods) {
 	checkScreening(t, b, all, "--stock", private|describes)
 }
 
-func checkScreening(t *testing.T, b *business, all []*goods, choice string, d duty) {
+func checkScreening(t *testing.T, b *company, all []*goods, choice string, d duty) {
 	output := b.json("screen", choice, policy)
 	verdicts := map[string]string{}
 	for _, item := range decode[struct {
@@ -257,7 +257,7 @@ func checkScreening(t *testing.T, b *business, all []*goods, choice string, d du
 	check(t, "screen", d&^describes, inGroupedText(b.types("screen", choice, policy)), all...)
 }
 
-func (b *business) bundle(all ...*goods) string {
+func (b *company) bundle(all ...*goods) string {
 	file := b.path("")
 	b.types(withIDs(all, "bundle", "-o", file+".custody")...)
 	if all[0].unadvised {
@@ -267,7 +267,7 @@ func (b *business) bundle(all ...*goods) string {
 }
 
 // proofs reads what a buyer gets from a bundle.
-func proofs(t *testing.T, b *business, all []*goods) {
+func proofs(t *testing.T, b *company, all []*goods) {
 	for some := range slices.Chunk(all, 50) { // set stones count toward the limit of 100
 		file := b.bundle(some...)
 		check(t, "verify JSON", describes, inJSON(b.json("verify", file)), some...)
@@ -302,7 +302,7 @@ func checkFiled(t *testing.T, form string, g *goods, got []string) {
 
 func (w *world) siteFlag() string { return "--site=http://" + w.net.Nodes()[0].HTTPAddress }
 
-func webShop(t *testing.T, b *business, all []*goods) {
+func webShop(t *testing.T, b *company, all []*goods) {
 	all = filter(all, func(g *goods) bool { return !g.away })
 	for extension, in := range map[string]func(string) reader{".json": inJSON, ".csv": inLines} {
 		file := b.path(extension)
@@ -312,14 +312,14 @@ func webShop(t *testing.T, b *business, all []*goods) {
 	}
 }
 
-func (b *business) stockPages(count int) (pages string) {
+func (b *company) stockPages(count int) (pages string) {
 	for from := 0; from < count; from += 100 {
 		pages += b.page(fmt.Sprint("stock?from=", from))
 	}
 	return pages
 }
 
-func pages(t *testing.T, b *business, all []*goods) {
+func pages(t *testing.T, b *company, all []*goods) {
 	t.Run("page", func(t *testing.T) {
 		b.openPage(t)
 		first := b.page("") // its sections are short, but it must not list anything as clean
@@ -335,7 +335,7 @@ func pages(t *testing.T, b *business, all []*goods) {
 	})
 }
 
-func shipments(t *testing.T, b *business, all []*goods) {
+func shipments(t *testing.T, b *company, all []*goods) {
 	send := []string{"shipment", "send", "--dry-run", "--price=100EUR", "--to", b.prospect.dealer.Party().String()}
 	for some := range slices.Chunk(filter(all, forSale), 100) {
 		check(t, "shipment JSON", private, inJSON(b.json(withIDs(some, send...)...)), some...)
@@ -350,7 +350,7 @@ func shipments(t *testing.T, b *business, all []*goods) {
 }
 
 // checkPlan runs a command that the rules refuse for blocked goods, and that must warn of all others.
-func checkPlan(t *testing.T, b *business, g *goods, args ...string) {
+func checkPlan(t *testing.T, b *company, g *goods, args ...string) {
 	r := b.run(append(args, "--yes", "-o", "json")...)
 	if (r.code != 0) != g.refused {
 		t.Errorf("%s: %s: exit code %d: %.200s", args[0], g, r.code, r.stderr)
@@ -367,19 +367,19 @@ func checkPlan(t *testing.T, b *business, g *goods, args ...string) {
 	check(t, args[0], private|newsOnly, inText(r.stderr), g)
 }
 
-func sales(t *testing.T, b *business, all []*goods) {
+func sales(t *testing.T, b *company, all []*goods) {
 	each(t, filter(all, func(g *goods) bool { return !g.away }), func(g *goods, id string) {
 		checkPlan(t, b, g, "sell", id, "--to=Customer A", "--price=100EUR")
 	})
 }
 
-func assemblies(t *testing.T, b *business, all []*goods) {
+func assemblies(t *testing.T, b *company, all []*goods) {
 	check(t, "list JSON", private, inJSON(b.json("list")), all...)
 	each(t, all, func(g *goods, id string) { checkPlan(t, b, g, "transform", "assemble", id, "--add=gold 18k 4g") })
 }
 
 // certificates are printed after the sale, where the rules allowed one.
-func certificates(t *testing.T, b *business, all []*goods) {
+func certificates(t *testing.T, b *company, all []*goods) {
 	each(t, all, func(g *goods, id string) {
 		file := b.path(".html")
 		r := b.run("paper", "certificate", id, "--html", file, b.siteFlag())
@@ -394,7 +394,7 @@ func certificates(t *testing.T, b *business, all []*goods) {
 }
 
 // checkPages follows printed links. The verdict is never green for bad news, nor red otherwise.
-func checkPages(t *testing.T, b *business, all []*goods) {
+func checkPages(t *testing.T, b *company, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
 		suitetest.NeedLong(t)
 		browser := browsertest.New(t)
@@ -416,12 +416,12 @@ func checkPages(t *testing.T, b *business, all []*goods) {
 	})
 }
 
-func offers(t *testing.T, b *business, all []*goods) {
+func offers(t *testing.T, b *company, all []*goods) {
 	checkScreening(t, b, all, "--incoming", describes)
 	othersGoods(t, b, all, 0, describes)
 }
 
-func memos(t *testing.T, b *business, all []*goods) {
+func memos(t *testing.T, b *company, all []*goods) {
 	b.label(all)
 	check(t, "list JSON", unchecked, inJSON(b.json("list")), all...)
 	checkScreening(t, b, all, "--stock", unchecked)
@@ -429,7 +429,7 @@ func memos(t *testing.T, b *business, all []*goods) {
 	check(t, "stock page", unchecked, inHTML(b.stockPages(len(all)), "tr"), all...)
 }
 
-func othersGoods(t *testing.T, b *business, all []*goods, inList, alone duty) {
+func othersGoods(t *testing.T, b *company, all []*goods, inList, alone duty) {
 	check(t, "inbox JSON", inList, inJSON(b.json("inbox")), all...)
 	check(t, "inbox", inList, inLines(b.types("inbox", "--ids")), all...)
 	b.openPage(t)

@@ -100,7 +100,7 @@ func foundGrown(g *goods) {
 	})
 }
 
-func (g *goods) withdraw(by *business, reason custodyv1.AttestWithdrawReason) {
+func (g *goods) withdraw(by *company, reason custodyv1.AttestWithdrawReason) {
 	by.do(&custodyv1.AttestWithdraw{Item: g.subject[:], Attestation: g.document, Reason: reason})
 }
 

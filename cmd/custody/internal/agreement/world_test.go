@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
@@ -52,13 +53,13 @@ type world struct {
 	serial atomic.Int64
 	heads  map[ledger.ItemID]ledger.EventID
 
-	guild, laboratory, cutter *business
+	guild, laboratory, cutter *company
 	// The owner keeps its goods in stock. The vendor has the same goods again, to offer, lend and assemble.
-	owner, vendor, prospect, holder *business
+	owner, vendor, prospect, holder *company
 }
 
-// business is a party, perhaps with a computer.
-type business struct {
+// company is a party, perhaps with a computer.
+type company struct {
 	*world
 	dealer     parties.Dealer
 	id         []byte
@@ -75,14 +76,14 @@ func newWorld(t *testing.T) *world {
 	w.client = must(w.net.NewClient(0))
 	t.Cleanup(func() { w.client.Close() })
 	node := w.net.Nodes()[0]
-	w.guild = &business{world: w, dealer: must(parties.DealerOf(w.net.LedgerID(), node.Association, node.Governance))}
+	w.guild = &company{world: w, dealer: must(parties.DealerOf(w.net.LedgerID(), node.Association, node.Governance))}
 	w.laboratory = w.accredit("Example Laboratory")
 	w.cutter = w.admit("Example Cutters", custodyv1.Role_ROLE_CUTTER)
 	w.owner = w.newShop("Example Owner")
 	w.vendor = w.newShop("Example Vendor")
 	w.prospect = w.newShop("Example Prospect")
 	w.holder = w.newShop("Example Holder")
-	for _, b := range []*business{w.owner, w.vendor} {
+	for _, b := range []*company{w.owner, w.vendor} {
 		b.types("sanctions", "add", b.file(".csv", "Name\n"+listedSupplier+"\n"+listedProducer+"\n"))
 	}
 	return w
@@ -90,15 +91,15 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) unique() string { return fmt.Sprint(2_300_000_000 + w.serial.Add(1)) }
 
-func (w *world) admit(name string, role custodyv1.Role) *business {
+func (w *world) admit(name string, role custodyv1.Role) *company {
 	d := must(parties.NewDealer(w.net.LedgerID(), name))
 	admission, _, err := d.Admit(w.guild.dealer, "BE", role)
 	must(w.client.Append(w.t.Context(), must(admission, err)))
 	id := d.Party()
-	return &business{world: w, dealer: d, id: id[:]}
+	return &company{world: w, dealer: d, id: id[:]}
 }
 
-func (w *world) accredit(name string) *business {
+func (w *world) accredit(name string) *company {
 	b := w.admit(name, custodyv1.Role_ROLE_LABORATORY)
 	body := &custodyv1.Accredit{Party: b.id, Name: name}
 	for _, kind := range []custodyv1.DocumentKind{gradingReport, custodyv1.DocumentKind_DOCUMENT_KIND_SCREENING} {
@@ -108,7 +109,7 @@ func (w *world) accredit(name string) *business {
 	return b
 }
 
-func (w *world) newShop(name string) *business {
+func (w *world) newShop(name string) *company {
 	b := w.admit(name, custodyv1.Role_ROLE_RETAILER)
 	b.home = w.t.TempDir()
 	party := b.dealer.Party()
@@ -123,7 +124,7 @@ func (w *world) newShop(name string) *business {
 }
 
 // do records an event and returns its id.
-func (b *business) do(body proto.Message, others ...sign.PrivateKey) []byte {
+func (b *company) do(body proto.Message, others ...sign.PrivateKey) []byte {
 	signed := must(must(account.Draft(b.dealer.Author, body, others)).Signed())
 	id := must(b.client.Append(b.t.Context(), signed)).Event
 	if e, ok := body.(interface{ GetItem() *custodyv1.ItemRef }); ok {
@@ -133,7 +134,7 @@ func (b *business) do(body proto.Message, others ...sign.PrivateKey) []byte {
 }
 
 // make records an event and returns the first item that it makes.
-func (b *business) make(body proto.Message) ledger.ItemID {
+func (b *company) make(body proto.Message) ledger.ItemID {
 	event := ledger.EventID(b.do(body))
 	item := ledger.NewItemID(event, 0)
 	b.heads[item] = event
@@ -147,7 +148,7 @@ func (w *world) ref(item ledger.ItemID) *custodyv1.ItemRef {
 
 func inDays(days int) uint64 { return uint64(time.Now().AddDate(0, 0, days).UnixMilli()) }
 
-func (w *world) offer(item ledger.ItemID, to *business, mode custodyv1.Mode) *custodyv1.Offer {
+func (w *world) offer(item ledger.ItemID, to *company, mode custodyv1.Mode) *custodyv1.Offer {
 	o := &custodyv1.Offer{Item: w.ref(item), To: to.id, Mode: mode, ExpiresAtMs: inDays(10)}
 	if mode == memo {
 		o.UntilMs = inDays(20)
@@ -155,15 +156,15 @@ func (w *world) offer(item ledger.ItemID, to *business, mode custodyv1.Mode) *cu
 	return o
 }
 
-func (b *business) pass(item ledger.ItemID, to *business, mode custodyv1.Mode) {
+func (b *company) pass(item ledger.ItemID, to *company, mode custodyv1.Mode) {
 	offer := b.do(b.offer(item, to, mode))
 	to.do(&custodyv1.Accept{Item: b.ref(item), Offer: offer, From: b.id})
 }
 
 // path returns an unused path.
-func (b *business) path(extension string) string { return filepath.Join(b.home, b.unique()+extension) }
+func (b *company) path(extension string) string { return filepath.Join(b.home, b.unique()+extension) }
 
-func (b *business) file(extension, content string) string {
+func (b *company) file(extension, content string) string {
 	path := b.path(extension)
 	must(0, os.WriteFile(path, []byte(content), 0o600))
 	return path
@@ -171,7 +172,7 @@ func (b *business) file(extension, content string) string {
 
 func read(path ...string) string { return string(must(os.ReadFile(filepath.Join(path...)))) }
 
-func (b *business) environment() map[string]string {
+func (b *company) environment() map[string]string {
 	return map[string]string{
 		"HOME": b.home, account.HomeVariable: b.home, "CUSTODY_AGENT": "off", "CUSTODY_NODE": b.net.Nodes()[0].ClientAddress,
 	}
@@ -182,7 +183,7 @@ type result struct {
 	code           int
 }
 
-func (b *business) newApp(stdout, stderr io.Writer) *cli.App {
+func (b *company) newApp(stdout, stderr io.Writer) *cli.App {
 	return &cli.App{In: strings.NewReader(""), Out: stdout, Err: stderr, Account: account.Account{
 		Now: time.Now, Random: rand.Reader, Timeout: time.Minute,
 		Env:    func(name string) string { return b.environment()[name] },
@@ -191,11 +192,11 @@ func (b *business) newApp(stdout, stderr io.Writer) *cli.App {
 }
 
 // label gives stock numbers to goods.
-func (b *business) label(all []*goods) {
+func (b *company) label(all []*goods) {
 	a := b.newApp(io.Discard, io.Discard)
 	defer a.Close()
 	must(0, a.ChooseProfile())
-	s := must(dealer.Open(&a.Account))
+	s := must(business.Open(&a.Account))
 	defer s.Book.Close()
 	must(0, s.Sync(b.t.Context()))
 	for i, g := range all {
@@ -204,7 +205,7 @@ func (b *business) label(all []*goods) {
 	}
 }
 
-func (b *business) runIn(a *cli.App, args ...string) int {
+func (b *company) runIn(a *cli.App, args ...string) int {
 	return a.Run(b.t.Context(), args, admin.Book(a), admin.Login(a),
 		audit.Bundle(a), audit.EPCIS(a), audit.Sanctions(a), audit.Screen(a), audit.Verify(a),
 		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
@@ -213,7 +214,7 @@ func (b *business) runIn(a *cli.App, args ...string) int {
 }
 
 // run runs a command line in this process, which saves the start of the program.
-func (b *business) run(args ...string) result {
+func (b *company) run(args ...string) result {
 	var stdout, stderr strings.Builder
 	a := b.newApp(&stdout, &stderr)
 	code := b.runIn(a, args...)
@@ -221,7 +222,7 @@ func (b *business) run(args ...string) result {
 }
 
 // types is run for a command that must print its result. The exit code of a screening is its verdict.
-func (b *business) types(args ...string) string {
+func (b *company) types(args ...string) string {
 	r := b.run(args...)
 	if r.code != 0 && (args[0] != "screen" || r.stdout == "") {
 		panic(fmt.Sprintf("custody %.200s: exit code %d: %.600s", strings.Join(args, " "), r.code, r.stderr+r.stdout))
@@ -229,10 +230,10 @@ func (b *business) types(args ...string) string {
 	return r.stdout
 }
 
-func (b *business) json(args ...string) string { return b.types(append(args, "-o", "json")...) }
+func (b *company) json(args ...string) string { return b.types(append(args, "-o", "json")...) }
 
 // openPage runs the built program until the test ends.
-func (b *business) openPage(t *testing.T) {
+func (b *company) openPage(t *testing.T) {
 	cmd := exec.Command(programtest.Path(t, "custody"), "open", "--no-browser", "-o", "json", "--passphrase-file", b.file("", passphrase))
 	for name, value := range b.environment() {
 		cmd.Env = append(cmd.Env, name+"="+value)
@@ -250,7 +251,7 @@ func (b *business) openPage(t *testing.T) {
 }
 
 // page returns a page, after any page of progress.
-func (b *business) page(path string) string {
+func (b *company) page(path string) string {
 	for address := b.site + path; ; {
 		response := must(http.Get(address))
 		body := must(io.ReadAll(response.Body))

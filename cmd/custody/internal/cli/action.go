@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -63,8 +64,8 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 }
 
 // Run is Commit with one plan for each named item.
-func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*dealer.Service, dealer.Target) (*dealer.Plan, error)) error {
-	return c.Commit(ctx, a, func(s *dealer.Service) (plans []*dealer.Plan, err error) {
+func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*business.Service, dealer.Target) (*dealer.Plan, error)) error {
+	return c.Commit(ctx, a, func(s *business.Service) (plans []*dealer.Plan, err error) {
 		for _, item := range items {
 			t, err := c.target(a, item, c.Prefer...)
 			if err != nil {
@@ -80,12 +81,15 @@ func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*dea
 	})
 }
 
-// Planner is a method such as (*dealer.Service).PlanBorder.
-type Planner[Request any] func(*dealer.Service, context.Context, dealer.Target, Request) (*dealer.Plan, error)
+// Planner is a feature's method that plans a request on an item.
+type Planner[Request any] func(context.Context, dealer.Target, Request) (*dealer.Plan, error)
+
+// ItemlessPlanner is like Planner for a request that names no item of the business.
+type ItemlessPlanner[Request any] func(context.Context, Request) (*dealer.Plan, error)
 
 // Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
 // which later commands may need.
-func Perform[Request any](a *App, c *Action, item string, plan Planner[Request], request Request, done string) error {
+func Perform[Request any](a *App, c *Action, item string, planner func(*business.Service) Planner[Request], request Request, done string) error {
 	c.Print = func(r *dealer.Result) error {
 		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
 		w.Item = r.Item.String()
@@ -94,13 +98,13 @@ func Perform[Request any](a *App, c *Action, item string, plan Planner[Request],
 		}
 		return a.Print(w)
 	}
-	return c.Run(a.Context(), a, []string{item}, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
-		return plan(s, a.Context(), t, request)
+	return c.Run(a.Context(), a, []string{item}, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+		return planner(s)(a.Context(), t, request)
 	})
 }
 
 // PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
-func PerformPlan[Request any](a *App, c *Action, plan func(*dealer.Service, context.Context, Request) (*dealer.Plan, error), request Request) error {
+func PerformPlan[Request any](a *App, c *Action, planner func(*business.Service) ItemlessPlanner[Request], request Request) error {
 	c.Print = func(r *dealer.Result) error {
 		w := a.Executed(r, r.Text)
 		if r.Item != (ledger.ItemID{}) {
@@ -108,14 +112,14 @@ func PerformPlan[Request any](a *App, c *Action, plan func(*dealer.Service, cont
 		}
 		return a.Print(w)
 	}
-	return c.Commit(a.Context(), a, func(s *dealer.Service) ([]*dealer.Plan, error) {
-		p, err := plan(s, a.Context(), request)
+	return c.Commit(a.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+		p, err := planner(s)(a.Context(), request)
 		return []*dealer.Plan{p}, err
 	})
 }
 
 // Commit executes plans and prints the outcome.
-func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) ([]*dealer.Plan, error)) error {
+func (c *Action) Commit(ctx context.Context, a *App, plan func(*business.Service) ([]*dealer.Plan, error)) error {
 	s, op, err := c.operation(a)
 	if err != nil {
 		return err
@@ -138,7 +142,7 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*dealer.Service) 
 }
 
 // operation returns the shop, and the options that the command line gives.
-func (c *Action) operation(a *App) (*dealer.Service, dealer.Operation, error) {
+func (c *Action) operation(a *App) (*business.Service, dealer.Operation, error) {
 	if a.running.Flags().Lookup("dry-run") == nil {
 		panic("cli: " + a.running.CommandPath() + " signs for goods, and lacks DryRunFlag")
 	}

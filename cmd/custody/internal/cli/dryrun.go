@@ -56,8 +56,8 @@ func NewPreview(o dealer.Outcome) Preview {
 		r.Plan.Events = append(r.Plan.Events, e)
 		r.lines = append(r.lines, p.Question)
 	}
-	if b.Shipment != nil {
-		r.lines = []string{b.Shipment.Question}
+	if b.Action != nil {
+		r.lines = []string{b.Action.Question}
 	}
 	return r
 }

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
 
 // CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
-func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*dealer.Service) (*dealer.ShipmentPlan, error)) error {
+func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*business.Service) (*dealer.ShipmentPlan, error)) error {
 	done, err := c.ExecuteShipment(a, shown, plan)
 	if err != nil {
 		return err
@@ -27,7 +28,7 @@ func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result,
 
 // ExecuteShipment is CommitShipment without the output.
 func (c *Action) ExecuteShipment(
-	a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*dealer.Service) (*dealer.ShipmentPlan, error),
+	a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*business.Service) (*dealer.ShipmentPlan, error),
 ) (dealer.Outcome, error) {
 	s, op, err := c.operation(a)
 	if err != nil {
@@ -42,7 +43,7 @@ func (c *Action) ExecuteShipment(
 		}
 		return dealer.OfShipment(plan(s))
 	}
-	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, b.Shipment, shown) }
+	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, dealer.PlanOf(b), shown) }
 	return s.Execute(a.Context(), op)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -17,9 +18,9 @@ import (
 
 // Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
 // place for its book, it has an absent book: ids work then, and nothing private can be kept.
-func (a *App) Shop() (_ *dealer.Service, err error) {
+func (a *App) Shop() (_ *business.Service, err error) {
 	if a.shop == nil {
-		if a.shop, err = dealer.Open(&a.Account); err == nil {
+		if a.shop, err = business.Open(&a.Account); err == nil {
 			a.shop.ForPrograms = a.Output == "json"
 			a.shop.DryRun = a.DryRun
 		}
@@ -28,7 +29,7 @@ func (a *App) Shop() (_ *dealer.Service, err error) {
 }
 
 // OwnShop is Shop for a command that needs a party.
-func (a *App) OwnShop() (*dealer.Service, error) {
+func (a *App) OwnShop() (*business.Service, error) {
 	s, err := a.Shop()
 	if err == nil {
 		_, err = a.KeyFile()
@@ -41,7 +42,7 @@ func (a *App) OwnShop() (*dealer.Service, error) {
 
 // SyncedShop is OwnShop with the ledger's latest. If no node answers, the key is refused or the disk is full,
 // it gives what the book has, and the command ends with that error after it has printed.
-func (a *App) SyncedShop() (*dealer.Service, error) {
+func (a *App) SyncedShop() (*business.Service, error) {
 	s, err := a.CopiedShop()
 	if err == nil && a.syncErr == nil {
 		err = s.SyncSummaries(a.Context())
@@ -50,7 +51,7 @@ func (a *App) SyncedShop() (*dealer.Service, error) {
 }
 
 // CopiedShop is SyncedShop for a command that reads no cached summary.
-func (a *App) CopiedShop() (*dealer.Service, error) {
+func (a *App) CopiedShop() (*business.Service, error) {
 	s, err := a.OwnShop()
 	if err != nil {
 		return nil, err
@@ -75,7 +76,7 @@ func (a *App) CopiedShop() (*dealer.Service, error) {
 }
 
 // InboxShop is SyncedShop for a command that prints the shop's warnings itself.
-func (a *App) InboxShop() (*dealer.Service, error) {
+func (a *App) InboxShop() (*business.Service, error) {
 	a.isInbox = true
 	return a.SyncedShop()
 }
@@ -86,7 +87,7 @@ func isLockedOut(err error) bool {
 }
 
 // SyncedIfOwnShop is SyncedShop for a party, and Shop for a reader that has none.
-func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
+func (a *App) SyncedIfOwnShop() (*business.Service, error) {
 	s, err := a.Shop()
 	if err != nil || s.Party == (ledger.PartyID{}) {
 		return s, err
@@ -98,7 +99,7 @@ func (a *App) SyncedIfOwnShop() (*dealer.Service, error) {
 }
 
 // sync asks once a command.
-func (a *App) sync(s *dealer.Service) error {
+func (a *App) sync(s *business.Service) error {
 	if !a.synced && s.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
 		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
@@ -109,7 +110,7 @@ func (a *App) sync(s *dealer.Service) error {
 }
 
 // shopIfAny is the shop if a book exists: naming things makes none.
-func (a *App) shopIfAny() *dealer.Service {
+func (a *App) shopIfAny() *business.Service {
 	if a.shop == nil && a.BookPath() != "" {
 		_, _ = a.Shop()
 	}
@@ -143,8 +144,8 @@ func (a *App) Price(text string) (money.Price, error) {
 }
 
 // ShopCommand makes a command without flags that works in the party's own shop.
-func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *dealer.Service, []string) error) *cobra.Command {
-	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *business.Service, []string) error) *cobra.Command {
+	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 		return run(cmd.Context(), a, s, args)
 	})}
 }

@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -45,12 +44,11 @@ func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*Plan
 	if err != nil {
 		return nil, err
 	}
-	body.Second = p.cosignWith(a.Second)
-	p.cosigners = cmp.Or(p.cosigners, &cosigners{scopes: ledger.ScopeAdminister})
-	p.cosigners.parties = append(p.cosigners.parties, a.Party)
-	p.body = body
-	p.sayOf("Accredit", "Accredited", fmt.Sprintf("%s as %q for: %s", s.PartyName(a.Party), body.Name, strings.Join(kinds, ", ")))
-	p.warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
+	body.Second = p.CosignWith(a.Second)
+	p.Cosign(ledger.ScopeAdminister, a.Party)
+	p.SetBody(body)
+	p.SayOf("Accredit", "Accredited", fmt.Sprintf("%s as %q for: %s", s.PartyName(a.Party), body.Name, strings.Join(kinds, ", ")))
+	p.Warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
 		"This publishes the name %q beside the party's id, for good. Every association can then tell its trade by name.", body.Name)})
 	return p, nil
 }
@@ -63,25 +61,25 @@ type AccreditationEnd struct {
 
 // PlanAccreditationEnd plans a revocation, by the party itself or by an association that accredited it.
 func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) (*Plan, error) {
-	if err := s.needRules(ctx, ledger.RulesVersion3, "an accreditation"); err != nil {
+	if err := s.NeedRules(ctx, ledger.RulesVersion3, "an accreditation"); err != nil {
 		return nil, err
 	}
-	p := &Plan{Line: &Line{}, body: &custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause}}
+	p := NewPlan(&custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause})
 	what := "the accreditation of " + s.PartyName(e.Party)
-	if s.isMe(e.Party[:]) {
+	if s.IsMe(e.Party[:]) {
 		what = "your accreditation"
 	}
 	if e.ForCause {
 		what += " for cause, which puts its earlier documents in doubt"
 	}
-	p.sayOf("Revoke", "Revoked", what)
-	p.warn(irreversible)
+	p.SayOf("Revoke", "Revoked", what)
+	p.Warn(ForGood)
 	return p, nil
 }
 
 // newJointPlan starts a plan that two associations sign, or one if the ledger has no other.
 func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.PartyID) (*Plan, error) {
-	if err := s.needRules(ctx, ledger.RulesVersion3, what); err != nil {
+	if err := s.NeedRules(ctx, ledger.RulesVersion3, what); err != nil {
 		return nil, err
 	}
 	members, err := s.Client.RecentMembers(ctx)
@@ -92,18 +90,11 @@ func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.P
 	switch _, isAssociation := members.Association(s.Book.Party.String()); {
 	case !isAssociation:
 		what += " is for associations to sign. Call yours."
-		return nil, newRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
+		return nil, NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
 	case second == s.Book.Party:
 		return nil, fault.New(fault.Invalid, "second", "that is your own association; name another one")
 	case second == ledger.PartyID{} && slices.ContainsFunc(members.InForce.Nodes, isOther):
 		return nil, fault.New(fault.Missing, "second", "two associations decide this; name the one that countersigns")
 	}
-	return &Plan{Line: &Line{}}, nil
-}
-
-// sayOf is say for a plan that is not about one of the business's items.
-func (p *Plan) sayOf(verb, past, what string) {
-	p.Title = verb + " " + what
-	p.Question = p.Title + "?"
-	p.Text = past + " " + what + "."
+	return NewPlan(nil), nil
 }

@@ -65,7 +65,7 @@ func UnconfirmedText(a advisory.Advisory) string {
 // advisoriesOf asks for an item's advisories. Those of offered goods are signed by a quorum; others are one node's word.
 func (s *Service) advisoriesOf(ctx context.Context, view *custodyv1.ItemView) (book.Advisories, error) {
 	item := wire.ItemID(view.Item)
-	if !s.owns(view) && slices.ContainsFunc(view.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) }) {
+	if !s.Owns(view) && slices.ContainsFunc(view.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }) {
 		lists, err := s.Client.Advisories(ctx, item)
 		return book.Advisories{Counted: lists[item].Advisories}, err
 	}
@@ -73,8 +73,9 @@ func (s *Service) advisoriesOf(ctx context.Context, view *custodyv1.ItemView) (b
 	return book.Advisories{Counted: notice.Advisories, Unconfirmed: notice.Unconfirmed}, err
 }
 
-func (s *Service) sellsToMe(o *custodyv1.OpenOffer) bool {
-	return s.isMe(o.To) && wire.MovesTitle(o.Mode)
+// SellsToMe reports whether an offer would pass ownership to the business.
+func (s *Service) SellsToMe(o *custodyv1.OpenOffer) bool {
+	return s.IsMe(o.To) && wire.MovesTitle(o.Mode)
 }
 
 // Advised is an item with its advisories.

@@ -1,8 +1,10 @@
-package dealer
+package dealer_test
 
 import (
 	"testing"
 
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/node/advisories"
@@ -13,8 +15,8 @@ import (
 func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	t.Parallel()
 	w := apitest.New(t)
-	serve := func(edit func(*api.Config)) market {
-		return market{w, t, w.Serve(0, w.Backend, func(c *api.Config) {
+	serve := func(edit func(*api.Config)) Market {
+		return Market{w, t, w.Serve(0, w.Backend, func(c *api.Config) {
 			c.LocalReads, c.OnFault = false, func(error) {}
 			c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 			edit(c)
@@ -23,26 +25,26 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	healthy := serve(func(*api.Config) {})
 	first, second := w.Dealer(), w.Dealer()
 	number := stocklist.OutsideIDs("GIA", "2300000017", "")
-	healthy.open(first).stone("A-1", number...)
-	s := healthy.open(second)
-	copied := s.stone("B-1", number...)
+	healthy.Open(first).Stone("A-1", number...)
+	s := healthy.Open(second)
+	copied := s.Stone("B-1", number...)
 
 	snapshot := w.Backend.Store.Snapshot()
 	defer snapshot.Close()
-	closed := must(advisories.Open(advisories.Config{Genesis: w.Genesis, Ledger: w.Ledger}, snapshot))
-	must(0, closed.Close())
+	closed := Must(advisories.Open(advisories.Config{Genesis: w.Genesis, Ledger: w.Ledger}, snapshot))
+	Must(0, closed.Close())
 	w.NoAdvisories = true
-	failing := serve(func(c *api.Config) { c.Advisories, c.AdvisorySigner = closed, struct{ api.AdvisorySigner }{} }).open(second)
+	failing := serve(func(c *api.Config) { c.Advisories, c.AdvisorySigner = closed, struct{ api.AdvisorySigner }{} }).Open(second)
 	failing.Book = s.Book
-	if !must(failing.fresh().Book.AdvisoriesBehind()) || len(must(failing.Item(copied.Item)).Advisories.Counted) > 0 {
+	if !Must(failing.Fresh().Book.AdvisoriesBehind()) || len(Must(failing.Item(copied.Item)).Advisories.Counted) > 0 {
 		t.Fatal("a sync without advisories is not marked as such")
 	}
 
-	sale := must(failing.PlanSale(t.Context(), copied, Sale{}))
-	wantEqual(t, "a strict sale", fault.CodeOf(failing.Strict(sale.Concerns)), GoodsNotChecked)
+	sale := Must(failing.PlanSale(t.Context(), copied, dealer.Sale{}))
+	WantEqual(t, "a strict sale", fault.CodeOf(failing.Strict(sale.Concerns)), dealer.GoodsNotChecked)
 
 	// The ledger has not grown, and the next sync asks all the same.
-	if must(s.fresh().Book.AdvisoriesBehind()) || len(must(s.Item(copied.Item)).Advisories.Counted) != 1 {
-		t.Errorf("the second use of a number has the advisories %v", must(s.Item(copied.Item)).Advisories)
+	if Must(s.Fresh().Book.AdvisoriesBehind()) || len(Must(s.Item(copied.Item)).Advisories.Counted) != 1 {
+		t.Errorf("the second use of a number has the advisories %v", Must(s.Item(copied.Item)).Advisories)
 	}
 }

@@ -155,7 +155,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 		if m.Said != book.SaidGrown { // which weighs more
 			a.said[st.id] = book.SaidContrary
 		}
-		withhold(SaysContrary, describeEffect(effect))
+		withhold(SaysContrary, DescribeEffect(effect))
 		return
 	case st.origin.IsZero() && m.gap:
 		a.Unknown++
@@ -169,7 +169,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 			a.Open--
 		}
 	case len(effect.Omits) > 0:
-		withhold(SaysTooFew, describeEffect(effect))
+		withhold(SaysTooFew, DescribeEffect(effect))
 		return
 	default:
 		a.Unchanged++
@@ -251,10 +251,10 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 		return err
 	}
 	if len(a.Changes) > 0 {
-		if err := s.needRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
+		if err := s.NeedRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
 			return err
 		}
-		if err := s.checkKey(ledger.ScopeAttest); err != nil {
+		if err := s.CheckKey(ledger.ScopeAttest); err != nil {
 			return err
 		}
 	}
@@ -310,11 +310,11 @@ func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*Plan, e
 		if shown[st.id] == nil || len(st.Raises) > len(shown[st.id].Raises) {
 			return nil, errStockChanged
 		}
-		p := &Plan{body: st.body(), private: map[custodyv1.PrivateField]string{}}
+		p := NewPlan(st.body())
 		p.Line = &Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
 		p.Item = st.Item
-		p.say("File the supplier declaration about", "Filed the supplier declaration about")
-		if err := p.hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {
+		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
+		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {
 			return nil, err
 		}
 		plans = append(plans, p)

@@ -53,7 +53,7 @@ func (s *Service) refreshBook(ctx context.Context) error {
 		return nil
 	}
 	if syncer := s.BookSyncer(); syncer != nil && syncer.Refresh(ctx) {
-		if err := s.syncLedger(ctx); err != nil { // for the goods that the merge has named
+		if err := s.SyncLedger(ctx); err != nil { // for the goods that the merge has named
 			return err
 		}
 	}
@@ -61,7 +61,7 @@ func (s *Service) refreshBook(ctx context.Context) error {
 	if err := s.Book.SettleNumbers(); err != nil || s.Mail.CheckWrite() != nil {
 		return err
 	}
-	return s.settleLosses()
+	return s.hooks.AfterMerge()
 }
 
 // BackUp backs up the book's changes, if it has any. It takes a few seconds at most, and leaves failures to BookStatus.
@@ -83,10 +83,11 @@ func (s *Service) BookStatus() (booksync.Status, error) {
 
 // bookWarnings says what is wrong with the private book.
 func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
-	warnings, err := s.lossWarnings()
+	warnings, err := s.hooks.Warnings()
 	if err != nil {
 		return nil, err
 	}
+	warnings = append(s.findings(), warnings...)
 	var renumbered []book.Renumbering
 	if renumbered, err = s.Book.Renumberings(time.Now().Add(-failureShown)); err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 // Batch is all that one Operation would sign.
 type Batch struct {
 	Plans    []*Plan
-	Shipment *ShipmentPlan // nil unless the plans are an action on a shipment, which may have none
+	Action   *Action // nil unless the plans are one step for a person
 	Warnings []Warning
 	Concerns []ItemConcern
 }
@@ -29,14 +29,6 @@ func Several(plans []*Plan, err error) (*Batch, error) {
 		b.Concerns = append(b.Concerns, p.Concerns...)
 	}
 	return b, nil
-}
-
-// OfShipment returns the batch of an action on a shipment, or the planner's error.
-func OfShipment(p *ShipmentPlan, err error) (*Batch, error) {
-	if err != nil {
-		return nil, err
-	}
-	return &Batch{Plans: p.plans, Shipment: p, Warnings: p.Warnings, Concerns: p.Concerns}, nil
 }
 
 // Planned returns an Operation.Plan for plans that exist already.

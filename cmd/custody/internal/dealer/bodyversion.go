@@ -13,8 +13,8 @@ import (
 // anySigner stands in for the key of an event whose form alone is checked.
 var anySigner = sync.OnceValues(func() (sign.PrivateKey, error) { return sign.NewPrivateKey(make([]byte, sign.SeedSize)) })
 
-// needRulesOf is needRules for the version that a body needs. It leaves a malformed body to the ledger.
-func (s *Service) needRulesOf(ctx context.Context, body proto.Message, what string) error {
+// NeedRulesOf is NeedRules for the version that a body needs. It leaves a malformed body to the ledger.
+func (s *Service) NeedRulesOf(ctx context.Context, body proto.Message, what string) error {
 	key, err := anySigner()
 	if err != nil {
 		return err
@@ -30,14 +30,17 @@ func (s *Service) needRulesOf(ctx context.Context, body proto.Message, what stri
 	}
 	unsigned := ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}}
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, unsigned)
-	if rejection != nil || event.RulesVersion() < ledger.RulesVersion3 { // fitRules knows what needs version 2
+	if rejection != nil || event.RulesVersion() < ledger.RulesVersion3 { // FitRules knows what needs version 2
 		return nil
 	}
-	return s.needRules(ctx, event.RulesVersion(), what)
+	return s.NeedRules(ctx, event.RulesVersion(), what)
 }
 
-// onVersion3 reports whether rules version 3 or a later one is in force.
-func (s *Service) onVersion3(ctx context.Context) (bool, error) {
+// OnVersion3 reports whether rules version 3 or a later one is in force.
+func (s *Service) OnVersion3(ctx context.Context) (bool, error) {
 	version, err := s.rulesInForce(ctx, ledger.RulesVersion3)
 	return version >= ledger.RulesVersion3, err
 }
+
+// UnknownValuesText names what older rules cannot record of a piece.
+const UnknownValuesText = "leaving out a weight, fineness or nature"

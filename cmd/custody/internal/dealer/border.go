@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -20,23 +19,18 @@ type Crossing struct {
 
 // PlanBorder plans a border crossing.
 func (s *Service) PlanBorder(ctx context.Context, t Target, c Crossing) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	to := p.country("to", c.To)
-	from := p.country("from", c.From)
+	to := p.Country("to", c.To)
+	from := p.Country("from", c.From)
 	code := parse.TariffCode(c.HSCode)
 	if code != "" && vocabulary.HSWords(code) == "" {
-		p.refuse(ledger.HSCodeInvalid, fault.New(fault.Invalid, "hs",
+		p.Refuse(ledger.HSCodeInvalid, fault.New(fault.Invalid, "hs",
 			"%.40q is not a tariff code for stones or jewelry: copy it from the customs form, such as 7102.39", c.HSCode))
 	}
-	p.say("Record the border crossing of", "Recorded the border crossing of", "from", from, "to", to)
-	p.body = &custodyv1.BorderCross{Item: p.ref, From: from, To: to, Certificate: c.Certificate, HsCode: code}
+	p.Say("Record the border crossing of", "Recorded the border crossing of", "from", from, "to", to)
+	p.SetBody(&custodyv1.BorderCross{Item: p.Ref(), From: from, To: to, Certificate: c.Certificate, HsCode: code})
 	return p, nil
-}
-
-// refuse sets the obstacle to a refusal by the ledger, in the words of err.
-func (p *Plan) refuse(reason ledger.Reason, err *fault.Error) {
-	p.Obstacle = &Refusal{&client.Refused{Reason: reason, Message: err.Error()}, err}
 }

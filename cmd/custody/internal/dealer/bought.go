@@ -124,20 +124,20 @@ func (s *Service) changedSupplierPurchases(changes book.Changes) (map[ledger.Ite
 	}
 	purchases := map[ledger.ItemID]book.Trade{}
 	withCustomer := map[ledger.ItemID]bool{}
-	n := s.namer()
+	n := s.Namer()
 	for _, t := range all {
 		switch {
 		case !t.Purchase:
 			withCustomer[t.Item] = !t.WithMember()
 		case t.WithMember():
-			t.Name = n.party(t.Partner)
+			t.Name = n.PartyName(t.Partner)
 			purchases[t.Item] = t
 		case !withCustomer[t.Item]:
 			t.Name = words.OneLine(t.Name)
 			purchases[t.Item] = t
 		}
 	}
-	inherited, err := s.inheritedPurchases(purchases)
+	inherited, err := s.InheritedPurchases(purchases)
 	if len(inherited) == 0 || err != nil {
 		return purchases, err
 	}

@@ -26,12 +26,12 @@ func link(all []book.Trade) (groups [][]book.Trade) {
 	invoiced := map[string]string{}
 	for _, sale := range all {
 		if sale.Invoice != "" {
-			invoiced[sale.Invoice] = cmp.Or(nameKey(sale.Name), invoiced[sale.Invoice], "#"+sale.Invoice)
+			invoiced[sale.Invoice] = cmp.Or(NameKey(sale.Name), invoiced[sale.Invoice], "#"+sale.Invoice)
 		}
 	}
 	places := map[string]int{}
 	for _, sale := range slices.Backward(all) {
-		key := cmp.Or(nameKey(sale.Name), invoiced[sale.Invoice], sale.Event.String())
+		key := cmp.Or(NameKey(sale.Name), invoiced[sale.Invoice], sale.Event.String())
 		if _, seen := places[key]; !seen {
 			places[key] = len(groups)
 			groups = append(groups, nil)
@@ -41,8 +41,8 @@ func link(all []book.Trade) (groups [][]book.Trade) {
 	return groups
 }
 
-// nameKey is the same for a name whatever its case, accents, punctuation and order of words.
-func nameKey(name string) string {
+// NameKey is the same for a name whatever its case, accents, punctuation and order of words.
+func NameKey(name string) string {
 	parts := strings.Fields(strings.Map(func(r rune) rune {
 		switch {
 		case r >= 0x300 && r <= 0x36f: // accents; the vowel marks of Indian scripts stay

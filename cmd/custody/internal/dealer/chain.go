@@ -1,7 +1,7 @@
 package dealer
 
 import (
-	"cmp"
+	"bytes"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -72,17 +72,30 @@ func (r *request) addSteps(by Signer, last chain, steps []*Plan, openings *[]boo
 	return nil
 }
 
-// step returns a plan for a further event of the same request.
-func (p *Plan) step(body proto.Message, item ledger.ItemID) *Plan {
-	return &Plan{Summary: Summary{Title: p.Title, Text: p.Text, Item: item}, Line: p.Line, body: body}
-}
+// The outputs of the split that takes a part out of a parcel.
+const (
+	KeptOutput = iota
+	TakenOutput
+)
 
-// adopt takes over the obstacle and the warnings of a plan that is part of the same request.
-func (p *Plan) adopt(step *Plan) {
-	p.Obstacle = cmp.Or(p.Obstacle, step.Obstacle)
-	for _, w := range step.Warnings {
-		if !slices.ContainsFunc(p.Warnings, func(known Warning) bool { return known.Message == w.Message }) {
-			p.warn(w)
+// after returns the plan with the part that a signed split has taken out, in place of the whole.
+func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
+	next, part := *p, ledger.NewItemID(split, TakenOutput)
+	if p.Item == whole {
+		next.Item = part
+	}
+	next.body = proto.Clone(p.body)
+	var refs []*custodyv1.ItemRef
+	switch body := next.body.(type) {
+	case *custodyv1.Release:
+		refs = append(refs, body.Item)
+	case *custodyv1.Transform:
+		refs = body.Inputs
+	}
+	for _, ref := range refs {
+		if bytes.Equal(ref.Item, whole[:]) {
+			ref.Item, ref.Prev = part[:], split[:]
 		}
 	}
+	return &next
 }

@@ -9,9 +9,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// change is what a recorded event adds to the book. Until then the outbox holds it as JSON,
+// Change is what a recorded event adds to the book. Until then the outbox holds it as JSON,
 // so a refused event leaves nothing to undo.
-type change struct {
+type Change struct {
 	// OfOutput says that the fields below are about the event's first new item.
 	OfOutput bool             `json:"of_output,omitzero"`
 	Label    Label            `json:"label,omitzero"`
@@ -20,7 +20,7 @@ type change struct {
 	Sealed   string           `json:"sealed,omitzero"` // a discreet description
 	Trade    *book.Trade      `json:"trade,omitzero"`
 	Openings []ledger.Opening `json:"openings,omitzero"`
-	Replaces *replacement     `json:"replaces,omitzero"`
+	Replaces *Replacement     `json:"replaces,omitzero"`
 	Notes    []book.Note      `json:"notes,omitzero"`
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
 	// IsRest says that the first new item is the rest of a parcel, and keeps its tag.
@@ -31,15 +31,16 @@ type change struct {
 	OfferedPart *custodyv1.Portion `json:"offered_part,omitzero"`
 }
 
-func (s *Service) writeNotes(notes ...book.Note) error {
+// WriteNotes writes notes in one transaction.
+func (s *Service) WriteNotes(notes ...book.Note) error {
 	if len(notes) == 0 {
 		return nil
 	}
-	return s.writeNotesAnd(notes, func(*book.Tx) {})
+	return s.WriteNotesAnd(notes, func(*book.Tx) {})
 }
 
-// writeNotesAnd writes notes and another change in one transaction.
-func (s *Service) writeNotesAnd(notes []book.Note, also func(*book.Tx)) error {
+// WriteNotesAnd writes notes and another change in one transaction.
+func (s *Service) WriteNotesAnd(notes []book.Note, also func(*book.Tx)) error {
 	at := s.Now()
 	return s.Book.Update(func(tx *book.Tx) error {
 		for _, n := range notes {
@@ -51,14 +52,14 @@ func (s *Service) writeNotesAnd(notes []book.Note, also func(*book.Tx)) error {
 }
 
 // isPrivate reports whether the change has anything that the ledger cannot supply again.
-func (c change) isPrivate() bool {
+func (c Change) isPrivate() bool {
 	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price.String()+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
 	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0 || c.Replaces != nil
 }
 
-func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
+func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
 	tx.ClearFailure(item)
 	for _, o := range book.Openings(receipt.Event, item, c.Openings) {
 		tx.Keep(o)
@@ -90,7 +91,7 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 		tx.Invalidate(item, receipt.Index)
 	}
 	if !c.Taken.Empty() {
-		c.Taken.write(tx, ledger.NewItemID(receipt.Event, takenOutput))
+		c.Taken.write(tx, ledger.NewItemID(receipt.Event, TakenOutput))
 	}
 	// A sync may have come first, and has then missed the description, or the return of what was sold.
 	if c.Sealed != "" {
@@ -112,4 +113,11 @@ func (c change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	if c.PaidUnder != (ledger.EventID{}) {
 		tx.AdoptPayments(trade.Event, c.PaidUnder)
 	}
+}
+
+// Replacement is the part of a change that moves the book's values from a lost event to the new one.
+type Replacement struct {
+	Event   ledger.EventID    `json:"event"`
+	Outputs int               `json:"outputs,omitzero"`
+	Receipt *book.ReceiptMove `json:"receipt,omitzero"` // of an acceptance
 }

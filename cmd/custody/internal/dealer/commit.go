@@ -10,6 +10,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -40,8 +43,8 @@ type Result struct {
 // commitPlans signs approved plans, and records all of them or none.
 func (s *Service) commitPlans(ctx context.Context, op Operation, plans []*Plan) ([]*Result, error) {
 	results, err := s.signAndSend(ctx, op, plans)
-	if err == nil && slices.ContainsFunc(plans, func(p *Plan) bool { return p.listed != nil || len(p.change.Notes) > 0 }) {
-		s.post(ctx) // outside the lock of the outbox: trade never waits for mail
+	if err == nil && slices.ContainsFunc(plans, func(p *Plan) bool { return p.attachment != nil || len(p.change.Notes) > 0 }) {
+		s.hooks.Post(ctx) // outside the lock of the outbox: trade never waits for mail
 	}
 	return results, err
 }
@@ -72,14 +75,14 @@ func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.addManifests(r, eventPlans(plans)); err != nil {
+	if err := r.enclose(s.hooks, eventPlans(plans)); err != nil {
 		return nil, err
 	}
-	s.step("signed")
+	s.Step("signed")
 	if err := s.enqueue(r); err != nil {
 		return nil, err
 	}
-	s.step("stored")
+	s.Step("stored")
 	results, err := s.send(ctx, r, op.WaitFinal)
 	return results, s.explainFailure(ctx, eventPlans(plans), err)
 }
@@ -92,9 +95,10 @@ func eventPlans(plans []*Plan) (all []*Plan) {
 	return all
 }
 
-func (s *Service) step(name string) {
-	if s.afterStep != nil {
-		s.afterStep(name)
+// Step reports a step to AfterStep.
+func (s *Service) Step(name string) {
+	if s.AfterStep != nil {
+		s.AfterStep(name)
 	}
 }
 
@@ -110,7 +114,7 @@ func checkPlans(plans []*Plan) error {
 		if seen[p.subject()] && p.Item != (ledger.ItemID{}) {
 			// The second event would be a signed double sale, so refuse it as the ledger would.
 			what := p.Line.Title() + " is named twice, so nothing was signed."
-			return newRefusal(&client.Refused{Reason: ledger.StalePrev, Message: what}, NamedTwice, what)
+			return NewRefusal(&client.Refused{Reason: ledger.StalePrev, Message: what}, NamedTwice, what)
 		}
 		seen[p.subject()] = true
 		for _, value := range p.private {
@@ -140,12 +144,12 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 	for _, p := range eventPlans(plans) {
 		switch p.body.(type) {
 		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
-			if !p.waited {
+			if !p.reserved {
 				moved = append(moved, p.items()...)
 			}
 		}
 	}
-	if err := s.checkNotSold(moved...); err != nil {
+	if err := s.hooks.CheckUnreserved(moved...); err != nil {
 		return err
 	}
 	var refs []*custodyv1.ItemRef
@@ -303,4 +307,46 @@ func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) 
 		return cmp.Or(explainDueDates(p.inputs, refused), err)
 	}
 	return s.Explain(ctx, p.Item, err)
+}
+
+// NoSecret is the code of a key that cannot hide stock numbers.
+const NoSecret fault.Code = "no-secret"
+
+func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {
+	if goods = proto.CloneOf(goods); number != "" {
+		if by.Secret == nil {
+			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with")
+		}
+		reference := client.StockReference(by.Secret, number)
+		goods.Reference = reference[:]
+	}
+	return by.Author.Register(goods, private...)
+}
+
+// Made returns the items that a transformation made.
+func (r *Result) Made() (items []ledger.ItemID) {
+	for i := range r.Outputs {
+		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
+	}
+	return items
+}
+
+// explainDueDates returns a Refusal if one sender's goods were refused for their different due dates, or else nil.
+func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) error {
+	if refused.Reason != ledger.TitleDiffers {
+		return nil
+	}
+	term := wire.LastTerm(inputs[0])
+	for _, input := range inputs[1:] {
+		other := wire.LastTerm(input)
+		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
+			continue
+		}
+		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
+		return &Refusal{
+			Refused: refused,
+			Fault:   fault.New(DueDatesDiffer, "", "These goods are due back at different times, and one piece can have only one due date.").With("until", due),
+		}
+	}
+	return nil
 }

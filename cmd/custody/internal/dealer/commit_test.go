@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"bytes"
@@ -6,94 +6,44 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var order = Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Invoice: "1001", Payments: []book.Payment{{Means: "card"}}}
-
-// restart returns the service as another process on the same computer has it.
-func (m market) restart(s *Service) *Service {
-	b := must(book.Open(s.Book.Path, s.Book.Owner))
-	m.tb.Cleanup(func() { b.Close() })
-	return &Service{Data: shopdata.Of(b), Book: b, Client: s.Client, Now: s.Now, Signer: s.Signer, Secret: s.Secret, Mail: s.Mail}
-}
-
 // sell does what a front end does.
-func (s *Service) sell(id string, item Target, sale Sale) ([]*Result, error) {
+func sell(s *Shop, id string, item dealer.Target, sale dealer.Sale) ([]*dealer.Result, error) {
 	ctx := context.Background()
-	done, err := s.Execute(ctx, Operation{
-		Key: must(NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: AcceptAll, LedgerJudges: true,
-		Plan: func() (*Batch, error) { return One(s.PlanSale(ctx, item, sale)) },
+	done, err := s.Execute(ctx, dealer.Operation{
+		Key: Must(dealer.NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: dealer.AcceptAll, LedgerJudges: true,
+		Plan: func() (*dealer.Batch, error) { return dealer.One(s.PlanSale(ctx, item, sale)) },
 	})
 	return done.Results, err
 }
 
-// killAfter runs work until a step of Commit. Only the lock is released, as at the end of a process.
-func (s *Service) killAfter(t *testing.T, step string, work func()) {
-	s.afterStep = func(name string) {
-		if name == step {
-			runtime.Goexit()
-		}
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		work()
-		t.Errorf("step %q was not reached", step)
-	}()
-	<-ended
-	s.afterStep = nil
-}
-
-// checkSales demands that book and ledger both have count complete sales of an item.
-func (s *Service) checkSales(t *testing.T, item Target, count int) {
-	t.Helper()
-	sales := must(s.fresh().Book.TradesOf(item.Item, book.Sales))
-	releases := 0
-	for _, entry := range must(s.fetch(t.Context(), item.Item, nil, 0)).history {
-		if _, ok := entry.Event.Body.(*custodyv1.Release); ok {
-			releases++
-		}
-	}
-	if pending := must(s.Book.Outbox()); len(sales) != count || releases != count || len(pending) != 0 {
-		t.Fatalf("%d sales in the book, %d on the ledger, %d pending; want %d", len(sales), releases, len(pending), count)
-	}
-	for _, sale := range sales {
-		if sale.Invoice != order.Invoice || len(sale.Payments) != 1 {
-			t.Errorf("incomplete sale: %+v", sale)
-		}
-	}
-}
-
 func TestKilledSaleIsNeitherLostNorDoubled(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
+	m := NewMarket(t)
 	for step, survives := range map[string]int{"signed": 0, "stored": 1, "sent": 1, "settled": 1} {
 		for _, syncFirst := range []bool{false, true} {
 			t.Run(fmt.Sprintf("after %s, sync %t", step, syncFirst), func(t *testing.T) {
-				s := m.open(m.Dealer())
-				item := s.stone("A-1")
-				s.killAfter(t, step, func() { s.sell("1001", item, order) })
-				s = m.restart(s)
+				s := m.Open(m.Dealer())
+				item := s.Stone("A-1")
+				s.KillAfter(t, step, func() { sell(s, "1001", item, Order) })
+				s = m.Restart(s)
 				if syncFirst {
-					s.checkSales(t, item, survives)
+					s.CheckSales(t, item, survives)
 				}
-				must(s.sell("1001", item, order))
-				s.checkSales(t, item, 1)
+				Must(sell(s, "1001", item, Order))
+				s.CheckSales(t, item, 1)
 			})
 		}
 	}
@@ -101,40 +51,40 @@ func TestKilledSaleIsNeitherLostNorDoubled(t *testing.T) {
 
 func TestRequestIDOutlivesTakeBack(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	first := must(s.sell("1001", item, order))[0]
-	s.do(s.PlanTakeBack(t.Context(), item, TakingIn{}))
-	if again := must(m.restart(s).sell("1001", item, order))[0]; again.Receipt.Event != first.Receipt.Event || again.Text != first.Text {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A-1")
+	first := Must(sell(s, "1001", item, Order))[0]
+	s.Do(s.PlanTakeBack(t.Context(), item, dealer.TakingIn{}))
+	if again := Must(sell(m.Restart(s), "1001", item, Order))[0]; again.Receipt.Event != first.Receipt.Event || again.Text != first.Text {
 		t.Errorf("repeat = %+v, want %+v", again, first)
 	}
-	if _, err := s.sell("1001", item, Sale{Customer: "Another"}); fault.CodeOf(err) != RequestIDReused {
+	if _, err := sell(s, "1001", item, dealer.Sale{Customer: "Another"}); fault.CodeOf(err) != dealer.RequestIDReused {
 		t.Errorf("another request with the same id: %v", err)
 	}
-	must(0, s.Book.Forget(must(s.Book.Mentions(order.Customer))))
-	if bytes.Contains(must(os.ReadFile(s.Book.Path)), []byte(order.Customer)) {
+	Must(0, s.Book.Forget(Must(s.Book.Mentions(Order.Customer))))
+	if bytes.Contains(Must(os.ReadFile(s.Book.Path)), []byte(Order.Customer)) {
 		t.Error("the book still has the deleted customer")
 	}
-	must(s.sell("1001", item, order))
-	s.checkSales(t, item, 1)
+	Must(sell(s, "1001", item, Order))
+	s.CheckSales(t, item, 1)
 }
 
 func TestConcurrentSalesMakeOne(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
 	for _, sameID := range []bool{true, false} {
-		item := s.stone("")
+		item := s.Stone("")
 		var running sync.WaitGroup
 		var succeeded atomic.Int32
-		for i, seller := range []*Service{s, s, m.restart(s), m.restart(s)} {
+		for i, seller := range []*Shop{s, s, m.Restart(s), m.Restart(s)} {
 			running.Go(func() {
 				id := fmt.Sprint(i)
 				if sameID {
 					id = "same"
 				}
-				if _, err := seller.fresh().sell(id, item, order); err == nil {
+				if _, err := sell(seller.Fresh(), id, item, Order); err == nil {
 					succeeded.Add(1)
 				}
 			})
@@ -143,128 +93,118 @@ func TestConcurrentSalesMakeOne(t *testing.T) {
 		if n := succeeded.Load(); sameID && n != 4 || !sameID && n != 1 {
 			t.Errorf("same id %t: %d callers succeeded", sameID, n)
 		}
-		s.checkSales(t, item, 1)
+		s.CheckSales(t, item, 1)
 	}
-}
-
-// offline returns the service with a client that reaches no node.
-func (m market) offline(s *Service) *Service {
-	s = m.restart(s)
-	s.Client = m.Client(func(c *client.Config) {
-		c.Addresses = []string{"unix:" + s.Book.Path + ".none"}
-		c.Patience = 50 * time.Millisecond
-	})
-	return s
 }
 
 func TestUnsentSaleLeavesNothing(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	seller := m.restart(s)
-	seller.afterStep = func(string) { seller.Client = m.offline(s).Client }
-	if _, err := seller.sell("1001", item, order); !isFailure(err) {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A-1")
+	seller := m.Restart(s)
+	seller.AfterStep = func(string) { seller.Client = m.Offline(s).Client }
+	if _, err := sell(seller, "1001", item, Order); !dealer.IsFailure(err) {
 		t.Fatal(err)
 	}
-	s.checkSales(t, item, 0)
+	s.CheckSales(t, item, 0)
 }
 
 func TestPendingSaleLocksItsItem(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	second := must(s.PlanSale(t.Context(), item, Sale{Customer: "Another"}))
-	s.killAfter(t, "stored", func() { s.sell("", item, order) })
-	offline := m.offline(s)
-	if _, err := offline.commit(t.Context(), "", second); fault.CodeOf(err) != ItemPending {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A-1")
+	second := Must(s.PlanSale(t.Context(), item, dealer.Sale{Customer: "Another"}))
+	s.KillAfter(t, "stored", func() { sell(s, "", item, Order) })
+	offline := m.Offline(s)
+	if _, err := offline.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemPending {
 		t.Errorf("a second sale while no node answers: %v", err)
 	}
-	if _, err := offline.sell("", item, order); !errors.Is(err, client.ErrOutcomeUnknown) || len(must(s.Unsettled())) != 1 {
+	if _, err := sell(offline, "", item, Order); !errors.Is(err, client.ErrOutcomeUnknown) || len(Must(s.Unsettled())) != 1 {
 		t.Errorf("the same sale while no node answers: %v", err)
 	}
-	if _, err := offline.Pay(t.Context(), PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
+	if _, err := offline.Pay(t.Context(), dealer.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
 		t.Errorf("a payment while no node answers: %v", err)
 	}
-	if _, err := s.commit(t.Context(), "", second); fault.CodeOf(err) != ItemChanged {
+	if _, err := s.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemChanged {
 		t.Errorf("a second sale: %v", err)
 	}
-	s.checkSales(t, item, 1)
+	s.CheckSales(t, item, 1)
 }
 
 func TestLateRefusalIsReported(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
+	m := NewMarket(t)
 	author := m.Dealer()
-	s := m.open(author)
-	item := s.stone("A-1")
-	s.killAfter(t, "stored", func() { s.sell("1001", item, order) })
-	counter := m.open(author)
-	counter.do(counter.PlanVoid(t.Context(), item, 0))
-	s.checkSales(t, item, 0)
-	if notices := must(s.Unsettled()); len(notices) != 1 || !strings.HasPrefix(notices[0], "Not recorded: Sell A-1") {
+	s := m.Open(author)
+	item := s.Stone("A-1")
+	s.KillAfter(t, "stored", func() { sell(s, "1001", item, Order) })
+	counter := m.Open(author)
+	counter.Do(counter.PlanVoid(t.Context(), item, 0))
+	s.CheckSales(t, item, 0)
+	if notices := Must(s.Unsettled()); len(notices) != 1 || !strings.HasPrefix(notices[0], "Not recorded: Sell A-1") {
 		t.Errorf("notices = %q", notices)
 	}
 }
 
 func TestSeveralPlansAreAllOrNone(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	terms := memoTo(m.open(m.Dealer()), 5)
-	memo := func(item Target) *Plan { return must(s.PlanOffer(t.Context(), item, terms)) }
-	first := s.stone("A-1")
-	second := s.stone("A-2")
-	if _, err := s.commit(t.Context(), "", memo(first), memo(second), memo(first)); fault.CodeOf(err) != NamedTwice {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	terms := MemoTo(m.Open(m.Dealer()), 5)
+	memo := func(item dealer.Target) *dealer.Plan { return Must(s.PlanOffer(t.Context(), item, terms)) }
+	first := s.Stone("A-1")
+	second := s.Stone("A-2")
+	if _, err := s.Commit(t.Context(), "", memo(first), memo(second), memo(first)); fault.CodeOf(err) != dealer.NamedTwice {
 		t.Errorf("an item twice: %v", err)
 	}
 	stale := memo(second)
-	counter := m.open(must(s.Signer()).Author)
-	s.afterStep = func(step string) {
+	counter := m.Open(Must(s.Signer()).Author)
+	s.AfterStep = func(step string) {
 		if step == "signed" {
-			must(counter.sell("", second, order))
+			Must(sell(counter, "", second, Order))
 		}
 	}
-	if _, err := s.commit(t.Context(), "", memo(first), stale); fault.CodeOf(err) != ItemReleased {
+	if _, err := s.Commit(t.Context(), "", memo(first), stale); fault.CodeOf(err) != dealer.ItemReleased {
 		t.Errorf("a sold item: %v", err)
 	}
-	if state := must(s.fresh().Item(first.Item)).State; state != InStock {
+	if state := Must(s.Fresh().Item(first.Item)).State; state != dealer.InStock {
 		t.Errorf("the first item is %s", state)
 	}
 }
 
 func TestWarningsMustBeAccepted(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	must(0, s.AddContact(m.Dealer().Party(), "North Gems"))
-	if _, err := s.sell("", item, Sale{Customer: "north gems"}); fault.CodeOf(err) != BuyerIsMember {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A-1")
+	Must(0, s.AddContact(m.Dealer().Party(), "North Gems"))
+	if _, err := sell(s, "", item, dealer.Sale{Customer: "north gems"}); fault.CodeOf(err) != dealer.BuyerIsMember {
 		t.Error(err)
 	}
-	s.checkSales(t, item, 0)
+	s.CheckSales(t, item, 0)
 }
 
 func TestRequestIDLimit(t *testing.T) {
-	id := strings.Repeat("x", RequestIDBytesMax)
-	if must(NewRequestKey(id, "a", "b")) == must(NewRequestKey(id, "ab")) {
+	id := strings.Repeat("x", dealer.RequestIDBytesMax)
+	if Must(dealer.NewRequestKey(id, "a", "b")) == Must(dealer.NewRequestKey(id, "ab")) {
 		t.Error("two requests have one key")
 	}
-	if _, err := NewRequestKey(id + "x"); err == nil {
+	if _, err := dealer.NewRequestKey(id + "x"); err == nil {
 		t.Error("an id above the limit was accepted")
 	}
 }
 
 func TestStalePlanIsNotSigned(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A-1")
-	stale := must(s.PlanSale(t.Context(), item, Sale{Customer: "Another"}))
-	must(s.sell("", item, order))
-	s.afterStep = func(step string) { t.Errorf("the second sale was %s", step) }
-	if _, err := s.commit(t.Context(), "", stale); !wire.RefusedFor(err, ledger.StalePrev) {
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A-1")
+	stale := Must(s.PlanSale(t.Context(), item, dealer.Sale{Customer: "Another"}))
+	Must(sell(s, "", item, Order))
+	s.AfterStep = func(step string) { t.Errorf("the second sale was %s", step) }
+	if _, err := s.Commit(t.Context(), "", stale); !wire.RefusedFor(err, ledger.StalePrev) {
 		t.Error(err)
 	}
 }

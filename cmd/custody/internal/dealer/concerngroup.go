@@ -25,8 +25,8 @@ func (g ConcernGroup) Heading() string {
 
 func (g ConcernGroup) String() string { return g.Heading() + " " + g.Text }
 
-// groupConcerns groups the concerns of goods, the most serious first. Goods with the same label must be adjacent.
-func groupConcerns[T any](goods []T, of func(T) (label string, concerns []telling.Concern)) []ConcernGroup {
+// GroupConcerns groups the concerns of goods, the most serious first. Goods with the same label must be adjacent.
+func GroupConcerns[T any](goods []T, of func(T) (label string, concerns []telling.Concern)) []ConcernGroup {
 	groups := []ConcernGroup{}
 	index := map[string]int{}
 	for _, one := range goods {

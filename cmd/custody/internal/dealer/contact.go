@@ -140,8 +140,8 @@ func withoutLegalForm(name string) string {
 	return strings.Join(parts, "")
 }
 
-// sameBusiness reports whether two names differ at most in case, punctuation and legal form.
-func sameBusiness(a, b string) bool {
+// SameBusiness reports whether two names differ at most in case, punctuation and legal form.
+func SameBusiness(a, b string) bool {
 	return parse.Key(a) != "" && (parse.Key(a) == parse.Key(b) || withoutLegalForm(a) == withoutLegalForm(b))
 }
 

@@ -7,7 +7,7 @@ func TestSameBusinessIgnoresLegalForms(t *testing.T) {
 		"harbor gems": true, "Harbor Gems, L.L.C.": true, "HarborGems Co., Ltd.": true, "Harbor Gems Pvt Ltd": true,
 		"Harbor": false, "Harbor Gemsa": false, "LLC": false, "": false,
 	} {
-		if sameBusiness("Harbor Gems LLC", typed) != want || sameBusiness(typed, "Harbor Gems") != want {
+		if SameBusiness("Harbor Gems LLC", typed) != want || SameBusiness(typed, "Harbor Gems") != want {
 			t.Errorf("%q: want %v", typed, want)
 		}
 	}

@@ -165,11 +165,11 @@ func AnswerRounds(answered []FiledCopy) (rounds [][]FiledCopy) {
 // PlanAnswers plans one review for each copy of a round.
 func (s *Service) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*Plan, err error) {
 	for _, c := range answered {
-		p, err := s.newPlanAbout(ctx, Target{Item: wire.ItemID(c.Document.Item)})
+		p, err := s.StartPlanAbout(ctx, Target{Item: wire.ItemID(c.Document.Item)})
 		if err != nil {
 			return nil, err
 		}
-		p.body = &custodyv1.AttestReview{Item: c.Document.Item, Attestation: c.Copy.Event[:], Outcome: c.Outcome}
+		p.SetBody(&custodyv1.AttestReview{Item: c.Document.Item, Attestation: c.Copy.Event[:], Outcome: c.Outcome})
 		p.Title = words.Join(" ", "Answer the", vocabulary.Word(c.Document.Kind), c.Number)
 		p.Text = words.Join(" ", telling.Capital(c.Answer), "the", vocabulary.Word(c.Document.Kind), c.Number) + "."
 		plans = append(plans, p)

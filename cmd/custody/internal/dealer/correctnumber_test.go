@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"slices"
@@ -6,22 +6,24 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestCorrectedNumberWarns(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
+	m := NewMarket(t)
 	goods := apitest.Stone()
 	goods.OutsideIds = []*custodyv1.OutsideId{
 		{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "GIA", Number: "2300000017"},
 	}
 	for _, contested := range []bool{false, true} {
-		s := m.open(m.Dealer())
-		item := s.do(s.PlanRegistration(t.Context(), Registration{Goods: proto.CloneOf(goods)})).Item
-		p := must(s.PlanCorrection(t.Context(), Target{Item: item}, Correction{Is: "report=GIA:2300000018"}))
-		wantEqual(t, "warned", slices.ContainsFunc(p.Warnings, func(w Warning) bool { return w.Code == OldNumberStays }), contested)
-		wantEqual(t, "can void", s.canVoid(p.item), true)
+		s := m.Open(m.Dealer())
+		item := s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: proto.CloneOf(goods)})).Item
+		p := Must(s.PlanCorrection(t.Context(), dealer.Target{Item: item}, dealer.Correction{Is: "report=GIA:2300000018"}))
+		WantEqual(t, "warned", slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == dealer.OldNumberStays }), contested)
+		WantEqual(t, "can void", s.CanVoid(p.Fetched()), true)
 	}
 }

@@ -31,12 +31,12 @@ type cosigners struct {
 	parties []ledger.PartyID
 }
 
-// cosignWith has an association countersign the plan, unless it is zero, and returns its id for the event.
-func (p *Plan) cosignWith(association ledger.PartyID) []byte {
+// CosignWith has an association countersign the plan, unless it is zero, and returns its id for the event.
+func (p *Plan) CosignWith(association ledger.PartyID) []byte {
 	if association == (ledger.PartyID{}) {
 		return nil
 	}
-	p.cosigners = &cosigners{ledger.ScopeAdminister, []ledger.PartyID{association}}
+	p.Cosign(ledger.ScopeAdminister, association)
 	return association[:]
 }
 

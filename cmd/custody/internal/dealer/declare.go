@@ -22,9 +22,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// NothingToDeclare is the code of the error for a choice without goods.
-const NothingToDeclare fault.Code = "nothing-to-declare"
-
 // DeclareRequest chooses the goods of a declaration: Items, or those of a Sale, or those bought
 // from a Supplier or on an Invoice. The zero value is the whole stock that the business owns.
 type DeclareRequest struct {
@@ -87,13 +84,13 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
 		return nil, err
 	}
-	if d.Objections, err = s.objections(ids); err != nil {
+	if d.Objections, err = s.Objections(ids); err != nil {
 		return nil, err
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
 		return nil, err
 	}
-	private, err := s.privateConcerns(ctx, ids...)
+	private, err := s.SyncedPrivateConcerns(ctx, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +112,7 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 	var mu sync.Mutex
 	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
 		id, err := ledger.ParseItemID(items[i].ID)
-		_, news, _ := fetchNews(ctx, s.Client, id) // a failure is marked as not checked
+		_, news, _ := FetchNews(ctx, s.Client, id) // a failure is marked as not checked
 		mu.Lock()
 		defer mu.Unlock()
 		all[id] = news
@@ -125,13 +122,13 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.
 func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
-	lines, err := s.matching(Query{})
+	lines, err := s.Matching(Query{})
 	if err != nil {
 		return nil, 0, err
 	}
-	slices.SortFunc(lines, byNumber)
+	slices.SortFunc(lines, ByNumber)
 	for _, l := range lines {
-		if l.Place == book.Shelf || s.owns(l.View) {
+		if l.Place == book.Shelf || s.Owns(l.View) {
 			ids = append(ids, l.ID)
 		}
 	}
@@ -147,7 +144,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 	if r.Sale != "" {
 		kind, invoice, what = book.Sales, r.Sale, "sold"
 	}
-	trades, err := s.trades(kind)
+	trades, err := s.Trades(kind)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -163,7 +160,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 		}
 	}
 	if kind == book.Purchases {
-		parts, err := s.partsBought(trades, chosen)
+		parts, err := s.PartsBought(trades, chosen)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -176,7 +173,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 	ended := map[ledger.ItemID]bool{}
 	for _, row := range rows {
 		ended[row.ID] = row.View != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE
-		partSold = partSold || row.Place == book.Shelf || s.owns(row.View)
+		partSold = partSold || row.Place == book.Shelf || s.Owns(row.View)
 	}
 	if r.Sale != "" && partSold {
 		return nil, nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
@@ -217,7 +214,7 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 	}
 	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
 	for _, row := range rows {
-		owned[row.ID] = row.Place == book.Shelf || s.owns(row.View)
+		owned[row.ID] = row.Place == book.Shelf || s.Owns(row.View)
 	}
 	groups := map[bool][]ledger.ItemID{}
 	for _, id := range ids {
@@ -251,7 +248,7 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 	if err != nil {
 		return nil, err
 	}
-	unknown, err := s.lotsSaidUnknown()
+	unknown, err := s.LotsSaidUnknown()
 	if err != nil {
 		return nil, err
 	}

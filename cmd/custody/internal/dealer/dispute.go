@@ -17,12 +17,12 @@ type Dispute struct {
 
 // PlanDispute plans a dispute.
 func (s *Service) PlanDispute(ctx context.Context, t Target, d Dispute) (*Plan, error) {
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Dispute", "Disputed")
-	p.body = &custodyv1.Dispute{Item: t.Item[:], Ground: d.Ground, Event: d.Event, EvidenceSha256: d.EvidenceSHA256}
+	p.Say("Dispute", "Disputed")
+	p.SetBody(&custodyv1.Dispute{Item: t.Item[:], Ground: d.Ground, Event: d.Event, EvidenceSha256: d.EvidenceSHA256})
 	return p, nil
 }
 
@@ -36,14 +36,14 @@ type Ruling struct {
 
 // PlanRuling plans a ruling.
 func (s *Service) PlanRuling(ctx context.Context, t Target, r Ruling) (*Plan, error) {
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Rule on", "Ruled on", "as", words.Of(r.Outcome))
-	p.body = &custodyv1.Ruling{
-		Item: t.Item[:], Dispute: r.Dispute, OutsideId: r.Number, Outcome: r.Outcome, Second: p.cosignWith(r.Second),
-	}
+	p.Say("Rule on", "Ruled on", "as", words.Of(r.Outcome))
+	p.SetBody(&custodyv1.Ruling{
+		Item: t.Item[:], Dispute: r.Dispute, OutsideId: r.Number, Outcome: r.Outcome, Second: p.CosignWith(r.Second),
+	})
 	return p, nil
 }
 
@@ -56,12 +56,12 @@ type Hold struct {
 
 // PlanHold plans a hold.
 func (s *Service) PlanHold(ctx context.Context, t Target, h Hold) (*Plan, error) {
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Place a hold on", "Placed a hold on")
-	p.body = &custodyv1.Hold{Item: t.Item[:], Authority: h.Authority, OrderSha256: h.OrderSHA256, Second: p.cosignWith(h.Second)}
+	p.Say("Place a hold on", "Placed a hold on")
+	p.SetBody(&custodyv1.Hold{Item: t.Item[:], Authority: h.Authority, OrderSha256: h.OrderSHA256, Second: p.CosignWith(h.Second)})
 	return p, nil
 }
 
@@ -73,11 +73,11 @@ type HoldRelease struct {
 
 // PlanHoldRelease plans the end of a hold.
 func (s *Service) PlanHoldRelease(ctx context.Context, t Target, r HoldRelease) (*Plan, error) {
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Release a hold on", "Released a hold on")
-	p.body = &custodyv1.HoldRelease{Item: t.Item[:], Hold: r.Hold[:], Second: p.cosignWith(r.Second)}
+	p.Say("Release a hold on", "Released a hold on")
+	p.SetBody(&custodyv1.HoldRelease{Item: t.Item[:], Hold: r.Hold[:], Second: p.CosignWith(r.Second)})
 	return p, nil
 }

@@ -47,12 +47,12 @@ func (d disputeNote) replaces(earlier disputeNote) bool {
 }
 
 // keepRulings notes the ended disputes in an item's history, except those from before the business received it.
-func (u *update) keepRulings(t *book.Tx, f *fetched) {
+func (u *update) keepRulings(t *book.Tx, f *Fetched) {
 	if f.Place == book.Offered {
 		return
 	}
 	opened, ended := map[string]disputeNote{}, map[ledger.EventID]disputeNote{}
-	for _, entry := range f.history {
+	for _, entry := range f.History {
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Dispute:
 			opened[string(entry.Event.ID[:])] = disputeNote{Item: f.ID, Ground: body.Ground, By: entry.Event.Party, Disputed: body.Event}

@@ -75,24 +75,24 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 			return nil, fault.New(fault.Invalid, name[0], "%q is no name: if the document names no %s, leave that out", name[1], name[0])
 		}
 	}
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	if d.Part == (ledger.ItemID{}) {
-		if err := p.checkLine(d.Line); err != nil {
+		if err := p.CheckLine(d.Line); err != nil {
 			return nil, err
 		}
 	}
 	body := d.body(p, claims)
-	p.body = body
-	if d.File != nil && p.item != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
-		p.change.File = new(book.BaseNamed(*d.File))
+	p.SetBody(body)
+	if d.File != nil && p.Fetched() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
+		p.Change().File = new(book.BaseNamed(*d.File))
 	}
-	if err := s.fitRules(ctx, body); err != nil {
+	if err := s.FitRules(ctx, body); err != nil {
 		return nil, err
 	}
-	if err := s.needRulesOf(ctx, body, d.novelty()); err != nil {
+	if err := s.NeedRulesOf(ctx, body, d.novelty()); err != nil {
 		return nil, err
 	}
 	if err := s.hideSupplier(ctx, p, d, body); err != nil {
@@ -101,9 +101,9 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if err := s.checkFinding(ctx, p, body); err != nil {
 		return nil, err
 	}
-	p.checkDrawn(d, p.item.subject(d.Part, d.Line))
+	checkDrawn(p, d, subjectOf(p.Fetched(), d.Part, d.Line))
 	s.warnIfFiled(ctx, p, body)
-	p.describeDocument(d, body)
+	describeDocument(p, d, body)
 	s.noteIfStranger(ctx, p, d.Kind)
 	return p, s.fileOnPiece(ctx, p, body)
 }
@@ -112,13 +112,13 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.DocumentKind) {
 	view := p.Line.View
 	if len(view.GetWithin()) > 0 {
-		piece, err := s.fetchWhole(ctx, p.Item, view)
+		piece, err := s.FetchWhole(ctx, p.Item, view)
 		if err != nil {
 			return
 		}
 		view = piece.View
 	}
-	if s.owns(view) || s.isMe(view.GetCustody().GetParty()) {
+	if s.Owns(view) || s.IsMe(view.GetCustody().GetParty()) {
 		return
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
@@ -126,7 +126,7 @@ func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.Do
 		return
 	}
 	if a := own.Party.GetAccreditation(); a.GetRevokedIndex() != 0 || !slices.Contains(a.GetKinds(), kind) {
-		p.note("It does not count as evidence: you neither own nor hold these goods, and are not accredited for this kind of document.")
+		p.Note("It does not count as evidence: you neither own nor hold these goods, and are not accredited for this kind of document.")
 	}
 }
 
@@ -135,18 +135,18 @@ const FiledBefore fault.Code = "filed-before"
 
 func (s *Service) warnIfFiled(ctx context.Context, p *Plan, body *custodyv1.Attest) {
 	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
-	for _, f := range s.filingsAbout(ctx, p.item) {
+	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
-		if same && f.By == s.Book.Party && subject(f.Attest) == subject(body) && !p.item.withdrew(f.ID) {
-			p.warn(Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
+		if same && f.By == s.Book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
+			p.Warn(Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
 				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
 			return
 		}
 	}
 }
 
-func (f *fetched) withdrew(attestation ledger.EventID) bool {
-	return slices.ContainsFunc(f.history, func(entry client.Entry) bool {
+func withdrew(f *Fetched, attestation ledger.EventID) bool {
+	return slices.ContainsFunc(f.History, func(entry client.Entry) bool {
 		body, _ := entry.Event.Body.(*custodyv1.AttestWithdraw)
 		return slices.Equal(body.GetAttestation(), attestation[:])
 	})
@@ -156,7 +156,7 @@ func (d Document) body(p *Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest
 	item := p.Item
 	body := &custodyv1.Attest{
 		Item: item[:], BillLine: d.Line, Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
-		Own: d.Own, Issuer: d.Issuer, Number: DocumentNumber(d.Number), Country: p.country("country", d.Country),
+		Own: d.Own, Issuer: d.Issuer, Number: DocumentNumber(d.Number), Country: p.Country("country", d.Country),
 		IssuedMs: d.IssuedMs, ExpiresMs: d.ExpiresMs, Producer: d.Producer, Quantity: d.Quantity, Drawn: d.Drawn,
 		FoundCount: d.FoundCount, FoundNature: d.FoundNature, Treatments: proto.CloneOf(d.Treatments),
 		OriginKind: d.OriginKind, Refiner: d.Refiner, RefinerId: d.RefinerID,
@@ -166,7 +166,7 @@ func (d Document) body(p *Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest
 	}
 	if d.Countries != "" {
 		for name := range strings.SplitSeq(d.Countries, "/") {
-			body.Countries = append(body.Countries, p.country("countries", name))
+			body.Countries = append(body.Countries, p.Country("countries", name))
 		}
 		slices.Sort(body.Countries)
 	}
@@ -195,15 +195,15 @@ func DocumentNumber(text string) string {
 	return cmp.Or(number, text) // punctuation alone is refused, not dropped
 }
 
-func (p *Plan) describeDocument(d Document, body *custodyv1.Attest) {
-	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + onLine(d.Line)
+func describeDocument(p *Plan, d Document, body *custodyv1.Attest) {
+	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + OnLine(d.Line)
 	p.Claims = format.ClaimsText(body.Claims)
-	p.say("File the "+kind, "Filed the "+kind, "for", p.Claims)
+	p.Say("File the "+kind, "Filed the "+kind, "for", p.Claims)
 	if body.Number != "" && body.Number != d.Number {
-		p.note("Its number is recorded as " + body.Number + ".")
+		p.Note("Its number is recorded as " + body.Number + ".")
 	}
-	if len(p.private) > 0 {
-		p.note("Issuer and number stay in your private book, so it counts only as stated.")
+	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER) {
+		p.Note("Issuer and number stay in your private book, so it counts only as stated.")
 	}
 	if published := words.Join(", ", body.Issuer, body.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
 		remedy := "leave out this document"
@@ -214,7 +214,7 @@ func (p *Plan) describeDocument(d Document, body *custodyv1.Attest) {
 		default:
 			remedy += " until the associations have voted for rules version 3"
 		}
-		p.warn(Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
+		p.Warn(Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
 			"This publishes %q on the ledger, for good. Every association, every later owner and whoever downloads "+
 				"the record behind a QR code can read it. To keep a supplier private, %s.", published, remedy)})
 	}
@@ -225,10 +225,10 @@ func (s *Service) fileOnPiece(ctx context.Context, p *Plan, body *custodyv1.Atte
 	if len(p.Line.View.GetWithin()) == 0 {
 		return nil
 	}
-	if possible, err := s.onVersion3(ctx); !possible {
+	if possible, err := s.OnVersion3(ctx); !possible {
 		return err
 	}
-	piece, err := s.fetchWhole(ctx, p.Item, p.Line.View)
+	piece, err := s.FetchWhole(ctx, p.Item, p.Line.View)
 	if err != nil || piece.ID == p.Item {
 		return err
 	}
@@ -236,20 +236,20 @@ func (s *Service) fileOnPiece(ctx context.Context, p *Plan, body *custodyv1.Atte
 		body.Part = body.Item
 	}
 	body.Item = piece.ID[:]
-	p.note("It is filed on " + s.ItemName(piece.ID) + ", in which this is set.")
+	p.Note("It is filed on " + s.ItemName(piece.ID) + ", in which this is set.")
 	return nil
 }
 
 // checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
-func (p *Plan) checkDrawn(d Document, subject documentSubject) {
+func checkDrawn(p *Plan, d Document, subject documentSubject) {
 	drawn := d.Drawn.GetMicrograms()
 	weight := func(micrograms uint64) string { return telling.Weight(micrograms, subject.material) }
 	switch own := subject.micrograms; {
 	case d.Quantity != nil && drawn > d.Quantity.Micrograms:
-		p.refuse(ledger.FormInvalid, fault.New(fault.Invalid, "drawn",
+		p.Refuse(ledger.FormInvalid, fault.New(fault.Invalid, "drawn",
 			"the whole document covers only %s: type that weight or less", weight(d.Quantity.Micrograms)))
 	case own > 0 && drawn > own:
-		p.refuse(ledger.PaperMismatch, fault.New(fault.Invalid, "drawn",
+		p.Refuse(ledger.PaperMismatch, fault.New(fault.Invalid, "drawn",
 			"these goods weigh %s, not %s: check that the document is theirs, and type %[1]s or less", weight(own), weight(drawn)))
 	}
 }
@@ -310,14 +310,14 @@ type DocumentWithdrawal struct {
 
 // PlanDocumentWithdrawal plans the withdrawal of an attestation.
 func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t Target, w DocumentWithdrawal) (*Plan, error) {
-	p, err := s.newPlanAbout(ctx, t)
+	p, err := s.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Take back an attestation of", "Took back an attestation of")
+	p.Say("Take back an attestation of", "Took back an attestation of")
 	p.Text += " Whatever relied on it shows that."
 	filedOn := t.Item
-	for _, f := range s.filingsAbout(ctx, p.item) {
+	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
 		if f.ID == w.Attestation {
 			filedOn = wire.ItemID(f.Item)
 		}
@@ -326,6 +326,6 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t Target, w Docume
 	if w.Attestor != (ledger.PartyID{}) {
 		body.Attestor = w.Attestor[:]
 	}
-	p.body = body
+	p.SetBody(body)
 	return p, nil
 }

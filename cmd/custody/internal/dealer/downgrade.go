@@ -2,7 +2,6 @@ package dealer
 
 import (
 	"context"
-	"fmt"
 
 	"google.golang.org/protobuf/proto"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -29,51 +27,32 @@ func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Pl
 	if d.Nature == 0 && d.Treatments == nil {
 		return nil, fault.New(fault.Missing, "nature", "say what the goods really are, or which treatment they had")
 	}
-	if err := s.needRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
+	if err := s.NeedRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
 		return nil, err
 	}
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.checkLine(d.Line); err != nil {
+	if err := p.CheckLine(d.Line); err != nil {
 		return nil, err
 	}
 	if d.Line == 0 && p.Line.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
 		return nil, fault.New(NameThePart, "line", "%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
 	}
-	body := &custodyv1.Downgrade{Item: p.ref, BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
-	p.say("Correct"+onLine(d.Line), "Corrected"+onLine(d.Line), "to", format.Downgraded(body))
+	body := &custodyv1.Downgrade{Item: p.Ref(), BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
+	p.Say("Correct"+OnLine(d.Line), "Corrected"+OnLine(d.Line), "to", format.Downgraded(body))
 	if within := p.Line.View.GetWithin(); len(within) > 0 {
-		piece, err := s.newPlan(ctx, Target{Item: wire.ItemID(within)})
+		piece, err := s.StartPlan(ctx, Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err
 		}
 		piece.Title, piece.Question, piece.Text = p.Title, p.Question, p.Text
-		body.Item, body.Part = piece.ref, p.ref
+		body.Item, body.Part = piece.Ref(), p.Ref()
 		p = piece
 	}
-	p.body = body
-	p.warn(Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
+	p.SetBody(body)
+	p.Warn(Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
 	s.expectOwner(ctx, p)
 	return p, nil
-}
-
-// NameThePart is the code of a request that needs another line or part of a piece. It has the value "item".
-const NameThePart fault.Code = "name-the-part"
-
-// checkLine returns an error if the item has no such line. Zero stands for the whole item.
-func (p *Plan) checkLine(line uint32) error {
-	if count := len(p.Line.View.GetMatter().GetBill()); p.item != nil && uint64(line) > uint64(count) {
-		return fault.New(NameThePart, "line", "there is no line %d: %s has %s", line, p.Line.Title(), telling.Count(count, "line")).With("item", p.Line.Label)
-	}
-	return nil
-}
-
-// onLine continues a verb with " line 2 of", or with nothing for line 0.
-func onLine(line uint32) string {
-	if line == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" line %d of", line)
 }

@@ -31,7 +31,7 @@ func IsContested(view *custodyv1.ItemView) bool { return view.Contested || len(v
 
 // duplicatesOf looks at an item and the stones set in it. A node says without being asked which
 // are contested, so that ordinary trade uses up none of the day's questions.
-func (s *Service) duplicatesOf(ctx context.Context, f *fetched) (found []Duplicate, err error) {
+func (s *Service) duplicatesOf(ctx context.Context, f *Fetched) (found []Duplicate, err error) {
 	for _, number := range f.View.StolenNumbers {
 		found = append(found, *stolen(number, "your association"))
 	}
@@ -39,14 +39,14 @@ func (s *Service) duplicatesOf(ctx context.Context, f *fetched) (found []Duplica
 		return found, nil
 	}
 	if f.View.Contested {
-		if found, err = s.duplicates(ctx, f.ID, f.Goods.OutsideIds); err != nil {
+		if found, err = s.Duplicates(ctx, f.ID, f.Goods.OutsideIds); err != nil {
 			return nil, err
 		}
 		if len(found) == 0 {
 			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. Call your association about it."})
 		}
 	}
-	for _, part := range f.parts {
+	for _, part := range f.Parts {
 		more, err := s.duplicatesOf(ctx, part)
 		if err != nil {
 			return nil, err
@@ -56,8 +56,8 @@ func (s *Service) duplicatesOf(ctx context.Context, f *fetched) (found []Duplica
 	return found, nil
 }
 
-// duplicates finds other items than self, which is zero for new goods, with one of the numbers.
-func (s *Service) duplicates(ctx context.Context, self ledger.ItemID, numbers []*custodyv1.OutsideId) (found []Duplicate, err error) {
+// Duplicates finds other items than self, which is zero for new goods, with one of the numbers.
+func (s *Service) Duplicates(ctx context.Context, self ledger.ItemID, numbers []*custodyv1.OutsideId) (found []Duplicate, err error) {
 	for _, number := range numbers {
 		d, err := s.ownDuplicate(ctx, self, number)
 		if d == nil && err == nil {
@@ -114,7 +114,7 @@ func (s *Service) ownDuplicate(ctx context.Context, self ledger.ItemID, number *
 }
 
 func (s *Service) duplicateAt(ctx context.Context, id ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
-	f, err := s.fetch(ctx, id, nil, 0)
+	f, err := s.Fetch(ctx, id, nil, 0)
 	if err != nil || f.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (s *Service) othersDuplicate(ctx context.Context, self ledger.ItemID, numbe
 // Claims says whether anybody has goods with a report number, whether they are stolen, and whom to call; no more than that.
 // Text that is no report number is not sent to a node.
 func (s *Service) Claims(ctx context.Context, text string) (found []Duplicate, err error) {
-	for _, number := range reportNumbers(text) {
+	for _, number := range ReportNumbers(text) {
 		d, err := s.othersDuplicate(ctx, ledger.ItemID{}, number)
 		if err != nil && found == nil {
 			return nil, err
@@ -157,8 +157,8 @@ func (s *Service) Claims(ctx context.Context, text string) (found []Duplicate, e
 
 var bareReport = regexp.MustCompile(`^(?i:LG)?\d{7,14}$`)
 
-// reportNumbers reads "GIA 2141438171" or "AnyLab:123". A bare number may be of any large laboratory.
-func reportNumbers(text string) (numbers []*custodyv1.OutsideId) {
+// ReportNumbers reads "GIA 2141438171" or "AnyLab:123". A bare number may be of any large laboratory.
+func ReportNumbers(text string) (numbers []*custodyv1.OutsideId) {
 	lab, number, _ := parse.Report(text)
 	if name, rest, named := strings.Cut(text, ":"); named && name != "stock" {
 		lab, number = name, rest

@@ -76,7 +76,7 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		if op.Attended && len(b.Warnings) > 0 {
 			_ = unlock()
 		}
-		err = op.approve(s, b)
+		err = op.Approve(s, b)
 	}
 	if err != nil {
 		// The same request, running at the same time, may be what stands in the way.
@@ -90,8 +90,8 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		return op.Cosign.draft(ctx, s, b)
 	case s.DryRun:
 		return Outcome{Planned: b}, op.rehearse(ctx, s, b)
-	case b.Shipment != nil:
-		return s.commitShipment(ctx, op, b.Shipment)
+	case b.Action != nil:
+		return b.commitAction(ctx, s, op)
 	}
 	var all []*Result
 	for _, group := range op.groups(b) {
@@ -110,8 +110,8 @@ func (op Operation) lockLots(ctx context.Context, s *Service) (unlock func() err
 	return s.Book.LockLots(ctx)
 }
 
-// approve returns the first reason not to sign a batch.
-func (op Operation) approve(s *Service, b *Batch) error {
+// Approve returns the first reason not to sign a batch.
+func (op Operation) Approve(s *Service, b *Batch) error {
 	if !op.LedgerJudges || op.Strict || s.DryRun {
 		var needed ledger.Scopes
 		for _, p := range b.Plans {
@@ -120,7 +120,7 @@ func (op Operation) approve(s *Service, b *Batch) error {
 			}
 			needed |= p.scopes()
 		}
-		if err := s.checkKey(needed); err != nil {
+		if err := s.CheckKey(needed); err != nil {
 			return err
 		}
 	}
@@ -136,16 +136,16 @@ func (op Operation) approve(s *Service, b *Batch) error {
 	} else if len(b.Warnings) > 0 {
 		return b.Warnings[0].Err()
 	}
-	if b.Shipment != nil { // a question may have taken long
-		return s.checkStillUnused(b.Shipment.newNumber)
+	if b.Action != nil { // a question may have taken long
+		return b.Action.Recheck()
 	}
 	return nil
 }
 
-// groups divides a batch into commits. A request id or a shipment stands for one, which refuses too many plans.
+// groups divides a batch into commits. A request id or an action stands for one, which refuses too many plans.
 func (op Operation) groups(b *Batch) [][]*Plan {
 	size := PlansMax
-	if op.Key.ID != "" || b.Shipment != nil {
+	if op.Key.ID != "" || b.Action != nil {
 		size = max(size, len(b.Plans))
 	}
 	return slices.Collect(slices.Chunk(b.Plans, size))

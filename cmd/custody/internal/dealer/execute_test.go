@@ -1,37 +1,39 @@
-package dealer
+package dealer_test
 
 import (
 	"testing"
 
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 func TestDryRunSendsNoPendingRequest(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	item := s.stone("A")
-	s.killAfter(t, "stored", func() { _, _ = s.sell("1", item, order) })
-	dry := &Service{Book: s.Book, Client: s.Client, Now: s.Now, DryRun: true}
-	_, err := dry.fresh().sell("2", item, order)
-	wantEqual(t, "refusal", fault.CodeOf(err), ItemPending)
-	wantEqual(t, "pending requests", len(must(dry.pending())), 1)
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	item := s.Stone("A")
+	s.KillAfter(t, "stored", func() { _, _ = sell(s, "1", item, Order) })
+	dry := NewShop(&dealer.Service{Book: s.Book, Client: s.Client, Now: s.Now, DryRun: true})
+	_, err := sell(dry.Fresh(), "2", item, Order)
+	WantEqual(t, "refusal", fault.CodeOf(err), dealer.ItemPending)
+	WantEqual(t, "pending requests", len(Must(dry.PendingRequests())), 1)
 }
 
 func TestExecuteChecksBeforeItAsks(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	sale := must(s.PlanSale(t.Context(), s.stone("A"), order))
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	sale := Must(s.PlanSale(t.Context(), s.Stone("A"), Order))
 	s.Signer = nil
 	refusal := func() fault.Code {
-		_, err := s.Execute(t.Context(), Operation{Plan: Planned(sale)})
+		_, err := s.Execute(t.Context(), dealer.Operation{Plan: dealer.Planned(sale)})
 		return fault.CodeOf(err)
 	}
-	wantEqual(t, "without a decision", refusal(), Irreversible)
+	WantEqual(t, "without a decision", refusal(), dealer.Irreversible)
 	s.Scopes = ledger.ScopeHandOver
-	wantEqual(t, "without a scope", refusal(), LimitedKey)
-	sale.Obstacle = fault.New(ItemBlocked, "", "made up")
-	wantEqual(t, "with an obstacle", refusal(), ItemBlocked)
+	WantEqual(t, "without a scope", refusal(), dealer.LimitedKey)
+	sale.Obstacle = fault.New(dealer.ItemBlocked, "", "made up")
+	WantEqual(t, "with an obstacle", refusal(), dealer.ItemBlocked)
 }

@@ -19,15 +19,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// fetched is an item as a node has just shown it.
-type fetched struct {
+// Fetched is an item as a node has just shown it.
+type Fetched struct {
 	book.Copy
-	history []client.Entry
-	parts   []*fetched // set in it
+	History []client.Entry
+	Parts   []*Fetched // set in it
 }
 
-// fetch asks for an item, unless its view is given, and for what is set in it.
-func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (f *fetched, err error) {
+// Fetch asks for an item, unless its view is given, and for what is set in it.
+func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (f *Fetched, err error) {
 	if view == nil {
 		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
 		if err != nil {
@@ -35,8 +35,8 @@ func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.I
 		}
 		view = response.Item
 	}
-	f = &fetched{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: IsContested(view), View: view}}
-	if f.Goods, f.history, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
+	f = &Fetched{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: IsContested(view), View: view}}
+	if f.Goods, f.History, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
 		return nil, err
 	}
 	if err := s.unseal(id, f.Goods); err != nil {
@@ -46,25 +46,25 @@ func (s *Service) fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.I
 		if depth == wire.NestingMax {
 			break
 		}
-		part, err := s.fetch(ctx, wire.ItemID(child), nil, depth+1)
+		part, err := s.Fetch(ctx, wire.ItemID(child), nil, depth+1)
 		if wire.RefusedFor(err, contract.ReasonNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		f.parts, f.Contested = append(f.parts, part), f.Contested || part.Contested
+		f.Parts, f.Contested = append(f.Parts, part), f.Contested || part.Contested
 	}
 	f.Place = s.placeOf(f)
 	f.describe()
 	return f, nil
 }
 
-// fetchWhole gives, for a set stone, the piece: its line describes the stone too.
-func (s *Service) fetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*fetched, error) {
-	f, err := s.fetch(ctx, id, view, 0)
+// FetchWhole gives, for a set stone, the piece: its line describes the stone too.
+func (s *Service) FetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*Fetched, error) {
+	f, err := s.Fetch(ctx, id, view, 0)
 	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < wire.NestingMax; depth++ {
-		piece, pieceErr := s.fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
+		piece, pieceErr := s.Fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
 		if wire.RefusedFor(pieceErr, contract.ReasonNotFound) {
 			break
 		}
@@ -73,23 +73,23 @@ func (s *Service) fetchWhole(ctx context.Context, id ledger.ItemID, view *custod
 	return f, err
 }
 
-func (s *Service) placeOf(f *fetched) book.Place {
+func (s *Service) placeOf(f *Fetched) book.Place {
 	v := f.View
 	switch {
 	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || len(v.Within) > 0:
 		return book.Gone
-	case s.holds(v) && s.owns(v) && len(v.OpenOffers) == 0 && len(viewConcerns(f.Copy)) == 0:
+	case s.Holds(v) && s.Owns(v) && len(v.OpenOffers) == 0 && len(viewConcerns(f.Copy)) == 0:
 		return book.Shelf
-	case s.holds(v) || s.owns(v) || s.lent(v) != nil:
+	case s.Holds(v) || s.Owns(v) || s.lent(v) != nil:
 		return book.Busy
-	case slices.ContainsFunc(v.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.isMe(o.To) }):
+	case slices.ContainsFunc(v.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }):
 		return book.Offered
 	}
 	return book.Gone
 }
 
 // describe fills in the words, of a piece from those of its parts.
-func (f *fetched) describe() {
+func (f *Fetched) describe() {
 	g := f.Goods
 	var parts, reports []string
 	keywords := []string{words.Of(g.Material), words.Of(g.Nature), g.Description.GetCut()}
@@ -104,7 +104,7 @@ func (f *fetched) describe() {
 			reports = append(reports, numberText(id))
 		}
 	}
-	for _, part := range f.parts {
+	for _, part := range f.Parts {
 		parts, keywords = append(parts, part.Stone), append(keywords, part.Keywords)
 		if part.Report != "" {
 			reports = append(reports, part.Report)
@@ -132,8 +132,8 @@ func (f *fetched) describe() {
 func numberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issuer, id.Number) }
 
 // fetchEach fetches several items at a time.
-func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*fetched, error)) ([]*fetched, error) {
-	found := make([]*fetched, len(ids))
+func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*Fetched, error)) ([]*Fetched, error) {
+	found := make([]*Fetched, len(ids))
 	askers, ctx := errgroup.WithContext(ctx)
 	askers.SetLimit(askersCount)
 	step := meter.Begin(ctx, "Reading goods from the ledger", len(ids))
@@ -148,9 +148,9 @@ func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Cont
 	return found, askers.Wait()
 }
 
-// withParts returns an item with what is set in it, as far as the book has that.
-func (s *Service) withParts(item book.Copy, depth int) *fetched {
-	f := &fetched{Copy: item}
+// WithParts returns an item with what is set in it, as far as the book has that.
+func (s *Service) WithParts(item book.Copy, depth int) *Fetched {
+	f := &Fetched{Copy: item}
 	var ids []ledger.ItemID
 	for _, child := range item.View.GetMatter().GetChildren() {
 		ids = append(ids, wire.ItemID(child))
@@ -160,7 +160,14 @@ func (s *Service) withParts(item book.Copy, depth int) *fetched {
 	}
 	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again
 	for _, row := range rows {
-		f.parts = append(f.parts, s.withParts(row.Copy, depth+1))
+		f.Parts = append(f.Parts, s.WithParts(row.Copy, depth+1))
 	}
 	return f
+}
+
+// Unregistered describes goods that the ledger does not have yet.
+func Unregistered(goods *custodyv1.ItemRegister) book.Copy {
+	f := &Fetched{Copy: book.Copy{Goods: goods}}
+	f.describe()
+	return f.Copy
 }

@@ -15,11 +15,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// unknownValues names what older rules cannot record of a piece.
-const unknownValues = "leaving out a weight, fineness or nature"
-
-func isUnweighed(line *custodyv1.BillLine) bool { return line.Mass == nil || line.Metal != 0 }
-
 // Details are values that the record of a piece lacked. Each can be given once.
 type Details struct {
 	Mass *custodyv1.Mass // gross
@@ -37,23 +32,23 @@ func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.needRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
+	if err := s.NeedRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
 		return nil, err
 	}
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	body := &custodyv1.Specify{Item: p.ref, Mass: d.Mass, Added: added, BillComplete: d.Complete}
+	body := &custodyv1.Specify{Item: p.Ref(), Mass: d.Mass, Added: added, BillComplete: d.Complete}
 	if body.Lines, err = parseLineDetails(d.Lines, p.Line.View.GetMatter().GetBill()); err != nil {
 		return nil, err
 	}
-	p.body = body
-	p.say("Fill in", "Filled in", "with", format.Specified(body))
+	p.SetBody(body)
+	p.Say("Fill in", "Filled in", "with", format.Specified(body))
 	p.Text = "Filled in " + p.Line.Label + " with " + format.Specified(body) + "." // the description is now out of date
-	p.note("This is final: a value cannot be filled in twice.")
-	p.warn(irreversible)
-	p.warnOfWeights(body)
+	p.Note("This is final: a value cannot be filled in twice.")
+	p.Warn(ForGood)
+	warnOfWeights(p, body)
 	s.expectOwner(ctx, p)
 	return p, nil
 }
@@ -71,7 +66,7 @@ const (
 var smallPiece = regexp.MustCompile(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
 
 // warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
-func (p *Plan) warnOfWeights(body *custodyv1.Specify) {
+func warnOfWeights(p *Plan, body *custodyv1.Specify) {
 	m := p.Line.View.GetMatter()
 	pieceMax := uint64(pieceMassMax)
 	if smallPiece.MatchString(p.Line.Name) {
@@ -80,7 +75,7 @@ func (p *Plan) warnOfWeights(body *custodyv1.Specify) {
 	pieceMax *= uint64(max(m.GetCount(), 1))
 	check := func(micrograms, limit uint64, material custodyv1.Material, what string) {
 		if micrograms > limit {
-			p.warn(Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
+			p.Warn(Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
 				"%s is very heavy for %s; check the decimal point and the unit.", telling.Weight(micrograms, material), what)})
 		}
 	}
@@ -112,7 +107,7 @@ func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*cust
 
 // expectOwner sets the obstacle unless the business owns the item.
 func (s *Service) expectOwner(ctx context.Context, p *Plan) {
-	if p.item != nil && !s.owns(p.item.View) {
-		s.expect(ctx, p, ledger.NotOwner, States...)
+	if p.Fetched() != nil && !s.Owns(p.Fetched().View) {
+		s.Expect(ctx, p, ledger.NotOwner, States...)
 	}
 }

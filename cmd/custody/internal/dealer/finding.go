@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -29,10 +27,10 @@ type documentSubject struct {
 	micrograms uint64
 }
 
-// subject returns the item, a part that is set in it, or a line of either. f may be nil.
-func (f *fetched) subject(part ledger.ItemID, line uint32) documentSubject {
+// subjectOf returns the item, a part that is set in it, or a line of either. f may be nil.
+func subjectOf(f *Fetched, part ledger.ItemID, line uint32) documentSubject {
 	if part != (ledger.ItemID{}) {
-		f = f.find(part)
+		f = findPart(f, part)
 	}
 	if f == nil || uint64(line) > uint64(len(f.Goods.Bill)) {
 		return documentSubject{}
@@ -44,12 +42,12 @@ func (f *fetched) subject(part ledger.ItemID, line uint32) documentSubject {
 	return documentSubject{f.Goods.Material, f.Goods.Mass.GetMicrograms()}
 }
 
-func (f *fetched) find(id ledger.ItemID) *fetched {
+func findPart(f *Fetched, id ledger.ItemID) *Fetched {
 	if f == nil || f.ID == id {
 		return f
 	}
-	for _, part := range f.parts {
-		if found := part.find(id); found != nil {
+	for _, part := range f.Parts {
+		if found := findPart(part, id); found != nil {
 			return found
 		}
 	}
@@ -57,25 +55,19 @@ func (f *fetched) find(id ledger.ItemID) *fetched {
 }
 
 // previewDocument returns the effect of a document on an item, which is nil if the node does not show it.
-func (s *Service) previewDocument(ctx context.Context, item *fetched, body *custodyv1.Attest) (summary.Effect, error) {
-	subject := item.find(cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item)))
+func (s *Service) previewDocument(ctx context.Context, item *Fetched, body *custodyv1.Attest) (summary.Effect, error) {
+	subject := findPart(item, cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item)))
 	if subject == nil {
 		return summary.Preview(body), nil
 	}
-	found, err := s.summarizeView(item, s.ownRecord())
+	// Only the record has the earlier documents.
+	found, err := s.Summarize(ctx, item, provenance.Stated(body) != rules.Source{})
 	if err != nil {
 		return summary.Effect{}, err
 	}
-	// Only the record has the earlier documents.
-	mayDiffer := provenance.Stated(body) != rules.Source{} && slices.ContainsFunc(found.Parts, summary.Part.HasGap)
-	if mayDiffer && s.owns(item.View) && !s.isPlain(&book.Row{Copy: item.Copy}) {
-		if g, _ := Record(ctx, s.Client, item.ID); g != nil {
-			found = summarizeRecord(g.Subjects[0])
-		}
-	}
 	var parts []summary.Part
 	for i, place := range found.Places {
-		if place == (PartPlace{subject.ID, body.BillLine}) || body.BillLine == 0 && subject.find(place.Item) != nil {
+		if place == (PartPlace{subject.ID, body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
 			parts = append(parts, found.Parts[i])
 		}
 	}
@@ -88,17 +80,17 @@ func (s *Service) checkFinding(ctx context.Context, p *Plan, body *custodyv1.Att
 	if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE || p.Obstacle != nil {
 		return nil
 	}
-	effect, err := s.previewDocument(ctx, p.item, body)
-	found := describeEffect(effect)
+	effect, err := s.previewDocument(ctx, p.Fetched(), body)
+	found := DescribeEffect(effect)
 	if err != nil || found == "" {
 		return err
 	}
 	if len(effect.Concerns)+len(effect.Widens) == 0 {
-		p.note(telling.Capital(found) + ".")
+		p.Note(telling.Capital(found) + ".")
 		return nil
 	}
 	otherSource := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0
-	err = s.needRules(ctx, ledger.RulesVersion3, "filing a document that contradicts the record ("+found+")")
+	err = s.NeedRules(ctx, ledger.RulesVersion3, "filing a document that contradicts the record ("+found+")")
 	switch {
 	case err != nil && fault.CodeOf(err) != account.OldRules:
 		return err
@@ -107,13 +99,13 @@ func (s *Service) checkFinding(ctx context.Context, p *Plan, body *custodyv1.Att
 	}
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) || effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
-	p.warn(Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
+	p.Warn(Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
 }
 
-// describeEffect says how a document differs from the record or an earlier document; "" if it does not.
-func describeEffect(e summary.Effect) string {
+// DescribeEffect says how a document differs from the record or an earlier document; "" if it does not.
+func DescribeEffect(e summary.Effect) string {
 	var clauses []string
 	compare := func(found summary.Finding, other string, was summary.Finding) {
 		clauses = append(clauses, "the document says "+telling.Finding(found)+", "+other+" "+cmp.Or(telling.Finding(was), "does not"))

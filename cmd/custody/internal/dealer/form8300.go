@@ -15,7 +15,7 @@ import (
 
 // A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
 const (
-	form8300      = "Form 8300"
+	Form8300      = "Form 8300"
 	form8300Above = 10_000_00
 	form8300Days  = 15
 )
@@ -34,7 +34,7 @@ func (r cashReport) String() string {
 		condition = "if these sales are related, "
 	}
 	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
-		money.New(r.cents, "USD"), us.Day(r.at), condition, form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
+		money.New(r.cents, "USD"), us.Day(r.at), condition, Form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
 }
 
 // cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count
@@ -87,18 +87,18 @@ func form8300Flags(linked []book.Trade) []string {
 		return !counted
 	}
 	if slices.ContainsFunc(linked, func(sale book.Trade) bool { return slices.ContainsFunc(inCash(sale), foreign) }) {
-		found = append(found, "Cash in other currencies counts for "+form8300+" too, but is not added up here.")
+		found = append(found, "Cash in other currencies counts for "+Form8300+" too, but is not added up here.")
 	}
 	return found
 }
 
-// cashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
-func (s *Service) cashReminder(sale book.Trade) string {
-	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.ownCountry()) {
+// CashReminder returns what a US shop must be told about a new sale or a sale's new payment, or "".
+func (s *Service) CashReminder(sale book.Trade) string {
+	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.OwnCountry()) {
 		return ""
 	}
-	all, _ := s.trades(book.Sales) // a book that cannot be read fails the commit
-	all, _ = s.withWaitingSales(all)
+	all, _ := s.Trades(book.Sales) // a book that cannot be read fails the commit
+	all, _ = s.WithWaitingSales(all)
 	isSale := func(t book.Trade) bool { return t.Event == sale.Event }
 	with := append(slices.DeleteFunc(slices.Clone(all), isSale), sale)
 	groups := link(with)
@@ -115,8 +115,8 @@ func (s *Service) cashReminder(sale book.Trade) string {
 	return ""
 }
 
-// ownCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
-func (s *Service) ownCountry() string {
+// OwnCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
+func (s *Service) OwnCountry() string {
 	if own, _ := s.Book.Business(); own.Country != "" {
 		return own.Country
 	}

@@ -20,7 +20,7 @@ var advisoriesUnchecked = summary.Concern{Code: summary.NotChecked, Ground: summ
 // refresh gives lines that were just fetched their concerns and summary as of now. It reads the records that wanted
 // chooses. Whatever does not arrive is marked as not checked, and known concerns stay.
 func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.Row) bool) error {
-	n := s.namer()
+	n := s.Namer()
 	if _, err := n.private(); err != nil {
 		return err
 	}
@@ -55,8 +55,8 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 	}
 	err = s.addRecords(ctx, unread)
 	for _, l := range lines {
-		if l.Place == book.Gone && l.View.GetNews() == nil && !s.owns(l.View) && failure == nil {
-			_, news, _ := fetchNews(ctx, s.Client, l.ID) // a failure is marked as not checked
+		if l.Place == book.Gone && l.View.GetNews() == nil && !s.Owns(l.View) && failure == nil {
+			_, news, _ := FetchNews(ctx, s.Client, l.ID) // a failure is marked as not checked
 			l.Concerns = l.Concerns.With(news...)
 		}
 	}
@@ -99,7 +99,7 @@ func (s *Service) fetchAdvisories(ctx context.Context, l *Line) error {
 }
 
 // lacksRecord reports whether the business may have a record that says more than the book.
-func (s *Service) lacksRecord(row *book.Row) bool { return s.getsRecord(row.Copy) && !s.isCurrent(row) }
+func (s *Service) lacksRecord(row *book.Row) bool { return s.getsRecord(row.Copy) && !s.IsCurrent(row) }
 
 // addRecords calls AddRecord for each line whose record arrives.
 func (s *Service) addRecords(ctx context.Context, lines []*Line) (err error) {

@@ -50,7 +50,7 @@ func (s *Service) Gaps(supplier string) ([]*SupplierGaps, error) {
 // An origin that is no gap may still be in question. It asks no node.
 func (s *Service) Questioned(supplier string) ([]ConcernGroup, error) {
 	materials, _, err := s.materialsFrom(supplier)
-	return groupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
+	return GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
 }
 
 // groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.

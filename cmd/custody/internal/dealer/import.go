@@ -23,10 +23,9 @@ import (
 
 // Codes of the errors of an import.
 const (
-	ListUnconfirmed fault.Code = "list-unconfirmed"
 	ListHasErrors   fault.Code = "list-has-errors"
 	ListUnclear     fault.Code = "list-unclear"
-	StockChanged    fault.Code = "stock-changed" // since the plan was shown
+	ListUnconfirmed fault.Code = "list-unconfirmed"
 )
 
 // ImportRequest is a stock list with what is known about it.

@@ -1,9 +1,11 @@
-package dealer
+package dealer_test
 
 import (
 	"slices"
 	"testing"
 
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -12,45 +14,45 @@ import (
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
-func (s *Service) previewed(t *testing.T, rows string) *Import {
-	file := must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
-	i := must(ReadImport(s.Book, ImportRequest{File: file, Attended: true}))
-	for q := must(i.Question()); q != nil; q = must(i.Question()) {
+func previewed(s *Shop, t *testing.T, rows string) *dealer.Import {
+	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
+	i := Must(dealer.ReadImport(s.Book, dealer.ImportRequest{File: file, Attended: true}))
+	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
 		if i.Answer(q.Question, "99") == nil {
 			t.Errorf("%s: accepted an answer that is no choice", q.Text)
 		}
-		must(0, i.Answer(q.Question, q.Choices[0]))
+		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	return must(i, s.PlanImport(t.Context(), i, ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
+	return Must(i, s.PlanImport(t.Context(), i, dealer.ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
 }
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	w := apitest.New(t)
-	m := market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
-	s := m.open(m.Dealer())
+	m := Market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	s := m.Open(m.Dealer())
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
-	same := s.previewed(t, oval)
-	other := s.previewed(t, "B-1,Round,2.01,H,Canada\n")
-	for _, i := range []*Import{s.previewed(t, oval), other} {
+	same := previewed(s, t, oval)
+	other := previewed(s, t, "B-1,Round,2.01,H,Canada\n")
+	for _, i := range []*dealer.Import{previewed(s, t, oval), other} {
 		if row := i.Rows(1)[0]; row.Goods["origin"] == "" {
 			t.Errorf("no origin in %v", row)
 		}
-		if r, err := s.CommitImport(t.Context(), i, ImportOptions{}); r.Registered != 1 {
+		if r, err := s.CommitImport(t.Context(), i, dealer.ImportOptions{}); r.Registered != 1 {
 			t.Fatalf("registered %d: %v", r.Registered, err)
 		}
 	}
-	if _, err := s.CommitImport(t.Context(), same, ImportOptions{}); fault.CodeOf(err) != StockChanged {
+	if _, err := s.CommitImport(t.Context(), same, dealer.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
 		t.Errorf("outdated preview: %v", err)
 	}
 }
 
 func TestImportCountsItsProgress(t *testing.T) {
 	t.Parallel()
-	s := newMarket(t).trader("Corner Shop")
+	s := NewMarket(t).Trader("Corner Shop")
 	var m meter.Meter
 	var counts []int
-	i := s.previewed(t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
-	must(s.CommitImport(m.Attach(t.Context()), i, ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
+	Must(s.CommitImport(m.Attach(t.Context()), i, dealer.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
 		counts = append(counts, m.Read().Done, m.Read().Total)
 	}}))
 	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {

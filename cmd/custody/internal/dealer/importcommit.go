@@ -82,7 +82,7 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (S
 
 func (s *Service) compareImport(ctx context.Context, i *Import, signer Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if _, err := s.FindLosses(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+	if err := s.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
 	fresh, err := importer.Refresh(ctx, s.Client, s.Book, i.List)
@@ -123,7 +123,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		return r, err
 	}
 	if i.Plan.New > 0 {
-		if err := s.checkKey(ledger.ScopeRegister); err != nil {
+		if err := s.CheckKey(ledger.ScopeRegister); err != nil {
 			return r, err
 		}
 	}
@@ -136,7 +136,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
 		step.Add(1)
-		s.written.Add(1)
+		s.NoteWrite()
 		if o.OnRow != nil {
 			o.OnRow(row, item)
 		}

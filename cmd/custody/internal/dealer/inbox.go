@@ -39,12 +39,12 @@ type Notice struct {
 
 // Inbox lists what needs the shop's attention, each item once: by section, and there by what is due first.
 func (s *Service) Inbox() (notices []Notice, err error) {
-	noted, err := s.notedConcerns()
+	noted, err := s.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
 	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
-	lines, linesErr := s.lines(book.In(book.Busy, book.Offered).Or(concerned))
+	lines, linesErr := s.Lines(book.In(book.Busy, book.Offered).Or(concerned))
 	handled, err := s.Book.Notes(book.Handled)
 	for _, l := range lines {
 		if kind := sectionOf(l, l.unhandled(handled)); slices.Contains(sections, kind) {
@@ -54,7 +54,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	slices.SortFunc(notices, func(a, b Notice) int {
 		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
-	return notices, cmp.Or(linesErr, err, s.MarkWaitingSales(lines...))
+	return notices, cmp.Or(linesErr, err, s.hooks.MarkReserved(lines...))
 }
 
 func sectionOf(l *Line, news summary.Concerns) Kind {
@@ -126,7 +126,7 @@ func (s *Service) ResolveTarget(ctx context.Context, terminal int, text string, 
 		return t, err
 	}
 	shown, shownErr := s.Book.ShownInbox(terminal)
-	stocked, stockErr := s.lines(book.WithStock(text))
+	stocked, stockErr := s.Lines(book.WithStock(text))
 	if err := cmp.Or(shownErr, stockErr); err != nil {
 		return t, err
 	}

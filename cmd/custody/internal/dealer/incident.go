@@ -18,12 +18,12 @@ func ParseIncident(text string) (custodyv1.IncidentKind, error) {
 
 // PlanIncident plans a report of what happened to an item.
 func (s *Service) PlanIncident(ctx context.Context, t Target, kind custodyv1.IncidentKind) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.say("Report", "Reported", words.Of(kind))
+	p.Say("Report", "Reported", words.Of(kind))
 	p.Text = p.Line.Title() + " is reported " + words.Of(kind) + "."
-	p.body = &custodyv1.Incident{Item: p.ref, Kind: kind}
+	p.SetBody(&custodyv1.Incident{Item: p.Ref(), Kind: kind})
 	return p, nil
 }

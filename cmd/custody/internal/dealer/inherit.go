@@ -31,9 +31,9 @@ func keepSplits(t *book.Tx, entry client.Entry) {
 	}
 }
 
-// inheritedPurchases returns, for each item that has no purchase of its own, that of the goods it was split off.
+// InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it was split off.
 // Such a trade keeps the Item that was bought, and its price is for all of that.
-func (s *Service) inheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledger.ItemID]book.Trade, error) {
+func (s *Service) InheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledger.ItemID]book.Trade, error) {
 	splits, err := s.Book.Splits()
 	inherited := map[ledger.ItemID]book.Trade{}
 	for item := range splits {
@@ -78,18 +78,18 @@ func (s *Service) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
 	return nil, nil
 }
 
-// partsBought returns what was split off the goods of the chosen purchases, in the order of stock numbers.
+// PartsBought returns what was split off the goods of the chosen purchases, in the order of stock numbers.
 // It leaves out a part that a member bought out of a parcel, which only that member can prove.
-func (s *Service) partsBought(purchases []book.Trade, chosen func(book.Trade) bool) (ids []ledger.ItemID, err error) {
-	inherited, err := s.inheritedPurchases(latestByItem(purchases))
+func (s *Service) PartsBought(purchases []book.Trade, chosen func(book.Trade) bool) (ids []ledger.ItemID, err error) {
+	inherited, err := s.InheritedPurchases(latestByItem(purchases))
 	if err != nil {
 		return nil, err
 	}
 	maps.DeleteFunc(inherited, func(_ ledger.ItemID, p book.Trade) bool { return !chosen(p) })
-	lines, err := s.lines(book.WithID(slices.Collect(maps.Keys(inherited))...))
-	slices.SortFunc(lines, byNumber)
+	lines, err := s.Lines(book.WithID(slices.Collect(maps.Keys(inherited))...))
+	slices.SortFunc(lines, ByNumber)
 	for _, l := range lines {
-		if s.owns(l.View) || l.View.GetOutput() != nil {
+		if s.Owns(l.View) || l.View.GetOutput() != nil {
 			ids = append(ids, l.ID)
 		}
 	}

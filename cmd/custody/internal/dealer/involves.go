@@ -7,7 +7,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -37,27 +36,4 @@ func (s *Service) Involves(ctx context.Context, entry client.Entry) (bool, error
 		}
 	}
 	return false, nil
-}
-
-// ShipmentRef names a shipment.
-type ShipmentRef struct {
-	ID     string `json:"id"`
-	Number string `json:"number,omitempty"` // once its manifest has arrived
-}
-
-// ShipmentOf returns the shipment of an offer of an item; nil if the book has no such offer. It asks no node.
-func (s *Service) ShipmentOf(item ledger.ItemID, offer ledger.EventID) (*ShipmentRef, error) {
-	offers, err := s.Book.OffersOn(item)
-	at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == offer })
-	if at < 0 {
-		return nil, err
-	}
-	found := &ShipmentRef{ID: offers[at].Shipment}
-	numbers, err := s.Book.ShipmentNumbers()
-	for _, n := range numbers {
-		if n.Shipment == found.ID {
-			found.Number = n.Number
-		}
-	}
-	return found, err
 }

@@ -60,7 +60,7 @@ type Line struct {
 	// Record is the item in its verified graph, if that was just read.
 	Record *provenance.Item
 
-	fetched *fetched // nil for a line from the book
+	fetched *Fetched // nil for a line from the book
 	home    string   // the business's country, if the goods are Waiting
 	left    bool     // see hasLeft
 }
@@ -91,7 +91,7 @@ func (l *Line) Title() string {
 
 // Item gives one line of the book's copy.
 func (s *Service) Item(id ledger.ItemID) (*Line, error) {
-	lines, err := s.lines(book.WithID(id))
+	lines, err := s.Lines(book.WithID(id))
 	if err != nil || len(lines) == 0 {
 		return nil, cmp.Or[error](err, fault.New(UnknownItem, "", "%w: %s is not among your goods", ErrUnknown, id))
 	}
@@ -100,11 +100,11 @@ func (s *Service) Item(id ledger.ItemID) (*Line, error) {
 
 // Look gives an item as a node has just shown it, with its record if the reader gets that, and what else has its report number.
 func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []Duplicate, error) {
-	f, err := s.fetch(ctx, wire.ItemID(view.Item), view, 0)
+	f, err := s.Fetch(ctx, wire.ItemID(view.Item), view, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	l, err := s.lineOf(f)
+	l, err := s.LineOf(f)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -112,31 +112,34 @@ func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []
 	return l, duplicates, cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return true }))
 }
 
-func (s *Service) lineOf(f *fetched) (*Line, error) {
+// LineOf returns the described line of a fetched item.
+func (s *Service) LineOf(f *Fetched) (*Line, error) {
 	private, err := s.Book.PrivateOf(f.ID)
-	l := s.namer().line(&book.Row{Copy: f.Copy, Private: private})
-	l.Label = s.label(&l.Row)
+	l := s.Namer().Line(&book.Row{Copy: f.Copy, Private: private})
+	l.Label = s.RowLabel(&l.Row)
 	l.fetched = f
 	l.Summary = nil
 	return l, cmp.Or(err, s.Describe(l))
 }
 
-func (s *Service) lines(selection book.Selection) ([]*Line, error) {
+// Lines returns the selected lines of the book's copy.
+func (s *Service) Lines(selection book.Selection) ([]*Line, error) {
 	rows, err := s.Book.Rows(selection)
-	return s.linesOf(rows), err
+	return s.LinesOf(rows), err
 }
 
-func (s *Service) linesOf(rows []*book.Row) []*Line {
-	n, lines := s.namer(), make([]*Line, len(rows))
+// LinesOf returns the lines of rows.
+func (s *Service) LinesOf(rows []*book.Row) []*Line {
+	n, lines := s.Namer(), make([]*Line, len(rows))
 	for i, row := range rows {
-		lines[i] = n.line(row)
-		lines[i].Label = s.label(row)
+		lines[i] = n.Line(row)
+		lines[i].Label = s.RowLabel(row)
 	}
 	return lines
 }
 
-// line works out how an item stands now. The label is left to the caller, since it may take a query.
-func (n namer) line(row *book.Row) *Line {
+// Line works out how an item stands now. The label is left to the caller, since it may take a query.
+func (n Namer) Line(row *book.Row) *Line {
 	l := n.placed(row)
 	n.addConcerns(l)
 	if l.State == Waiting {
@@ -146,7 +149,7 @@ func (n namer) line(row *book.Row) *Line {
 	return l
 }
 
-func (n namer) addConcerns(l *Line) {
+func (n Namer) addConcerns(l *Line) {
 	l.Concerns = n.concernsOf(&l.Row)
 	l.left = n.hasLeft(l.Copy)
 	if l.Cached.Route != nil {
@@ -158,7 +161,7 @@ func (n namer) addConcerns(l *Line) {
 	}
 }
 
-func (n namer) placed(row *book.Row) *Line {
+func (n Namer) placed(row *book.Row) *Line {
 	l := &Line{Row: *row, State: InStock, Status: "in stock"}
 	if row.Place == book.Shelf {
 		return l
@@ -180,67 +183,67 @@ func (n namer) placed(row *book.Row) *Line {
 	return l
 }
 
-func (n namer) addTerm(l *Line) {
+func (n Namer) addTerm(l *Line) {
 	v := l.View
 	term := n.lent(v)
 	l.Repair = n.repairs(v)
 	switch outside := v.Custody.GetOutside(); {
-	case l.Repair && n.holds(v):
+	case l.Repair && n.Holds(v):
 		l.State = InRepair
-		l.Status = "here for repair; belongs to " + n.customer(l.ID)
+		l.Status = "here for repair; belongs to " + n.CustomerOf(l.ID)
 	case outside != nil:
 		l.State = Out
 		l.Status = fmt.Sprintf("out (%s) with %s in %s", words.Of(outside.Reason), n.addOutwork(l), telling.Country(outside.Country))
 		if !l.Due.IsZero() {
-			l.Status += " until " + n.deadline(l.Due)
+			l.Status += " until " + n.Deadline(l.Due)
 		}
-	case !n.holds(v):
+	case !n.Holds(v):
 		l.State, l.With = Out, wire.PartyID(v.Custody.GetParty())
-		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.party(l.With)
+		l.Status = cmp.Or(modes[term.GetMode()], "out") + " with " + n.PartyName(l.With)
 		if l.Repair {
 			l.Status = "a customer's repair, " + l.Status
 		}
-	case !n.owns(v):
+	case !n.Owns(v):
 		l.State, l.With = Borrowed, wire.PartyID(v.GetTitle().GetManagingOwner().GetParty())
 		if len(v.Terms) > 0 {
 			term = v.Terms[len(v.Terms)-1]
 			l.With = wire.PartyID(term.From)
 		}
-		l.Status = cmp.Or(modes[term.GetMode()], "borrowed") + " from " + n.party(l.With)
+		l.Status = cmp.Or(modes[term.GetMode()], "borrowed") + " from " + n.PartyName(l.With)
 	}
 	if term.GetUntilMs() != 0 {
 		l.Due = time.UnixMilli(int64(term.UntilMs))
-		l.Late = l.Due.Before(n.now)
-		l.Status += " until " + n.deadline(l.Due)
+		l.Late = l.Due.Before(n.At)
+		l.Status += " until " + n.Deadline(l.Due)
 	}
 }
 
 // lapsedShown is for how long a sender is reminded of an offer that nobody answered.
 const lapsedShown = 7 * 24 * time.Hour
 
-func (n namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
+func (n Namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	due := time.UnixMilli(int64(o.ExpiresAtMs))
-	over := o.Expired || due.Before(n.now)
+	over := o.Expired || due.Before(n.At)
 	before := l.Status
-	terms := n.terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part, l)
+	terms := n.Terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part, l)
 	switch {
 	case over && !o.GoodsLeft:
-		if n.isMe(o.From) && n.now.Sub(due) < lapsedShown {
-			l.Late, l.Status = true, fmt.Sprintf("%s; %s did not answer by %s", l.Status, n.party(wire.PartyID(o.To)), n.deadline(due))
+		if n.IsMe(o.From) && n.At.Sub(due) < lapsedShown {
+			l.Late, l.Status = true, fmt.Sprintf("%s; %s did not answer by %s", l.Status, n.PartyName(wire.PartyID(o.To)), n.Deadline(due))
 		}
 		return
-	case n.isMe(o.To) && !o.Declined:
+	case n.IsMe(o.To) && !o.Declined:
 		l.State, l.With = Waiting, wire.PartyID(o.From)
 		l.IsPurchase = o.Mode == custodyv1.Mode_MODE_SALE || o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE || o.Mode == custodyv1.Mode_MODE_TITLE
-		l.Status = fmt.Sprintf("from %s %s; answer by %s", n.party(l.With), terms, n.deadline(due))
-	case !n.isMe(o.From):
+		l.Status = fmt.Sprintf("from %s %s; answer by %s", n.PartyName(l.With), terms, n.Deadline(due))
+	case !n.IsMe(o.From):
 		return
 	case o.Declined:
 		l.State, l.With = Sent, wire.PartyID(o.To)
-		l.Status = fmt.Sprintf("declined by %s; withdraw it when the goods are back", n.party(l.With))
+		l.Status = fmt.Sprintf("declined by %s; withdraw it when the goods are back", n.PartyName(l.With))
 	default:
 		l.State, l.With = Sent, wire.PartyID(o.To)
-		l.Status = fmt.Sprintf("sent to %s %s; answer due by %s", n.party(l.With), terms, n.deadline(due))
+		l.Status = fmt.Sprintf("sent to %s %s; answer due by %s", n.PartyName(l.With), terms, n.Deadline(due))
 	}
 	if l.Late {
 		l.Status = before + "; now " + l.Status
@@ -261,10 +264,11 @@ var modes = map[custodyv1.Mode]string{
 	custodyv1.Mode_MODE_TITLE:        "as a sale of ownership alone",
 }
 
-func (n namer) terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *Line) string {
+// Terms words the mode, due date and part of an offer.
+func (n Namer) Terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *Line) string {
 	text := modes[mode]
 	if until.UnixMilli() > 0 {
-		text += " until " + n.deadline(until)
+		text += " until " + n.Deadline(until)
 	}
 	if part != nil {
 		text += " (only " + format.PortionOf(part, of.View.GetMatter()) + ")"
@@ -272,7 +276,7 @@ func (n namer) terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Porti
 	return text
 }
 
-func (n namer) whereGone(row *book.Row) string {
+func (n Namer) whereGone(row *book.Row) string {
 	switch v := row.View; {
 	case v.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID:
 		return "registration taken back"
@@ -282,17 +286,17 @@ func (n namer) whereGone(row *book.Row) string {
 		return "destroyed"
 	case len(v.Within) > 0:
 		return "set in " + n.ItemName(wire.ItemID(v.Within))
-	case n.isMe(v.Custody.GetOutside().GetReleasedBy()):
-		return "sold to " + n.customer(row.ID)
+	case n.IsMe(v.Custody.GetOutside().GetReleasedBy()):
+		return "sold to " + n.CustomerOf(row.ID)
 	case v.Custody.GetOutside() != nil:
 		return "with a non-member"
 	default:
-		return "last seen with " + n.party(wire.PartyID(v.Custody.GetParty()))
+		return "last seen with " + n.PartyName(wire.PartyID(v.Custody.GetParty()))
 	}
 }
 
-// customer names who bought an item and has not brought it back.
-func (s *Service) customer(item ledger.ItemID) string {
+// CustomerOf names who bought an item and has not brought it back.
+func (s *Service) CustomerOf(item ledger.ItemID) string {
 	sales, _ := s.Book.TradesOf(item, book.CustomerSales) // the sentence holds without the name
 	for _, sale := range sales {
 		if sale.TakenBack.IsZero() && sale.Name != "" {
@@ -300,4 +304,14 @@ func (s *Service) customer(item ledger.ItemID) string {
 		}
 	}
 	return "a customer"
+}
+
+// LookUnproven returns an item as a node describes it, with today's advisories. It reads no record.
+func (s *Service) LookUnproven(ctx context.Context, item ledger.ItemID) (*Line, *Fetched, error) {
+	f, err := s.Fetch(ctx, item, nil, 0)
+	if err != nil {
+		return nil, nil, s.Explain(ctx, item, err)
+	}
+	l, err := s.LineOf(f)
+	return l, f, cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return false }))
 }

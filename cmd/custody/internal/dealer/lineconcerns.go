@@ -108,7 +108,7 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			notes = append(notes, book.Note{book.Handled, l.keyOf(c), "yes"})
 		}
 	}
-	return s.writeNotes(notes...)
+	return s.WriteNotes(notes...)
 }
 
 // ShortRoute words the route for a list. Only goods that wait for an answer name the countries of businesses.
@@ -124,11 +124,11 @@ func (l *Line) ShortRoute() string {
 func (s *Service) Describe(lines ...*Line) error {
 	var current []*book.Row
 	for _, l := range lines {
-		if l.Summary == nil && s.isCurrent(&l.Row) {
+		if l.Summary == nil && s.IsCurrent(&l.Row) {
 			current = append(current, &l.Row)
 		}
 	}
-	all, err := s.summariesOf(current)
+	all, err := s.SummariesOf(current)
 	for _, l := range lines {
 		found := cmp.Or(l.Summary, all[l.ID])
 		if found == nil && err == nil { // a stale summary could lack a new part or treatment
@@ -142,11 +142,11 @@ func (s *Service) Describe(lines ...*Line) error {
 	return err
 }
 
-func (s *Service) wholeOf(l *Line) *fetched {
+func (s *Service) wholeOf(l *Line) *Fetched {
 	if l.fetched != nil {
 		return l.fetched
 	}
-	return s.withParts(l.Copy, 0)
+	return s.WithParts(l.Copy, 0)
 }
 
 func (l *Line) setSummary(found *ItemSummary) {
@@ -169,3 +169,6 @@ func (l *Line) ItemReport() *format.ItemReport {
 	}
 	return r
 }
+
+// IsReported reports whether the goods are reported lost or stolen.
+func (l *Line) IsReported() bool { return l.View.GetLost() || l.View.GetStolen() }

@@ -32,7 +32,6 @@ const (
 	NoSite        fault.Code = "no-site"
 	NeverOwned    fault.Code = "never-owned"
 	LinksLimited  fault.Code = "links-limited"
-	NoLetterhead  fault.Code = "no-letterhead"
 	UnusablePhoto fault.Code = "unusable-photo"
 	LabelCount    fault.Code = "label-count"
 )

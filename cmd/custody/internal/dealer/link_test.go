@@ -1,30 +1,32 @@
-package dealer
+package dealer_test
 
 import (
 	"strings"
 	"testing"
 
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	owner := m.open(m.Dealer())
-	holder := m.open(m.Dealer())
-	item := owner.stone("A-1")
-	request := LabelsRequest{LinkTerms: LinkTerms{Until: m.Now().AddDate(1, 0, 0), Site: "check.example.org/"}}
-	if labels, _, err := owner.fresh().Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
+	m := NewMarket(t)
+	owner := m.Open(m.Dealer())
+	holder := m.Open(m.Dealer())
+	item := owner.Stone("A-1")
+	request := dealer.LabelsRequest{LinkTerms: dealer.LinkTerms{Until: m.Now().AddDate(1, 0, 0), Site: "check.example.org/"}}
+	if labels, _, err := owner.Fresh().Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
 		t.Errorf("labels = %+v", labels)
 	}
-	owner.do(owner.PlanOffer(t.Context(), item, memoTo(holder, 5)))
-	holder.do(holder.PlanReceipt(t.Context(), item, Receipt{}))
-	if _, _, err := holder.fresh().Labels(t.Context(), request); fault.CodeOf(err) != LabelCount {
+	owner.Do(owner.PlanOffer(t.Context(), item, MemoTo(holder, 5)))
+	holder.Do(holder.PlanReceipt(t.Context(), item, dealer.Receipt{}))
+	if _, _, err := holder.Fresh().Labels(t.Context(), request); fault.CodeOf(err) != dealer.LabelCount {
 		t.Errorf("the holder's stock: %v", err)
 	}
 	request.Items = []ledger.ItemID{item.Item}
-	if _, _, err := holder.Labels(t.Context(), request); fault.CodeOf(err) != NeverOwned {
+	if _, _, err := holder.Labels(t.Context(), request); fault.CodeOf(err) != dealer.NeverOwned {
 		t.Errorf("memo goods: %v", err)
 	}
 }

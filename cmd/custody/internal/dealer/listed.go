@@ -19,6 +19,7 @@ import (
 func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.ItemQuery, q Query) (*Stock, error) {
 	own := s
 	s = &Service{Data: shopdata.Of(s.Book), Book: s.Book, Client: s.Client, Now: s.Now, subject: of}
+	s.Connect(own.hooks)
 	views := map[ledger.ItemID]*custodyv1.ItemView{}
 	for _, list := range lists {
 		for view, err := range s.Client.ListItems(ctx, list, client.Linearizable) {
@@ -28,8 +29,8 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			views[wire.ItemID(view.Item)] = view
 		}
 	}
-	found, err := fetchEach(ctx, slices.Collect(maps.Keys(views)), func(ctx context.Context, id ledger.ItemID) (*fetched, error) {
-		return s.fetch(ctx, id, views[id], 0)
+	found, err := fetchEach(ctx, slices.Collect(maps.Keys(views)), func(ctx context.Context, id ledger.ItemID) (*Fetched, error) {
+		return s.Fetch(ctx, id, views[id], 0)
 	})
 	if err != nil {
 		return nil, err
@@ -43,8 +44,8 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 	if err := cmp.Or(err, knownErr); err != nil {
 		return nil, err
 	}
-	n, wanted := s.namer(), newSearch(q.Text)
-	n.private = own.namer().private
+	n, wanted := s.Namer(), newSearch(q.Text)
+	n.private = own.Namer().private
 	advisories, listErr := s.listAdvisories(ctx, of)
 	oversees, _ := own.oversees(ctx) // if that is not known, others' goods stay not checked
 	var all, unread, lines []*Line
@@ -54,12 +55,12 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			row.Cached = last.Cached
 			row.Cached.Stale = 1
 		}
-		l := n.line(row)
+		l := n.Line(row)
 		l.fetched = f
 		l.Summary = nil
 		if all = append(all, l); listErr != nil {
 			l.Concerns = l.Concerns.With(advisoriesUnchecked)
-		} else if !s.isCurrent(row) && (oversees || own.getsRecord(f.Copy)) {
+		} else if !s.IsCurrent(row) && (oversees || own.getsRecord(f.Copy)) {
 			unread = append(unread, l)
 		}
 	}

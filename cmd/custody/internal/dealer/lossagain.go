@@ -25,13 +25,6 @@ const (
 	ChangedSince fault.Code = "changed-since" // a warning: the goods are not as they were before the lost event
 )
 
-// replacement is the part of a change that moves the book's values from a lost event to the new one.
-type replacement struct {
-	Event   ledger.EventID    `json:"event"`
-	Outputs int               `json:"outputs,omitzero"`
-	Receipt *book.ReceiptMove `json:"receipt,omitzero"` // of an acceptance
-}
-
 // PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
 // The lines of a shipment are one plan, which names those that it leaves out.
 // Execute each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
@@ -49,16 +42,16 @@ func (s *Service) otherAssociation(event *custodyv1.Event) ledger.PartyID {
 	body, ok := wire.Body(event).(interface{ GetSecond() []byte })
 	switch {
 	case !ok || len(event.Signers) != 2 || len(body.GetSecond()) == 0:
-	case s.isMe(event.Party):
+	case s.IsMe(event.Party):
 		return wire.PartyID(body.GetSecond())
-	case s.isMe(body.GetSecond()):
+	case s.IsMe(body.GetSecond()):
 		return wire.PartyID(event.Party)
 	}
 	return ledger.PartyID{}
 }
 
 func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint bool) (*Plan, error) {
-	if err := s.flush(ctx); err != nil {
+	if err := s.Flush(ctx); err != nil {
 		return nil, err
 	}
 	for _, c := range s.Mail.KeyLog().Lost() {
@@ -84,7 +77,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 			return nil, fault.New(LossWaits, "", "This must be recorded first: %s.", first.Text)
 		}
 	}
-	if lost, err := s.isLost(ctx, l); !lost {
+	if lost, err := s.IsLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
 	switch wire.Body(book.LostEvent(l)).(type) {
@@ -93,14 +86,15 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	case *custodyv1.Accept, *custodyv1.Decline:
 		return s.planAnswerAgain(ctx, g)
 	}
-	return s.planEventAgain(ctx, l, s.replacedIDs(all))
+	return s.planEventAgain(ctx, l, s.ReplacedIDs(all))
 }
 
 func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*Plan, error) {
 	told := s.describeLoss(l)
 	p := newPlanAgain(l.Title, told)
-	if p.received = s.resendable(s.Book.SignedEvent(l)); p.received != nil {
-		p.change.Replaces = &replacement{Event: l.Event}
+	if signed := s.resendable(s.Book.SignedEvent(l)); signed != nil {
+		p.Resend(signed)
+		p.Change().Replaces = &Replacement{Event: l.Event}
 		return p, nil
 	}
 	openings, err := s.Book.EventOpenings(l.Event)
@@ -108,21 +102,23 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 		return nil, err
 	}
 	for _, o := range openings {
-		p.private[o.Field] = o.Value
+		p.SetPrivate(o.Field, o.Value)
 	}
-	if p.body = wire.Body(book.LostEvent(l)); p.body == nil {
-		if p.body, err = s.releaseOf(ctx, l, p); err != nil {
+	body := wire.Body(book.LostEvent(l))
+	if body == nil {
+		if body, err = s.releaseOf(ctx, l, p); err != nil {
 			return nil, err
 		}
 	}
+	p.SetBody(body)
 	if told.Joint {
-		m := p.body.ProtoReflect()
-		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.cosignWith(s.otherAssociation(book.LostEvent(l)))))
+		m := body.ProtoReflect()
+		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.CosignWith(s.otherAssociation(book.LostEvent(l)))))
 	}
-	p.change.Replaces = &replacement{Event: l.Event, Outputs: wire.Outputs(p.body)}
+	p.Change().Replaces = &Replacement{Event: l.Event, Outputs: wire.Outputs(body)}
 	var refs []*custodyv1.ItemRef
-	replaceIDs(p.body.ProtoReflect(), newIDs, &refs)
-	if _, isNew := p.body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
+	replaceIDs(body.ProtoReflect(), newIDs, &refs)
+	if _, isNew := body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
 		p.Item = l.Item
 		if id, ok := newIDs[string(l.Item[:])]; ok {
 			p.Item = wire.ItemID(id)
@@ -139,7 +135,7 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 			return nil, err
 		}
 		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
-			p.warn(Warning{Code: ChangedSince, Message: s.ItemName(wire.ItemID(ref.Item)) + " has another history now than it had then. Check that this still holds."})
+			p.Warn(Warning{Code: ChangedSince, Message: s.ItemName(wire.ItemID(ref.Item)) + " has another history now than it had then. Check that this still holds."})
 		}
 		ref.Prev = prev
 	}
@@ -153,11 +149,12 @@ func bothRegister(ref *custodyv1.ItemRef, prev []byte, newIDs map[string][]byte)
 }
 
 func newPlanAgain(title string, told Loss) *Plan {
-	p := &Plan{private: map[custodyv1.PrivateField]string{}, Line: &Line{Label: title}}
+	p := NewPlan(nil)
+	p.Line.Label = title
 	p.Title = title
 	p.Question = "Record again: " + told.Text + "?"
 	p.Text = "Recorded again: " + told.Text + "."
-	p.warn(Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
+	p.Warn(Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
 	return p
 }
 
@@ -174,52 +171,17 @@ func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *Plan) (proto.Me
 	if len(l.Signed) > 0 {
 		return nil, errors.New("the book's copy of this entry is damaged; enter it anew")
 	}
-	if p.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] != "" {
+	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY) {
 		return nil, fault.New(LossWaits, "", "The book does not have the buyer's country. Enter the sale anew.")
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale)
 	if err != nil {
 		return nil, err
 	}
-	p.warn(Warning{Code: ChangedSince, Message: "The book does not have the customer's country, so the ledger will show yours."})
+	p.Warn(Warning{Code: ChangedSince, Message: "The book does not have the customer's country, so the ledger will show yours."})
 	return &custodyv1.Release{
 		Item: &custodyv1.ItemRef{Item: l.Item[:]}, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: own.Party.Country,
 	}, nil
-}
-
-// replacedIDs returns the new id of each event that was recorded again, and of the items that it made.
-func (s *Service) replacedIDs(losses []book.Loss) map[string][]byte {
-	ids := map[string][]byte{}
-	received, _ := s.Book.Notes(book.ReceivedAs) // without them the goods count as missing
-	for subject, value := range received {
-		old, oldErr := ledger.ParseItemID(subject)
-		if id, err := ledger.ParseItemID(value); cmp.Or(oldErr, err) == nil {
-			ids[string(old[:])] = id[:]
-		}
-	}
-	for _, l := range losses {
-		if l.NewItem != (ledger.ItemID{}) {
-			ids[string(l.Item[:])] = l.NewItem[:]
-		}
-		if l.Replacement == (ledger.EventID{}) {
-			continue
-		}
-		ids[string(l.Event[:])] = l.Replacement[:]
-		for i := range uint32(wire.Outputs(wire.Body(book.LostEvent(l)))) {
-			old, replacement := ledger.NewItemID(l.Event, i), ledger.NewItemID(l.Replacement, i)
-			ids[string(old[:])] = replacement[:]
-		}
-	}
-	for old := range ids { // a replacement may have been lost and replaced in turn
-		for range losses {
-			later, ok := ids[string(ids[old])]
-			if !ok {
-				break
-			}
-			ids[old] = later
-		}
-	}
-	return ids
 }
 
 // replaceIDs replaces ids anywhere in a message, and collects its references to items.

@@ -3,7 +3,6 @@ package dealer
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,27 +12,26 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// lostAnswer is a lost acceptance or decline, with the offer that stands for the one that it answered.
-type lostAnswer struct {
+// LostAnswer is a lost acceptance or decline, with the offer that stands for the one that it answered.
+type LostAnswer struct {
 	event    ledger.EventID
 	decline  *custodyv1.Decline // nil for an acceptance
-	shipment string             // that was answered; empty if no manifest came
+	Shipment string             // that was answered; empty if no manifest came
 	offer    *book.Offer        // nil until the sender has recorded it again
 	same     bool               // offer has the goods and the price that were answered
 	move     book.ReceiptMove
 	stock    string // the number that the goods had, if it is still free
 }
 
-// lostAnswers is by lost event.
-type lostAnswers map[ledger.EventID]*lostAnswer
+// LostAnswers is by lost event.
+type LostAnswers map[ledger.EventID]*LostAnswer
 
 // renewedBy returns the lost answer that an offer asks for again, or nil.
-func (all lostAnswers) renewedBy(offer []byte) *lostAnswer {
+func (all LostAnswers) renewedBy(offer []byte) *LostAnswer {
 	for _, a := range all {
 		if a.offer != nil && bytes.Equal(a.offer.Event.ID[:], offer) {
 			return a
@@ -43,14 +41,14 @@ func (all lostAnswers) renewedBy(offer []byte) *lostAnswer {
 }
 
 // replaceWith has an acceptance take over the purchase and the label. It does nothing if a is nil.
-func (a *lostAnswer) replaceWith(p *Plan) {
+func (a *LostAnswer) replaceWith(p *Plan) {
 	if a != nil {
-		p.change.Replaces = &replacement{Event: a.event, Receipt: &a.move}
+		p.Change().Replaces = &Replacement{Event: a.event, Receipt: &a.move}
 	}
 }
 
-// needs returns Loss.Needs. a may be nil.
-func (a *lostAnswer) needs() string {
+// Needs returns Loss.Needs. a may be nil.
+func (a *LostAnswer) Needs() string {
 	switch {
 	case a == nil:
 	case a.offer == nil && a.decline != nil:
@@ -89,7 +87,7 @@ type answerMatcher struct {
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	m := &answerMatcher{
-		Service: s, newIDs: s.replacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: s.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := s.Book.Notes(book.Manifest)
@@ -113,8 +111,8 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	return m, cmp.Or(manifestsErr, err)
 }
 
-// lostAnswers returns the open ones. It asks no node.
-func (s *Service) lostAnswers() (lostAnswers, error) {
+// LostAnswers returns the open ones. It asks no node.
+func (s *Service) LostAnswers() (LostAnswers, error) {
 	all, err := s.Book.Losses()
 	open := slices.DeleteFunc(slices.Clone(all), func(l book.Loss) bool {
 		return l.Settled || book.LostEvent(l).GetAccept() == nil && book.LostEvent(l).GetDecline() == nil
@@ -123,7 +121,7 @@ func (s *Service) lostAnswers() (lostAnswers, error) {
 		return nil, err
 	}
 	m, err := s.newAnswerMatcher(all)
-	answers := lostAnswers{}
+	answers := LostAnswers{}
 	for i := 0; i < len(open) && err == nil; i++ {
 		answers[open[i].Event], err = m.match(open[i])
 	}
@@ -150,20 +148,20 @@ func (m *answerMatcher) renewal(was receivedLine) (latest *book.Offer, err error
 	return latest, err
 }
 
-func (m *answerMatcher) match(l book.Loss) (*lostAnswer, error) {
+func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	event := book.LostEvent(l)
-	a := &lostAnswer{event: l.Event, decline: event.GetDecline()}
+	a := &LostAnswer{event: l.Event, decline: event.GetDecline()}
 	answered := cmp.Or(wire.EventID(event.GetAccept().GetOffer()), wire.EventID(a.decline.GetOffer()))
 	was := m.lines[answered]
 	if was.of == nil { // no manifest had come
 		was = receivedLine{manifestLine{Offer: answered}, &manifest{From: wire.PartyID(event.GetAccept().GetFrom())}}
 	}
-	a.shipment = was.of.Shipment
+	a.Shipment = was.of.Shipment
 	o, err := m.renewal(was)
 	if o == nil || a.decline == nil && wire.MovesTitle(o.Mode) != m.bought[answered] {
 		return a, err
 	}
-	had := currentID(l.Item, m.newIDs)
+	had := CurrentID(l.Item, m.newIDs)
 	sameItem := had == wire.ItemID(o.Item.Item)
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
@@ -187,11 +185,11 @@ func (m *answerMatcher) match(l book.Loss) (*lostAnswer, error) {
 	return a, cmp.Or(goodsErr, err)
 }
 
-// settleAnswers settles the lost answers whose new offer was answered without knowing of them: on another computer,
+// SettleAnswers settles the lost answers whose new offer was answered without knowing of them: on another computer,
 // or before its manifest came.
-func (s *Service) settleAnswers() error {
-	answers, err := s.lostAnswers()
-	maps.DeleteFunc(answers, func(_ ledger.EventID, a *lostAnswer) bool {
+func (s *Service) SettleAnswers() error {
+	answers, err := s.LostAnswers()
+	maps.DeleteFunc(answers, func(_ ledger.EventID, a *LostAnswer) bool {
 		return a.offer == nil || a.move.Offer == a.move.LostOffer || a.offer.Outcome == "" ||
 			a.decline == nil && a.offer.Received == ledger.ItemID{}
 	})
@@ -207,56 +205,4 @@ func (s *Service) settleAnswers() error {
 		}
 		return nil
 	})
-}
-
-// planAnswerAgain accepts and declines the lines of a shipment as the business did before.
-func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*Plan, error) {
-	if err := s.syncLedger(ctx); err != nil {
-		return nil, err
-	}
-	leftOut := map[ledger.EventID]string{}
-	due := map[ledger.EventID]*lostAnswer{} // by offer
-	var shipments []string
-	for _, l := range g.lines {
-		a := g.answers[l.Event]
-		leftOut[l.Event] = cmp.Or(a.needs(), "Its offer has ended. Ask the sender to send it again.")
-		if a.needs() == "" {
-			due[a.move.Offer] = a
-			shipments = words.AppendOnce(shipments, a.offer.Shipment)
-		}
-	}
-	whole := &ShipmentPlan{}
-	var declines []*Plan
-	for _, id := range shipments {
-		sh, err := s.Shipment(id)
-		if err != nil {
-			return nil, err
-		}
-		var accepted []*ShipmentLine
-		for _, line := range sh.In(LineOpen, LineDeclined) { // the copy keeps a decline that the ledger has lost
-			a := due[line.Offer]
-			if a == nil || a.decline == nil && line.State != LineOpen {
-				continue
-			}
-			delete(leftOut, a.event)
-			if a.decline == nil {
-				accepted = append(accepted, line)
-				continue
-			}
-			p, err := s.PlanDecline(ctx, Target{Item: line.Item, Offer: line.Offer}, a.decline.Reason)
-			if err != nil {
-				return nil, err
-			}
-			p.change.Replaces = &replacement{Event: a.event}
-			declines = append(declines, p)
-		}
-		if err := s.acceptLines(ctx, whole, sh, accepted, false); err != nil {
-			return nil, err
-		}
-	}
-	p, err := s.joinLines(g, append(whole.plans, declines...), leftOut)
-	if err == nil {
-		p.adopt(&Plan{Warnings: whole.Warnings})
-	}
-	return p, err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -87,7 +88,7 @@ func (s *Service) lossReturned(ctx context.Context) (bool, error) {
 		if i > 0 && book.LostEvent(l).GetPartyAdmit() == nil {
 			continue
 		}
-		if lost, err := s.isLost(ctx, l); !lost {
+		if lost, err := s.IsLost(ctx, l); !lost {
 			return true, err
 		}
 	}
@@ -195,7 +196,7 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 	}
 	var mu sync.Mutex
 	err := meter.Each(ctx, "Comparing your book with the ledger", len(records), func(ctx context.Context, i int) error {
-		isLost, err := s.isLost(ctx, records[i])
+		isLost, err := s.IsLost(ctx, records[i])
 		if isLost {
 			mu.Lock()
 			defer mu.Unlock()
@@ -206,7 +207,8 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 	return lost, err
 }
 
-func (s *Service) isLost(ctx context.Context, l book.Loss) (bool, error) {
+// IsLost asks a node whether the ledger lacks a record of the book.
+func (s *Service) IsLost(ctx context.Context, l book.Loss) (bool, error) {
 	if !l.Imported {
 		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
 		if admit := book.LostEvent(l).GetPartyAdmit(); admit != nil && receipt == nil && err == nil {
@@ -252,4 +254,26 @@ func (s *Service) lossNoticed() time.Time {
 // wasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
 func (s *Service) wasRestored() bool {
 	return len(s.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
+}
+
+// CheckLedger compares the book with the ledger, and notes what is lost. The loss of this computer's key is no error.
+func (s *Service) CheckLedger(ctx context.Context) error {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	if err := s.findLosses(ctx); !IsKeyLost(err) {
+		return err
+	}
+	return nil
+}
+
+// findings warns of misused keys, and of a loss that the ledger does not explain.
+func (s *Service) findings() (warnings []Warning) {
+	for _, text := range s.SignedAfterRemoval(100) {
+		warnings = append(warnings, Warning{Code: KeyMisused, Message: text})
+	}
+	if at := s.lossNoticed(); s.Now().Sub(at) < recoveryNews && len(s.RecentRecoveries()) == 0 {
+		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + format.ISODay(at) + " this computer found that " +
+			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
+	}
+	return warnings
 }

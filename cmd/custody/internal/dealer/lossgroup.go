@@ -21,14 +21,15 @@ import (
 type lossGroup struct {
 	id       ledger.EventID
 	lines    []book.Loss
-	manifest *manifest   // of the lost shipment; may be nil
-	answers  lostAnswers // of all groups
+	shipment string      // the id of the lost one; may be empty
+	number   string      // from its manifest
+	answers  LostAnswers // of all groups
 }
 
 // lossGroups returns the groups in the order of their first entries.
 func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 	all, allErr := s.Book.Losses()
-	answers, err := s.lostAnswers()
+	answers, err := s.LostAnswers()
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
 	}
@@ -43,9 +44,9 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 			g.lines = append(g.lines, l)
 			continue
 		}
-		g := &lossGroup{id: l.Event, lines: []book.Loss{l}, answers: answers}
+		g := &lossGroup{id: l.Event, lines: []book.Loss{l}, shipment: shipment, answers: answers}
 		if shipment != "" {
-			if g.manifest, err = s.manifestOf(shipment); err != nil {
+			if g.number, err = s.NumberOf(shipment); err != nil {
 				return nil, err
 			}
 		}
@@ -56,7 +57,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 }
 
 // groupKey returns what the losses of a group share, and their shipment's id if that is known. answer may be nil.
-func groupKey(l book.Loss, answer *lostAnswer) (key, shipment string) {
+func groupKey(l book.Loss, answer *LostAnswer) (key, shipment string) {
 	switch event := book.LostEvent(l); {
 	case l.Imported:
 		return "list " + l.Source, ""
@@ -68,8 +69,8 @@ func groupKey(l book.Loss, answer *lostAnswer) (key, shipment string) {
 		}
 		shipment = book.ShipmentID(head, event.GetOffer())
 		return shipment, shipment
-	case answer != nil && answer.shipment != "":
-		return answer.shipment, answer.shipment
+	case answer != nil && answer.Shipment != "":
+		return answer.Shipment, answer.Shipment
 	case event.Group != nil && (answer != nil || event.GetWithdraw() != nil):
 		return fmt.Sprint(event.Group.Id, answer != nil), ""
 	}
@@ -95,7 +96,7 @@ func (s *Service) describeGroup(g *lossGroup) Loss {
 	whole := Loss{Event: g.id, Text: s.groupText(g, g.lines)}
 	for i, l := range g.lines {
 		line := s.describeLoss(l)
-		line.Needs = cmp.Or(line.Needs, g.answers[l.Event].needs())
+		line.Needs = cmp.Or(line.Needs, g.answers[l.Event].Needs())
 		if len(g.lines) == 1 {
 			line.Text = whole.Text
 			return line
@@ -113,12 +114,11 @@ func (s *Service) describeGroup(g *lossGroup) Loss {
 func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 	const namedMax = 3
 	first := lines[0]
-	m := cmp.Or(g.manifest, &manifest{})
 	if len(lines) == 1 {
-		first.Title += words.After(" on ", m.Number)
+		first.Title += words.After(" on ", g.number)
 		return s.describeLoss(first).Text
 	}
-	name := cmp.Or(m.Number, "a shipment")
+	name := cmp.Or(g.number, "a shipment")
 	var what string
 	switch event := book.LostEvent(first); {
 	case first.Imported:
@@ -133,22 +133,15 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 		what = "Receive " + name + " from " + s.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
 	all, _ := s.Book.Losses() // without them an id will do for a name
-	newIDs := s.replacedIDs(all)
+	newIDs := s.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {
-		names = append(names, s.ItemName(currentID(l.Item, newIDs)))
+		names = append(names, s.ItemName(CurrentID(l.Item, newIDs)))
 	}
 	if more := len(lines) - namedMax; more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))
 	}
 	return fmt.Sprintf("%s, %d lines (%s), of %s", what, len(lines), telling.List(names, "and"), format.ISODay(first.At))
-}
-
-func currentID(item ledger.ItemID, newIDs map[string][]byte) ledger.ItemID {
-	if id, ok := newIDs[string(item[:])]; ok {
-		return wire.ItemID(id)
-	}
-	return item
 }
 
 // joinLines makes one plan of those of a group's lines. leftOut says, by lost event, why each other line cannot go.
@@ -170,16 +163,16 @@ func (s *Service) joinLines(g *lossGroup, plans []*Plan, leftOut map[ledger.Even
 		return nil, fault.New(LossWaits, "", "%s", strings.Join(reasons, " "))
 	}
 	p := plans[0]
-	p.then = plans[1:]
+	p.Then(plans[1:]...)
 	whole := newPlanAgain(p.Title, Loss{Text: s.groupText(g, going)})
 	p.Question = whole.Question
 	p.Text = whole.Text
-	p.adopt(whole)
-	for _, line := range p.then {
-		p.adopt(line)
+	p.Adopt(whole)
+	for _, line := range plans[1:] {
+		p.Adopt(line)
 	}
 	if reasons != nil {
-		p.note("Left out, and still listed as lost: " + strings.Join(reasons, " "))
+		p.Note("Left out, and still listed as lost: " + strings.Join(reasons, " "))
 	}
 	return p, nil
 }

@@ -1,10 +1,8 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -16,11 +14,9 @@ import (
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
 func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*Plan, error) {
-	newIDs := s.replacedIDs(all)
-	listed := g.manifest.byOffer()
+	newIDs := s.ReplacedIDs(all)
 	leftOut := map[ledger.EventID]string{}
-	now := s.Now()
-	var plans, sealed []*Plan
+	var plans []*Plan
 	for _, l := range g.lines {
 		p, err := s.planEventAgain(ctx, l, newIDs)
 		if err == nil && len(g.lines) > 1 {
@@ -38,39 +34,15 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 			return nil, err
 		}
 		plans = append(plans, p)
-		if offer, ok := p.body.(*custodyv1.Offer); ok {
-			renewDeadline(offer, now)
-		}
-		if line, ok := listed[l.Event]; ok {
-			line.First = cmp.Or(line.First, line.Offer)
-			line.Openings = nil
-			if line.Sealed != nil && line.Item != p.Item {
-				line.Sealed = nil
-				sealed = append(sealed, p)
-			}
-			p.listed = &line
-			p.number = g.manifest.Number
-		}
 	}
-	if err := s.listDescriptions(ctx, sealed); err != nil {
+	if err := s.RenewOffers(ctx, g.shipment, plans); err != nil {
 		return nil, err
 	}
 	p, err := s.joinLines(g, plans, leftOut)
 	if err == nil && book.LostEvent(g.lines[0]).GetOffer() != nil {
-		p.note("The other business must receive it again.")
+		p.Note("The other business must receive it again.")
 	}
 	return p, err
-}
-
-// renewDeadline gives the receiver time to answer an offer that has lapsed, or is about to.
-func renewDeadline(offer *custodyv1.Offer, now time.Time) {
-	if int64(offer.ExpiresAtMs) > now.Add(24*time.Hour).UnixMilli() {
-		return
-	}
-	offer.ExpiresAtMs = uint64(now.Add(answerWithin).UnixMilli())
-	if offer.UntilMs != 0 {
-		offer.ExpiresAtMs = min(offer.ExpiresAtMs, offer.UntilMs-1)
-	}
 }
 
 // openLossBefore returns an earlier open loss that made or moved the goods of l, or nil.
@@ -90,22 +62,22 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
 func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
-	if err := s.checkNotSold(p.Item); err != nil || !slices.Contains(WarningCodes(p), ChangedSince) {
+	if err := s.CheckNotSold(p.Item); err != nil || !slices.Contains(WarningCodes(p), ChangedSince) {
 		return err
 	}
-	current, err := s.newPlan(ctx, Target{Item: p.Item})
+	current, err := s.StartPlan(ctx, Target{Item: p.Item})
 	if err != nil {
 		return err
 	}
 	goods := current.Line
 	var fits bool
-	switch offer, _ := p.body.(*custodyv1.Offer); {
+	switch offer, _ := p.Body().(*custodyv1.Offer); {
 	case offer == nil: // a withdrawal
 		fits = len(goods.View.OpenOffers) > 0
-	case checkPart(goods, offer.Part) != nil:
+	case CheckPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == Out && otherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
+		fits = goods.State == Out && OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
 	case goods.State == Borrowed || goods.State == InRepair:
 		fits = !wire.MovesTitle(offer.Mode)
 	default:
@@ -115,4 +87,17 @@ func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
 		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status)
 	}
 	return nil
+}
+
+// planAnswerAgain accepts and declines the lines of a shipment as the business did before.
+func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*Plan, error) {
+	b, leftOut, err := s.RenewAnswers(ctx, g.lines, g.answers)
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.joinLines(g, b.Plans, leftOut)
+	if err == nil {
+		p.Adopt(&Plan{Warnings: b.Warnings})
+	}
+	return p, err
 }

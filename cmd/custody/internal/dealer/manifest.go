@@ -2,10 +2,12 @@ package dealer
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -102,15 +104,17 @@ func (s *Service) manifestOf(shipment string) (*manifest, error) {
 	return m, nil
 }
 
-// addManifests makes a manifest for each shipment among a request's offers.
-func (s *Service) addManifests(r *request, plans []*Plan) error {
+// Manifests makes a manifest for each shipment among a request's offers.
+func (s *Service) Manifests(signed []Signed) (encoded []json.RawMessage, err error) {
+	var all []*manifest
 	byID := map[string]*manifest{}
-	for i, p := range plans {
-		offer, ok := p.body.(*custodyv1.Offer)
-		if !ok || p.listed == nil {
+	for _, e := range signed {
+		p := e.Plan
+		offer, ok := p.Body().(*custodyv1.Offer)
+		if !ok || listingOf(p) == nil {
 			continue
 		}
-		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, r.Events[i].Event)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Event)
 		if rejection != nil { // the ledger refuses it with the same reason
 			continue
 		}
@@ -118,25 +122,58 @@ func (s *Service) addManifests(r *request, plans []*Plan) error {
 		if byID[id] == nil {
 			sender, err := s.Book.Business()
 			if err != nil {
-				return err
+				return nil, err
 			}
-			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: p.number, Sender: sender}
-			r.Manifests = append(r.Manifests, byID[id])
+			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: listingOf(p).number, Sender: sender}
+			all = append(all, byID[id])
 		}
-		line := *p.listed
+		line := listingOf(p).manifestLine
 		line.Offer, line.Item = event.ID, p.Item
-		for _, o := range r.Events[i].Change.Openings {
+		for _, o := range e.Change.Openings {
 			line.Openings = append(line.Openings, manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value})
 		}
 		byID[id].Lines = append(byID[id].Lines, line)
-		r.Events[i].Shipment = id
-		if p.item != nil {
+		e.Summary.Shipment = id
+		if p.Fetched() != nil {
 			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
-			c := &r.Events[i].Change
+			c := e.Change
 			c.Notes = append(slices.Clip(c.Notes), book.Note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent)})
 		}
 	}
-	return nil
+	for _, m := range all {
+		encoded = append(encoded, json.RawMessage(book.JSONText(m)))
+	}
+	return encoded, nil
+}
+
+// StoreManifest moves a result of Manifests into the book, and queues it for its receiver.
+func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) error {
+	m, err := pendingManifest(encoded)
+	if err == nil {
+		tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
+		book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, signedAt)
+	}
+	return err
+}
+
+func pendingManifest(encoded json.RawMessage) (*manifest, error) {
+	m := &manifest{}
+	if err := json.Unmarshal(encoded, m); err != nil {
+		return nil, fault.New(book.BadBook, "", "the outbox of your private book is damaged: %w", err)
+	}
+	return m, nil
+}
+
+// listing is attached to the plan of an offer: its line of the manifest, and the shipment's number.
+type listing struct {
+	manifestLine
+	number string
+}
+
+// listingOf returns nil for a plan that is in no manifest.
+func listingOf(p *Plan) *listing {
+	l, _ := p.Attachment().(*listing)
+	return l
 }
 
 var hexHash = regexp.MustCompile(`^[0-9a-f]{64}$`)

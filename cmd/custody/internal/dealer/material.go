@@ -2,7 +2,6 @@ package dealer
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -17,6 +16,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// linesBatch bounds the summaries that are in memory at a time.
+const linesBatch = 4_096
 
 // Material is one metal or stone in the business's own goods: a line of a bill, a set stone, or loose goods.
 type Material struct {
@@ -48,9 +50,6 @@ type Material struct {
 	part       *summary.Part // nil until loadParts
 }
 
-// String returns the subject of the part's notes in the book.
-func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
-
 func (m *Material) id() PartPlace { return PartPlace{cmp.Or(m.Part, m.Item), m.Line} }
 
 // loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
@@ -59,7 +58,7 @@ func (s *Service) loadParts(materials []*Material) error {
 	for _, m := range materials {
 		items = append(items, m.Item)
 	}
-	summaries, err := s.summaries(slices.Compact(items)...)
+	summaries, err := s.Summaries(slices.Compact(items)...)
 	if err != nil {
 		return err
 	}
@@ -75,7 +74,7 @@ func (s *Service) loadParts(materials []*Material) error {
 
 // materialsOf is like allMaterials for some items, whoever owns them now, and leaves out their purchases.
 func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
-	lines, err := s.lines(book.WithID(items...))
+	lines, err := s.Lines(book.WithID(items...))
 	if len(lines) == 0 || err != nil {
 		return nil, err
 	}
@@ -83,16 +82,16 @@ func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
 }
 
 func (l *materialLister) list(lines []*Line) ([]*Material, error) {
-	slices.SortFunc(lines, byNumber)
+	slices.SortFunc(lines, ByNumber)
 	if err := l.load(lines); err != nil {
 		return nil, err
 	}
-	for batch := range slices.Chunk(lines, syncBatch) {
+	for batch := range slices.Chunk(lines, linesBatch) {
 		rows := make([]*book.Row, len(batch))
 		for i, line := range batch {
 			rows[i] = &line.Row
 		}
-		summaries, err := l.summariesOf(rows)
+		summaries, err := l.SummariesOf(rows)
 		if err != nil {
 			return nil, err
 		}
@@ -120,7 +119,7 @@ func (l *materialLister) load(lines []*Line) error {
 	l.splits, errs[0] = l.Book.Splits()
 	l.supplierStock, errs[1] = l.Book.Notes(book.SupplierStock)
 	l.said, errs[2] = l.Book.Notes(book.SupplierSaid)
-	l.noted, errs[3] = l.notedConcerns()
+	l.noted, errs[3] = l.NotedConcerns()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}

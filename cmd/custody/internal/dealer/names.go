@@ -15,24 +15,25 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// shortDigits is the least that is shown of an id.
-const shortDigits = 6
+// ShortDigits is the least that is shown of an id.
+const ShortDigits = 6
 
-// namer words one answer, with one reading of the address book and the clock.
-type namer struct {
+// Namer words one answer, with one reading of the address book and the clock.
+type Namer struct {
 	*Service
 	home    func() string                                      // the business's country
 	private func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
-	names   map[ledger.PartyID]string
-	now     time.Time
+	Known   map[ledger.PartyID]string
+	At      time.Time
 
 	locale format.Locale
 }
 
-func (s *Service) namer() namer {
-	n := namer{Service: s, names: s.Contacts(), now: s.Now()}
+// Namer starts the wording of one answer.
+func (s *Service) Namer() Namer {
+	n := Namer{Service: s, Known: s.Contacts(), At: s.Now()}
 	n.home = sync.OnceValue(func() string { return s.ownRecord().Country })
-	n.private = sync.OnceValues(s.notedConcerns)
+	n.private = sync.OnceValues(s.NotedConcerns)
 	if !s.ForPrograms {
 		n.locale = s.Locale()
 	}
@@ -49,10 +50,11 @@ func (s *Service) Contacts() map[ledger.PartyID]string {
 }
 
 // PartyName gives a party's name or, if it has none, as much of its id as has to be typed.
-func (s *Service) PartyName(id ledger.PartyID) string { return s.namer().party(id) }
+func (s *Service) PartyName(id ledger.PartyID) string { return s.Namer().PartyName(id) }
 
-func (n namer) party(id ledger.PartyID) string {
-	name, known := n.names[id]
+// PartyName is like Service.PartyName.
+func (n Namer) PartyName(id ledger.PartyID) string {
+	name, known := n.Known[id]
 	switch {
 	case name != "":
 		return words.OneLine(name)
@@ -62,7 +64,7 @@ func (n namer) party(id ledger.PartyID) string {
 		return id.String()
 	}
 	var others []string
-	for other := range n.names {
+	for other := range n.Known {
 		if other != id && other[0] == id[0] {
 			others = append(others, other.String())
 		}
@@ -73,13 +75,14 @@ func (n namer) party(id ledger.PartyID) string {
 // ItemName gives an item's Label; its id if the book does not have it.
 func (s *Service) ItemName(id ledger.ItemID) string {
 	if rows, _ := s.Book.Rows(book.WithID(id).Brief()); len(rows) > 0 {
-		return s.label(rows[0])
+		return s.RowLabel(rows[0])
 	}
 	private, _ := s.Book.PrivateOf(id)
 	return cmp.Or(words.OneLine(private.Stock), id.String())
 }
 
-func (s *Service) label(row *book.Row) string {
+// RowLabel returns the Line.Label of a row.
+func (s *Service) RowLabel(row *book.Row) string {
 	switch {
 	case row.Stock != "":
 		return words.OneLine(row.Stock)
@@ -99,7 +102,7 @@ func (s *Service) ShortID(id ledger.ItemID) string {
 }
 
 func shorten(id string, others []string) string {
-	length := shortDigits
+	length := ShortDigits
 	for _, other := range others {
 		for length < len(id) && strings.HasPrefix(other, id[:length]) {
 			length++
@@ -113,10 +116,10 @@ var idInText = regexp.MustCompile(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
 
 // Named replaces the ids of items and parties in a text with what the shop calls them.
 func (s *Service) Named(text string) string {
-	n := s.namer()
+	n := s.Namer()
 	return idInText.ReplaceAllStringFunc(text, func(id string) string {
 		if party, err := ledger.ParsePartyID(id); err == nil && id[0] != '-' {
-			return n.party(party)
+			return n.PartyName(party)
 		}
 		if item, err := ledger.ParseItemID(id); err == nil && id[0] != '-' {
 			return s.ItemName(item)
@@ -136,7 +139,7 @@ func (s *Service) PartnersNamed(text string) string {
 }
 
 // when writes a moment of the past: "today at 04:17", "on 3 December 2026".
-func (n namer) when(ms uint64) string {
+func (n Namer) when(ms uint64) string {
 	text, near := n.moment(time.UnixMilli(int64(ms)))
 	if near {
 		return text
@@ -144,7 +147,8 @@ func (n namer) when(ms uint64) string {
 	return "on " + text
 }
 
-func (n namer) deadline(t time.Time) string {
+// Deadline words a time by which something is due.
+func (n Namer) Deadline(t time.Time) string {
 	text, near := n.moment(t)
 	// A day that was typed ends at midnight in UTC, which is the next day further east.
 	if ms := uint64(t.UnixMilli()); !near && telling.Date(ms) != telling.Date(ms+1) {
@@ -153,10 +157,10 @@ func (n namer) deadline(t time.Time) string {
 	return text
 }
 
-func (n namer) moment(t time.Time) (text string, near bool) {
-	t = t.In(n.now.Location())
+func (n Namer) moment(t time.Time) (text string, near bool) {
+	t = t.In(n.At.Location())
 	for i, day := range []string{"yesterday", "today", "tomorrow"} {
-		if other := n.now.AddDate(0, 0, i-1); other.Year() == t.Year() && other.YearDay() == t.YearDay() {
+		if other := n.At.AddDate(0, 0, i-1); other.Year() == t.Year() && other.YearDay() == t.YearDay() {
 			return day + " at " + n.locale.Clock(t), true
 		}
 	}

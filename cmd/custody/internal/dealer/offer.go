@@ -47,34 +47,33 @@ func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, er
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.checkNotSold(t.Item), s.namer().offer(ctx, p, o)); err != nil {
+	if err := cmp.Or(s.CheckNotSold(t.Item), s.offer(ctx, s.Namer(), p, o)); err != nil {
 		return nil, err
 	}
-	if p.item != nil {
+	if p.Fetched() != nil {
 		if _, err := s.listContents(ctx, []*Plan{p}, nil); err != nil {
 			return nil, err
 		}
 		photo, _, _ := s.Book.Picture(t.Item) // the goods can go without it
-		p.listed.Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
+		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
 		return p, nil
 	}
-	if err := s.checkTrade(ctx, p); err != nil {
+	if err := s.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	return s.findDuplicates(ctx, p)
+	return s.FindDuplicates(ctx, p)
 }
 
 // offer makes p an offer. It asks a node only to explain an obstacle.
-func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
-	s := n.Service
-	if o.To = cmp.Or(o.To, otherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
-		if s.expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
+func (s *Service) offer(ctx context.Context, n Namer, p *Plan, o Sending) (err error) {
+	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
+		if s.Expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
 			return p.Obstacle
 		}
 		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
@@ -83,8 +82,8 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 		return err
 	}
 	if o.ExpiresAt.IsZero() {
-		o.ExpiresAt = n.now.Add(answerWithin)
-		if term := o.Until.Sub(n.now); term > 0 && term <= answerWithin {
+		o.ExpiresAt = n.At.Add(answerWithin)
+		if term := o.Until.Sub(n.At); term > 0 && term <= answerWithin {
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
@@ -92,44 +91,45 @@ func (n namer) offer(ctx context.Context, p *Plan, o Sending) (err error) {
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
 	}
-	p.say("Send", "Sent", "to", n.party(o.To), n.terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price.String())))
-	p.Text += " The answer is due by " + n.deadline(o.ExpiresAt) + "."
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price.String())))
+	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
-	p.private[custodyv1.PrivateField_PRIVATE_FIELD_PRICE] = o.Price.String()
-	p.body = offerOf(p.ref, o.OfferTerms)
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, o.Price.String())
+	p.SetBody(offerOf(p.Ref(), o.OfferTerms))
 	if o.Part != nil {
-		p.change.Label.Price = unitPrice(p.Line)
-		if rate := p.change.Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
-			p.note("Your asking price becomes " + rate.String() + ".")
+		p.Change().Label.Price = unitPrice(p.Line)
+		if rate := p.Change().Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
+			p.Note("Your asking price becomes " + rate.String() + ".")
 		}
 	}
 	if wire.MovesTitle(o.Mode) {
-		p.change.Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
+		p.Change().Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
-	p.Obstacle = cmp.Or(n.checkTerm(o, p.Line), checkPart(p.Line, o.Part))
-	s.expect(ctx, p, ledger.NotHolder, Gone)
+	p.Obstacle = cmp.Or(checkTerm(n, o, p.Line), CheckPart(p.Line, o.Part))
+	s.Expect(ctx, p, ledger.NotHolder, Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
-		s.expect(ctx, p, ledger.NotOwner, InRepair)
+		s.Expect(ctx, p, ledger.NotOwner, InRepair)
 	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
 		if o.To == s.Book.Party {
 			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
-			p.Obstacle = newRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, NotOnMemo, what)
+			p.Obstacle = NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, NotOnMemo, what)
 		}
 		if o.Price.IsZero() {
 			p.Text += " Your book has no price for this sale."
 		}
 	}
-	p.number, p.listed = shortText(o.Invoice, numberBytesMax), &manifestLine{}
-	_, p.listed.Total = linePrice(o.Price, o.Part, &p.Line.Row)
+	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}
+	p.Attach(listed)
+	_, listed.Total = linePrice(o.Price, o.Part, &p.Line.Row)
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
-		s.expect(ctx, p, ledger.OwnGoods, InStock, Out)
+		s.Expect(ctx, p, ledger.OwnGoods, InStock, Out)
 	} else {
-		p.listed.Name, p.listed.Photo = shortText(p.Line.Name, textBytesMax), p.Line.HasPicture
+		listed.Name, listed.Photo = shortText(p.Line.Name, textBytesMax), p.Line.HasPicture
 	}
-	p.listed.Stock = shortText(p.Line.Stock, numberBytesMax)
+	listed.Stock = shortText(p.Line.Stock, numberBytesMax)
 	return nil
 }
 
@@ -145,17 +145,17 @@ func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer 
 }
 
 // checkTerm tells apart what the ledger refuses under one reason.
-func (n namer) checkTerm(o Sending, l *Line) error {
+func checkTerm(n Namer, o Sending, l *Line) error {
 	refusal := func(what string, field string, code fault.Code) error {
 		return &Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, fault.New(code, field, "%s", what)}
 	}
-	switch ends := "The goods would be due back by " + n.deadline(o.Until); {
+	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
 		return refusal("Only memo goods may be given on.", "may-memo-on", NotAMemo)
 	case o.Until.IsZero():
-	case o.Until.Before(n.now):
+	case o.Until.Before(n.At):
 		return refusal(ends+", which is in the past.", "until", DueTooEarly)
-	case o.Until.Sub(n.now) > ledger.MemoTermMax:
+	case o.Until.Sub(n.At) > ledger.MemoTermMax:
 		return refusal(ends+", more than five years from now.", "until", DueTooLate)
 	case o.Until.Before(o.ExpiresAt):
 		return refusal(ends+", before the time for an answer is over.", "expires", AnswerTooLate)
@@ -165,8 +165,8 @@ func (n namer) checkTerm(o Sending, l *Line) error {
 	return nil
 }
 
-// otherSide gives the receiver where a mode leaves no choice.
-func otherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
+// OtherSide gives the receiver where a mode leaves no choice.
+func OtherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 	switch mode {
 	case custodyv1.Mode_MODE_RETURN:
 		if view.GetTitle().GetManagingOwner().GetOutside() != nil { // a customer's piece goes back to the shop
@@ -177,4 +177,17 @@ func otherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 		return wire.PartyID(view.GetCustody().GetParty())
 	}
 	return ledger.PartyID{}
+}
+
+// unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
+// For any other price it returns none.
+func unitPrice(l *Line) money.Price {
+	switch m := l.View.GetMatter(); {
+	case l.Micrograms > 0:
+		return l.Price.Rate(money.PerCarat, l.Micrograms)
+	case m.GetCount() > 1 && (wire.IsAlike(m) || m.Micrograms == 0):
+		return l.Price.Rate(money.Each, uint64(m.Count))
+	default:
+		return l.Price.Rate(money.PerGram, m.GetMicrograms())
+	}
 }

@@ -29,15 +29,15 @@ func (s *Service) completePortion(ctx context.Context, p *Plan, field string, pa
 	case m.GetMicrograms() != 0:
 		return &custodyv1.Portion{Micrograms: m.Micrograms / uint64(m.Count) * uint64(min(part.Count, m.Count)), Count: part.Count}, nil
 	}
-	return part, s.needRules(ctx, ledger.RulesVersion3, "a part without a weight")
+	return part, s.NeedRules(ctx, ledger.RulesVersion3, "a part without a weight")
 }
 
 func isDivisible(m *custodyv1.MatterView) bool {
 	return m.Form == custodyv1.Form_FORM_COUNTED_PARCEL || m.Form == custodyv1.Form_FORM_BULK || wire.IsAlike(m)
 }
 
-// checkPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
-func checkPart(l *Line, part *custodyv1.Portion) error {
+// CheckPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
+func CheckPart(l *Line, part *custodyv1.Portion) error {
 	m := l.View.GetMatter()
 	if part == nil || m.GetForm() == 0 {
 		return nil

@@ -164,7 +164,7 @@ func (o *Orders) Summary() string {
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
 func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
-	options.Country = s.ownCountry()
+	options.Country = s.OwnCountry()
 	file, err := orderfile.Read(content, options)
 	if err != nil {
 		return nil, err
@@ -207,7 +207,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 	if s.DryRun {
 		return nil
 	}
-	if err := s.writeNotes(o.notes...); err != nil {
+	if err := s.WriteNotes(o.notes...); err != nil {
 		return err
 	}
 	defer s.BackUp(ctx)
@@ -241,7 +241,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			}
 			l.Items = append(l.Items, result.Item.String())
 			for _, text := range result.Notes {
-				if strings.Contains(text, form8300) {
+				if strings.Contains(text, Form8300) {
 					reminder = text
 				}
 			}
@@ -270,7 +270,7 @@ type orderStep struct {
 func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*Result, error) {
 	done, err := s.Execute(ctx, l.operation(ctx, s, step))
 	if err == nil {
-		err = s.syncLedger(ctx) // the next part's number depends on it
+		err = s.SyncLedger(ctx) // the next part's number depends on it
 	}
 	if err != nil {
 		return nil, err
@@ -283,7 +283,7 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item with the old number
 		step.lot.item = ledger.ItemID{}
-		rest, err := s.lines(book.WithStock(step.lot.stock))
+		rest, err := s.Lines(book.WithStock(step.lot.stock))
 		if at := slices.IndexFunc(rest, func(l *Line) bool { return l.State == InStock && l.Stock == step.lot.stock }); at >= 0 {
 			step.lot.item = rest[at].ID
 		}
@@ -309,7 +309,7 @@ func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*P
 	if err != nil {
 		return nil, err
 	}
-	return b.Plans[0], op.approve(s, b)
+	return b.Plans[0], op.Approve(s, b)
 }
 
 func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Plan, err error) {
@@ -327,7 +327,7 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Pl
 	if p.Concerns != nil {
 		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
-	p.change.Notes = append(p.change.Notes, step.record.note())
+	p.Change().Notes = append(p.Change().Notes, step.record.note())
 	return p, nil
 }
 
@@ -357,7 +357,7 @@ var refusals = map[summary.Code]ledger.Reason{
 
 // blocked returns the refusal to expect for a sale or return.
 func blocked(p *Plan) error {
-	_, sells := p.body.(*custodyv1.Release)
+	_, sells := p.Body().(*custodyv1.Release)
 	view := proto.CloneOf(p.Line.View)
 	if view != nil {
 		view.News = nil // it covers set stones, and the rules do not look at those
@@ -369,7 +369,7 @@ func blocked(p *Plan) error {
 			text += "; if it has turned up, report it found and import the file again"
 		}
 		if reason := refusals[c.Code]; missing || sells && reason != "" {
-			return newRefusal(&client.Refused{Reason: reason, Message: text}, ItemBlocked, p.Line.Title()+" is "+text)
+			return NewRefusal(&client.Refused{Reason: reason, Message: text}, ItemBlocked, p.Line.Title()+" is "+text)
 		}
 	}
 	return nil
@@ -399,12 +399,12 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		}
 	}
 	p, err := s.PlanSale(ctx, Target{Item: step.lot.item}, sale)
-	if err != nil || p.item == nil {
+	if err != nil || p.Fetched() == nil {
 		return p, err
 	}
 	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
 	sales, err := s.Book.TradesOf(p.Item, book.CustomerSales)
-	for _, e := range p.item.history {
+	for _, e := range p.Fetched().History {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())

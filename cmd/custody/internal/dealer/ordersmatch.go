@@ -189,8 +189,8 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	if len(sold) > 0 {
 		selection = selection.Or(book.WithID(sold...))
 	}
-	lines, err := m.lines(selection)
-	slices.SortFunc(lines, byNumber)
+	lines, err := m.Lines(selection)
+	slices.SortFunc(lines, ByNumber)
 	for _, l := range lines {
 		if l.Stock != sku && !slices.Contains(sold, l.ID) {
 			if !st.known {
@@ -221,7 +221,7 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 			})
 		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: nameKey(t.Name), day: format.ISODay(t.At), count: count,
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: NameKey(t.Name), day: format.ISODay(t.At), count: count,
 			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
@@ -336,7 +336,7 @@ func (st *skuState) matchSale(l *OrderLine) {
 	reversed, _ := st.imported(orderfile.Reversed, l)
 	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
 	mayBeThis := func(s *orderSale) bool {
-		customer := nameKey(l.from.Customer)
+		customer := NameKey(l.from.Customer)
 		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
 			(customer == "" || s.customer == "" || s.customer == customer)
 	}
@@ -384,7 +384,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 			if l.Quantity > singlesMax {
 				count = min(left, l.Quantity-before)
 			}
-			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: nameKey(l.from.Customer), day: l.Day, count: count, planned: true}
+			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
 			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
 			steps = append(steps, orderStep{record, lot, sale})
 			left, before = left-count, before+count
@@ -397,7 +397,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Return, l)
 	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
-	if customer := nameKey(l.from.Customer); sales == nil {
+	if customer := NameKey(l.from.Customer); sales == nil {
 		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
 		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
 			sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer == "" || s.customer == "" })

@@ -266,11 +266,11 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 func (l *OrderLine) commitPayments(ctx context.Context, s *Service) error {
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
-		_, err := s.changePayments(ctx, r, func(r PaymentRequest, sales []book.Trade) (*Result, error) {
+		_, err := s.ChangePayments(ctx, r, func(r PaymentRequest, sales []book.Trade) (*Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
-			reminders[format.ISODay(r.At)] = cmp.Or(s.cashReminder(paid), reminders[format.ISODay(r.At)])
-			return s.pay(r, sales)
+			reminders[format.ISODay(r.At)] = cmp.Or(s.CashReminder(paid), reminders[format.ISODay(r.At)])
+			return s.AddPayment(r, sales)
 		})
 		if err != nil && !concernsOneLine(err) {
 			return err

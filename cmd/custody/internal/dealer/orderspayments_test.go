@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"fmt"
@@ -6,14 +6,16 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
 func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
-	must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	// An export is a status and payments, each as day/amount/means. The price is 12,000.
 	for i, c := range []struct {
 		first, second string
@@ -35,25 +37,25 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 		{"CLOSED 1/12000/Card", "CLOSED 1/12000/Card 1/-12000/Card", 12000, true},
 	} {
 		sku := fmt.Sprint("L", i)
-		item := s.stone(sku).Item
-		plan := func(export string) *Orders {
+		item := s.Stone(sku).Item
+		plan := func(export string) *dealer.Orders {
 			fields := strings.Fields(export)
 			file := "Receipt Number,Line Type,Status,Sku,Quantity,Subtotal,Date,Paid,Details\n" +
 				fmt.Sprintf("%s,Sale,%s,,1,12000,2020-03-01,,\n%[1]s,Sale Line,,%[1]s,1,12000,2020-03-01,,\n", sku, fields[0])
 			for _, payment := range fields[1:] {
 				file += sku + ",Payment,,,,,2020-03-0" + strings.ReplaceAll(payment, "/", ",") + "\n"
 			}
-			return s.planOrders(file)
+			return planOrders(s, file)
 		}
-		must(0, s.CommitOrders(t.Context(), plan(c.first)))
+		Must(0, s.CommitOrders(t.Context(), plan(c.first)))
 		second := plan(c.second)
 		stale := plan(c.second)
-		must(0, s.CommitOrders(t.Context(), second))
-		for _, again := range []*Orders{stale, plan(c.first), plan(c.second)} {
-			must(0, s.CommitOrders(t.Context(), again))
+		Must(0, s.CommitOrders(t.Context(), second))
+		for _, again := range []*dealer.Orders{stale, plan(c.first), plan(c.second)} {
+			Must(0, s.CommitOrders(t.Context(), again))
 		}
 		booked := money.Sum{}
-		for _, sale := range must(s.Book.TradesOf(item, book.Sales)) {
+		for _, sale := range Must(s.Book.TradesOf(item, book.Sales)) {
 			for _, p := range sale.Payments {
 				booked.Add(p.Amount)
 			}
@@ -62,13 +64,13 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 			t.Errorf("%+v: booked %v; %s", c, booked, second.Lines[0].Status())
 		}
 	}
-	s.stone("A")
+	s.Stone("A")
 	for _, file := range []string{
 		shopifyHeader + "#4,partially_paid,USD,10,DAY,1,10,A,fulfilled,,0\n",
 		shopifyHeader + "#8,partially_paid,USD,10,DAY,1,10,A,pending,,0\n",
 		"Date,Item,Qty,SKU,Net Sales,Transaction ID,Event Type\nDAY,Custom Amount,-1.0,,-$900.00,T2,Refund\n",
 		"Order Number,Date,SKU,Quantity,Quantity (- Refund),Item Cost,Order Refund Amount\n1,DAY,A,1,1,10,3\n",
 	} {
-		wantEqual(t, "lines to check in "+file, len(s.planOrders(file).Select(true)), 1)
+		WantEqual(t, "lines to check in "+file, len(planOrders(s, file).Select(true)), 1)
 	}
 }

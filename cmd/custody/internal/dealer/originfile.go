@@ -52,5 +52,5 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 	if notes == nil || s.Mail.CheckWrite() != nil {
 		return file, nil
 	}
-	return file, s.writeNotes(notes...)
+	return file, s.WriteNotes(notes...)
 }

@@ -115,7 +115,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 			continue
 		}
 		if found.Concerns.Has(summary.NotChecked) { // the node may know more than the record proves
-			found.Concerns = found.Concerns.With(l.Concerns.Filter(isChecked)...)
+			found.Concerns = found.Concerns.With(l.Concerns.Filter(IsChecked)...)
 		}
 		p := newProductOrigin(l, found)
 		if len(p.Warnings) > 0 {

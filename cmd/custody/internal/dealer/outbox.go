@@ -25,8 +25,8 @@ type request struct {
 	SignedAt time.Time       `json:"signed_at"`
 	Events   []signedPlan    `json:"events"`
 	Locks    []ledger.ItemID `json:"locks"`
-	// Manifests go into the book, and then to their receivers, once the events are recorded.
-	Manifests []*manifest `json:"manifests,omitzero"`
+	// Enclosures come from Hooks.Enclose. Their JSON name is that of the released outbox.
+	Enclosures []json.RawMessage `json:"manifests,omitzero"`
 
 	stored bool // it is in the outbox
 }
@@ -34,7 +34,7 @@ type request struct {
 type signedPlan struct {
 	Summary
 	Event  ledger.SignedEvent `json:"event"`
-	Change change             `json:"change"`
+	Change Change             `json:"change"`
 	// Auxiliary marks an event that only prepares the next one. It has no Result.
 	Auxiliary bool `json:"auxiliary,omitzero"`
 }
@@ -73,7 +73,7 @@ func (s *Service) pending() ([]*request, error) {
 // send sends a request for the first time.
 func (s *Service) send(ctx context.Context, r *request, waitFinal bool) ([]*Result, error) {
 	receipts, proofs, err := s.append(ctx, r, waitFinal)
-	s.step("sent")
+	s.Step("sent")
 	if err == nil {
 		return s.settle(r, receipts, proofs), nil
 	}
@@ -175,15 +175,16 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 			tx.Journal(book.Loss{Event: receipts[i].Event, Item: e.Item, Entry: receipts[i].Index, At: r.SignedAt, Title: e.Title, Signed: e.Event.Event})
 			s.keepSigned(tx, e, receipts[i])
 		}
-		for _, m := range r.Manifests {
-			tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
-			book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, r.SignedAt)
+		for _, enclosure := range r.Enclosures {
+			if err := s.hooks.StoreEnclosure(tx, enclosure, r.SignedAt); err != nil {
+				return err
+			}
 		}
-		return r.Key.store(tx, r.id(), results)
+		return r.Key.Store(tx, r.id(), results)
 	})
 	s.written.Add(int64(len(r.Events)))
-	s.step("settled")
-	_ = s.fillAccepted() // the next Sync retries
+	s.Step("settled")
+	_ = s.hooks.AfterRecord() // the next Sync retries
 	return results
 }
 
@@ -200,7 +201,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 	if accept, ok := event.Body.(*custodyv1.Accept); ok {
 		offers[ledger.EventID(accept.Offer)] = &custodyv1.Offer{Part: e.Change.OfferedPart}
 	}
-	s.keepShipped(tx, event, receipt.Index, receipt.RecordedAt, offers)
+	s.hooks.CopyEvent(tx, event, receipt.Index, receipt.RecordedAt, offers)
 }
 
 // drop removes a failed request. With a late refusal it leaves a notice for the inbox.
@@ -218,9 +219,9 @@ func (s *Service) drop(r *request, late *client.Refused) error {
 	})
 }
 
-// flush sends the pending requests again, unless another caller is sending. Of the errors of
+// Flush sends the pending requests again, unless another caller is sending. Of the errors of
 // sending it returns only that no node answers, which spares the caller a second timeout.
-func (s *Service) flush(ctx context.Context) error {
+func (s *Service) Flush(ctx context.Context) error {
 	if encoded, err := s.Book.Outbox(); len(encoded) == 0 {
 		return err
 	}
@@ -268,7 +269,7 @@ func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
 const failureShown = 14 * 24 * time.Hour
 
 // Unsettled describes the requests that are pending, or were refused after their sender had
-// stopped waiting, and adds the RulingNotices and ShipmentNotices. It asks no node.
+// stopped waiting, and adds the RulingNotices and those of the features. It asks no node.
 func (s *Service) Unsettled() ([]string, error) {
 	notices, failuresErr := s.Book.Failures(s.Now().Add(-failureShown))
 	requests, err := s.pending()
@@ -277,7 +278,24 @@ func (s *Service) Unsettled() ([]string, error) {
 			notices = append(notices, "Not confirmed yet: "+e.Title+". It is sent again by itself; do not enter it a second time.")
 		}
 	}
-	shipments, shipmentsErr := s.ShipmentNotices()
+	others, othersErr := s.hooks.Notices()
 	rulings, rulingsErr := s.RulingNotices()
-	return slices.Concat(notices, rulings, shipments), cmp.Or(failuresErr, err, rulingsErr, shipmentsErr)
+	return slices.Concat(notices, rulings, others), cmp.Or(failuresErr, err, rulingsErr, othersErr)
+}
+
+// PendingRequest describes a request whose outcome is unknown.
+type PendingRequest struct {
+	Event      ledger.EventID // its first
+	Title      string
+	Locks      []ledger.ItemID
+	Enclosures []json.RawMessage // see Hooks.Enclose
+}
+
+// PendingRequests lists the outbox.
+func (s *Service) PendingRequests() (all []PendingRequest, err error) {
+	requests, err := s.pending()
+	for _, r := range requests {
+		all = append(all, PendingRequest{r.id(), r.Events[0].Title, r.Locks, r.Enclosures})
+	}
+	return all, err
 }

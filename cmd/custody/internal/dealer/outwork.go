@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -15,38 +14,16 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// outwork says who has goods outside the ledger, and until when. The book stores it as JSON, by item.
-type outwork struct {
-	With string    `json:"with"`
-	Due  time.Time `json:"due,omitzero"`
-}
-
-const outworkNote book.Kind = "outwork"
-
-func (o outwork) note(item ledger.ItemID) book.Note {
-	return book.Note{Kind: outworkNote, Subject: item.String(), Value: book.JSONText(o)}
-}
-
-// addOutwork names the non-member who has a line's goods, and sets their due date.
-func (n namer) addOutwork(l *Line) (with string) {
-	var o outwork
-	if found, _ := n.Book.DecodeNote(outworkNote, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
-		return "a non-member"
-	}
-	if !o.Due.IsZero() {
-		l.Due, l.Late = o.Due, o.Due.Before(n.now)
-	}
-	return words.OneLine(o.With)
-}
-
 // PlanOutwork plans giving an item, and others with it, to a setter or workshop that is no member.
 func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemID, to Sale) (*Plan, error) {
-	p, names, err := planEach(t, with, func(t Target) (*Plan, error) {
+	plans, names, err := planEach(t, with, func(t Target) (*Plan, error) {
 		return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
 	})
 	if err != nil {
 		return nil, err
 	}
+	p := plans[0]
+	p.Then(plans[1:]...)
 	what := names + " to " + words.OneLine(to.Customer)
 	if !to.Due.IsZero() {
 		what += " until " + s.Locale().Day(to.Due.UTC())
@@ -58,39 +35,46 @@ func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemI
 }
 
 // planEach returns the plan of the target, followed by those of the other items, and the names of all.
-func planEach(t Target, others []ledger.ItemID, plan func(Target) (*Plan, error)) (first *Plan, names string, err error) {
-	if first, err = plan(t); err != nil {
+// The first plan has the obstacle and the warnings of all.
+func planEach(t Target, others []ledger.ItemID, plan func(Target) (*Plan, error)) (plans []*Plan, names string, err error) {
+	first, err := plan(t)
+	if err != nil {
 		return nil, "", err
 	}
+	plans = []*Plan{first}
 	titles := []string{first.Line.Title()}
 	for _, item := range others {
-		if item == t.Item || slices.ContainsFunc(first.then, func(p *Plan) bool { return p.Item == item }) {
+		if item == t.Item || slices.ContainsFunc(plans, func(p *Plan) bool { return p.Item == item }) {
 			continue
 		}
 		p, err := plan(Target{Item: item})
 		if err != nil {
 			return nil, "", err
 		}
-		first.adopt(p)
-		first.then = append(first.then, p)
+		first.Adopt(p)
+		plans = append(plans, p)
 		titles = append(titles, p.Line.Title())
 	}
-	return first, telling.List(titles, "and"), nil
+	return plans, telling.List(titles, "and"), nil
 }
 
 // planMadeOutside plans taking goods back as the one piece that a non-member has made of them.
 func (s *Service) planMadeOutside(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
-	back, names, err := planEach(t, in.With, func(t Target) (*Plan, error) {
+	steps, names, err := planEach(t, in.With, func(t Target) (*Plan, error) {
 		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
-		if err == nil && s.soldToCustomer(p.Line.View) {
+		if err == nil && s.SoldToCustomer(p.Line.View) {
 			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Line.Title())
 		}
 		return p, err
 	})
-	if err != nil || back.Obstacle != nil {
-		return back, err
+	if err != nil {
+		return nil, err
 	}
-	steps := append([]*Plan{back}, back.then...)
+	back := steps[0]
+	if back.Obstacle != nil {
+		back.Then(steps[1:]...)
+		return back, nil
+	}
 	work := Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
 	for _, step := range steps {
 		work.Items = append(work.Items, step.Item)
@@ -99,24 +83,24 @@ func (s *Service) planMadeOutside(ctx context.Context, t Target, in TakingIn) (*
 	if err != nil {
 		return nil, err
 	}
-	p.before = steps
-	p.adopt(back)
-	p.warn(irreversible)
+	p.First(steps...)
+	p.Adopt(back)
+	p.Warn(ForGood)
 	what := names + " back as one piece" + words.After(", with ", telling.List(in.Add, "and"))
 	p.Question = "Take " + what + "?"
 	p.Text = "Took " + what + "."
 	if in.Mass == nil {
 		return p, nil
 	}
-	body := p.body.(*custodyv1.Transform)
+	body := p.Body().(*custodyv1.Transform)
 	if body.Outputs[0].Mass == nil { // a part is not weighed, so there is nothing to compare with
 		body.Outputs[0].Mass = in.Mass
 		return p, nil
 	}
 	made := &custodyv1.ItemView{Matter: &custodyv1.MatterView{Micrograms: body.Outputs[0].Mass.Micrograms, Bill: body.Additions}}
-	piece := weighedPiece{view: made, children: p.inputs, name: cmp.Or(words.OneLine(in.Stock), "The piece")}
+	piece := weighedPiece{view: made, children: p.Inputs(), name: cmp.Or(words.OneLine(in.Stock), "The piece")}
 	if piece.fitsScales(in.Mass) {
-		p.then = []*Plan{p.step(&custodyv1.Reweigh{Item: &custodyv1.ItemRef{}, Mass: in.Mass}, ledger.ItemID{})}
+		p.Then(p.Step(&custodyv1.Reweigh{Item: &custodyv1.ItemRef{}, Mass: in.Mass}, ledger.ItemID{}))
 		return p, nil
 	}
 	return p, s.addLoss(ctx, p, piece, in)

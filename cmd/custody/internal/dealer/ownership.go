@@ -22,11 +22,11 @@ type Stake struct {
 
 // PlanStakes plans who owns how much of an item; the managing owner comes first. All old and new owners sign.
 func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	body := &custodyv1.Share{Item: p.ref}
+	body := &custodyv1.Share{Item: p.Ref()}
 	var signers []ledger.PartyID
 	for _, stake := range stakes {
 		body.Owners = append(body.Owners, &custodyv1.TitlePart{Party: stake.Owner[:], Parts: stake.Parts})
@@ -42,15 +42,15 @@ func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Pl
 		signers = append(signers, wire.PartyID(owner))
 	}
 	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.Book.Party })
-	p.say("Change the owners of", "Changed the owners of")
-	p.body = body
-	p.cosigners = &cosigners{ledger.ScopeReceive | ledger.ScopePassTitle, others}
+	p.Say("Change the owners of", "Changed the owners of")
+	p.SetBody(body)
+	p.Cosign(ledger.ScopeReceive|ledger.ScopePassTitle, others...)
 	return p, nil
 }
 
 // PlanReclaim plans taking back the custody of overdue goods. An association of the holder countersigns.
 func (s *Service) PlanReclaim(ctx context.Context, t Target, association ledger.PartyID) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (s *Service) PlanReclaim(ctx context.Context, t Target, association ledger.
 	if len(holder) == 0 {
 		return nil, fault.New(ItemOutside, "", "the item is outside the ledger")
 	}
-	p.say("Reclaim", "Reclaimed", "from", s.PartyName(wire.PartyID(holder)))
-	p.body = &custodyv1.Reclaim{Item: p.ref, From: holder, Association: p.cosignWith(association)}
+	p.Say("Reclaim", "Reclaimed", "from", s.PartyName(wire.PartyID(holder)))
+	p.SetBody(&custodyv1.Reclaim{Item: p.Ref(), From: holder, Association: p.CosignWith(association)})
 	return p, nil
 }

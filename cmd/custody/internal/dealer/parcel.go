@@ -1,11 +1,12 @@
 package dealer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"strconv"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,12 +19,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
-)
-
-// The outputs of the split that takes a part out of a parcel.
-const (
-	keptOutput = iota
-	takenOutput
 )
 
 // ParseTake reads how much to take out of a parcel: a count such as 12, a weight such as 5g, or both, as in 0.24ct/12.
@@ -42,18 +37,19 @@ func ParseTake(text string) (*custodyv1.Portion, error) {
 // In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
 // The label is for the part; by default its number is the parcel's with .1, .2 and so on.
 func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
-	p, err := s.planTake(ctx, item, part, label)
+	p, err := s.PlanSplit(ctx, item, part, label)
 	if err != nil {
 		return nil, err
 	}
-	return p, s.checkGoods(ctx, p)
+	return p, s.CheckGoods(ctx, p)
 }
 
-func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
+// PlanSplit is PlanTake without the check of the goods, for a split that precedes another event.
+func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
 	if err := s.CheckLabel(ledger.ItemID{}, label); err != nil {
 		return nil, err
 	}
-	p, err := s.newPlan(ctx, Target{Item: item})
+	p, err := s.StartPlan(ctx, Target{Item: item})
 	if err != nil {
 		return nil, err
 	}
@@ -72,8 +68,8 @@ func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custod
 		}
 	}
 	kept, taken := whole, whole
-	kept.Price = priceOfPart(whole.Price, outputs[keptOutput], p.Line.View.Matter)
-	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[takenOutput], p.Line.View.Matter))
+	kept.Price = priceOfPart(whole.Price, outputs[KeptOutput], p.Line.View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[TakenOutput], p.Line.View.Matter))
 	taken.Name = cmp.Or(label.Name, whole.Name)
 	if len(label.Details) > 0 {
 		taken.Details = label.Details
@@ -82,22 +78,24 @@ func (s *Service) planTake(ctx context.Context, item ledger.ItemID, part *custod
 		taken.Picture = label.Picture
 	}
 	if taken.Stock = label.Stock; taken.Stock == "" {
-		if taken.Stock, err = s.partNumber(whole.Stock); err != nil {
+		if taken.Stock, err = s.PartNumber(whole.Stock); err != nil {
 			return nil, err
 		}
 	}
-	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.ref}, Outputs: outputs}
-	p.body, p.inputs, p.Outputs = body, []*custodyv1.ItemView{p.Line.View}, len(outputs)
-	p.change = change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
-	p.say("Take "+describePart(outputs[takenOutput])+" out of", "Took "+describePart(outputs[takenOutput])+" out of")
+	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.Ref()}, Outputs: outputs}
+	p.SetBody(body)
+	p.SetInputs(p.Line.View)
+	p.Outputs = len(outputs)
+	*p.Change() = Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.Say("Take "+describePart(outputs[TakenOutput])+" out of", "Took "+describePart(outputs[TakenOutput])+" out of")
 	if taken.Stock != "" {
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
-	p.Text += " Left: " + describePart(outputs[keptOutput]) + "."
-	if m := p.Line.View.Matter; outputs[takenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
-		p.note("The weight is worked out from the average stone, and recorded as calculated.")
+	p.Text += " Left: " + describePart(outputs[KeptOutput]) + "."
+	if m := p.Line.View.Matter; outputs[TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
+		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
-	return p, s.fitRules(ctx, body)
+	return p, s.FitRules(ctx, body)
 }
 
 func describePart(o *custodyv1.Output) string {
@@ -145,7 +143,7 @@ func parted(l *Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
 	for i, c := range taken.Composition {
 		kept.Composition = append(kept.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms})
 	}
-	return []*custodyv1.Output{keptOutput: kept, takenOutput: taken}, nil
+	return []*custodyv1.Output{KeptOutput: kept, TakenOutput: taken}, nil
 }
 
 // outputLike returns goods like those of a line, in another quantity.
@@ -182,19 +180,6 @@ func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.Mat
 	return price.Share(part.Mass.GetMicrograms(), whole.Micrograms)
 }
 
-// unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
-// For any other price it returns none.
-func unitPrice(l *Line) money.Price {
-	switch m := l.View.GetMatter(); {
-	case l.Micrograms > 0:
-		return l.Price.Rate(money.PerCarat, l.Micrograms)
-	case m.GetCount() > 1 && (wire.IsAlike(m) || m.Micrograms == 0):
-		return l.Price.Rate(money.Each, uint64(m.Count))
-	default:
-		return l.Price.Rate(money.PerGram, m.GetMicrograms())
-	}
-}
-
 func (s *Service) labelOf(item ledger.ItemID) (Label, error) {
 	private, err := s.Book.PrivateOf(item)
 	if err != nil {
@@ -210,8 +195,8 @@ func (s *Service) labelOf(item ledger.ItemID) (Label, error) {
 	return l, err
 }
 
-// partNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
-func (s *Service) partNumber(stock string) (string, error) {
+// PartNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
+func (s *Service) PartNumber(stock string) (string, error) {
 	if stock == "" {
 		return "", nil
 	}
@@ -221,39 +206,6 @@ func (s *Service) partNumber(stock string) (string, error) {
 			return next, err
 		}
 	}
-}
-
-// passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
-func (s *Service) passGrades(p *Plan) error {
-	discreet, err := s.IsDiscreet(p.Item)
-	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
-		p.change.Sealed = grades
-	} else {
-		p.change.Grades = grades
-	}
-	return err
-}
-
-// after returns the plan with the part that a signed split has taken out, in place of the whole.
-func (p *Plan) after(whole ledger.ItemID, split ledger.EventID) *Plan {
-	next, part := *p, ledger.NewItemID(split, takenOutput)
-	if p.Item == whole {
-		next.Item = part
-	}
-	next.body = proto.Clone(p.body)
-	var refs []*custodyv1.ItemRef
-	switch body := next.body.(type) {
-	case *custodyv1.Release:
-		refs = append(refs, body.Item)
-	case *custodyv1.Transform:
-		refs = body.Inputs
-	}
-	for _, ref := range refs {
-		if bytes.Equal(ref.Item, whole[:]) {
-			ref.Item, ref.Prev = part[:], split[:]
-		}
-	}
-	return &next
 }
 
 // CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
@@ -285,4 +237,16 @@ func (s *Service) CostShare(l *Line) (string, error) {
 		return "", nil
 	}
 	return purchase.Price.Share(now, whole).String(), nil
+}
+
+// ParseCount reads a number of pieces. Empty text is 0, which stands for all.
+func ParseCount(text string) (uint32, error) {
+	if text == "" {
+		return 0, nil
+	}
+	count, err := strconv.ParseUint(text, 10, 32)
+	if err != nil || count == 0 {
+		return 0, errors.New("expected a number of pieces, such as 1")
+	}
+	return uint32(count), nil
 }

@@ -93,7 +93,7 @@ func sumOf(payments []book.Payment) (sum money.Sum) {
 	return sum
 }
 
-func (s *Service) addPayment(sale *book.Trade, p book.Payment) (err error) {
+func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
 		return err
 	}
@@ -134,38 +134,31 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 			return nil, err
 		}
 	}
-	result, err := s.changePayments(ctx, r, s.pay)
+	result, err := s.ChangePayments(ctx, r, s.AddPayment)
 	if fault.CodeOf(err) != NoSale {
 		return result, err
 	}
 	if added, addErr := s.addBareSale(ctx, r.Item); !added {
 		return nil, cmp.Or(addErr, err)
 	}
-	return s.changePayments(ctx, r, s.pay)
+	return s.ChangePayments(ctx, r, s.AddPayment)
 }
 
-// changePayments calls change with the sales that a request may mean, unless the request is a repeat.
-func (s *Service) changePayments(
+// ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
+func (s *Service) ChangePayments(
 	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*Result, error),
 ) (*Result, error) {
-	unlock, err := s.Book.LockOutbox(ctx, true)
-	if err != nil {
-		return nil, err
-	}
-	defer unlock()
-	if results, err := s.replay(ctx, Operation{Key: r.Key}); err != nil {
-		return nil, err
-	} else if results != nil {
-		return results[0], nil
-	}
-	sales, err := s.salesMeant(r)
-	if err != nil {
-		return nil, err
-	}
-	return change(r, sales)
+	return s.Once(ctx, r.Key, func() (*Result, error) {
+		sales, err := s.salesMeant(r)
+		if err != nil {
+			return nil, err
+		}
+		return change(r, sales)
+	})
 }
 
-func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
+// AddPayment adds a payment to the sale that it fits. Call it from ChangePayments.
+func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
 	sale, err := saleToPay(sales)
 	if err != nil {
 		return nil, err
@@ -173,13 +166,13 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 	if r.Key.ID != "" {
 		r.ID = r.Key.ID + " " + r.Key.Digest
 	}
-	if err := s.addPayment(&sale, r.Payment); err != nil {
+	if err := s.appendPayment(&sale, r.Payment); err != nil {
 		return nil, err
 	}
 	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, PaymentMismatch) {
 		return nil, fault.New(PaymentMismatch, "", "%s", text)
 	}
-	result := &Result{Summary: Summary{Text: words.Join(" ", paymentText(sale), s.cashReminder(sale)), Item: r.Item}}
+	result := &Result{Summary: Summary{Text: words.Join(" ", paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
 		t.UpholdSale(sale.Event)
@@ -187,13 +180,13 @@ func (s *Service) pay(r PaymentRequest, sales []book.Trade) (*Result, error) {
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
-	requests, err := s.pending()
+	requests, err := s.PendingRequests()
 	if err != nil {
 		return nil, err
 	}
 	for _, pending := range requests {
 		if slices.Contains(pending.Locks, r.Item) {
-			unknown := &client.OutcomeUnknown{Event: pending.id(), Cause: errors.New(pending.Events[0].Title)}
+			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
 			return nil, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}

@@ -14,11 +14,11 @@ import (
 // addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
 // row has no customer and no price. It merges with that of the computer that signed, should that arrive.
 func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
-	p, err := s.newPlan(ctx, Target{Item: item})
-	if err != nil || p.item == nil || !s.isMe(p.item.View.GetCustody().GetOutside().GetReleasedBy()) {
+	p, err := s.StartPlan(ctx, Target{Item: item})
+	if err != nil || p.Fetched() == nil || !s.IsMe(p.Fetched().View.GetCustody().GetOutside().GetReleasedBy()) {
 		return false, nil // without a node, the book's answer stands
 	}
-	for _, entry := range slices.Backward(p.item.history) {
+	for _, entry := range slices.Backward(p.Fetched().History) {
 		release, ok := entry.Event.Body.(*custodyv1.Release)
 		if !ok {
 			continue

@@ -17,7 +17,7 @@ import (
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
 // and day, as far as they are set. It does not choose between payments that differ.
 func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*Result, error) {
-	return s.changePayments(ctx, r, s.removePayment)
+	return s.ChangePayments(ctx, r, s.removePayment)
 }
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, error) {

@@ -13,7 +13,7 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := s.withWaitingSales(nil)
+	waiting, err := s.WithWaitingSales(nil)
 	return append(sales, slices.DeleteFunc(waiting, func(t book.Trade) bool { return t.Item != item })...), err
 }
 
@@ -21,6 +21,6 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 func (s *Service) storePayments(r PaymentRequest, result *Result, change func(*book.Tx)) error {
 	return s.Book.Update(func(t *book.Tx) error {
 		change(t)
-		return r.Key.store(t, ledger.EventID{}, []*Result{result})
+		return r.Key.Store(t, ledger.EventID{}, []*Result{result})
 	})
 }

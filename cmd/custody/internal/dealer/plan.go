@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,8 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -42,20 +39,18 @@ type Plan struct {
 	// Obstacle is the refusal to expect. Show it instead of the question.
 	Obstacle error
 
-	item    *fetched // nil if it is new, or the node does not show it
+	item    *Fetched // nil if it is new, or the node does not show it
 	ref     *custodyv1.ItemRef
 	body    proto.Message
 	private map[custodyv1.PrivateField]string // the event carries their salted hashes
-	change  change
+	change  Change
 	inputs  []*custodyv1.ItemView // of a transformation
 	splits  []*Plan               // take parts out of its items first, in the same group
 	before  []*Plan               // are recorded after the splits, in the same group
 	then    []*Plan               // follow in the same group; the zero item stands for this plan's first output
 
-	listed        *manifestLine // of an offer: what its manifest will say
-	number        string        // of an offer's shipment
-	completesSale bool          // an acceptance that a sale to a customer may wait for
-	waited        bool          // the release of such a sale
+	attachment any  // for Hooks.Enclose
+	reserved   bool // see UseReservation
 
 	cosigners *cosigners     // nil if the party signs alone
 	received  *ReceivedDraft // signed by all; replaces body
@@ -111,7 +106,8 @@ const (
 	PaymentMismatch fault.Code = "payment-mismatch"
 )
 
-var irreversible = Warning{Code: Irreversible, Message: "The ledger keeps this for good.", Routine: true}
+// ForGood is the routine warning of an event that cannot be undone.
+var ForGood = Warning{Code: Irreversible, Message: "The ledger keeps this for good.", Routine: true}
 
 // WarningCodes returns the codes of all warnings of the plans.
 func WarningCodes(plans ...*Plan) (codes []fault.Code) {
@@ -123,23 +119,23 @@ func WarningCodes(plans ...*Plan) (codes []fault.Code) {
 	return codes
 }
 
-// newPlan starts a plan on the current state of an item.
-func (s *Service) newPlan(ctx context.Context, t Target) (*Plan, error) {
-	return s.startPlan(ctx, t, t.Prev != ledger.EventID{})
+// StartPlan starts a plan on the current state of an item.
+func (s *Service) StartPlan(ctx context.Context, t Target) (*Plan, error) {
+	return s.fetchPlan(ctx, t, t.Prev != ledger.EventID{})
 }
 
-// newPlanAbout starts a plan whose event does not advance the item, so that the node need not show it.
-func (s *Service) newPlanAbout(ctx context.Context, t Target) (*Plan, error) {
-	return s.startPlan(ctx, t, true)
+// StartPlanAbout starts a plan whose event does not advance the item, so that the node need not show it.
+func (s *Service) StartPlanAbout(ctx context.Context, t Target) (*Plan, error) {
+	return s.fetchPlan(ctx, t, true)
 }
 
-func (s *Service) startPlan(ctx context.Context, t Target, mayBeHidden bool) (*Plan, error) {
-	if err := s.flush(ctx); err != nil {
+func (s *Service) fetchPlan(ctx context.Context, t Target, mayBeHidden bool) (*Plan, error) {
+	if err := s.Flush(ctx); err != nil {
 		return nil, err
 	}
-	p := &Plan{ref: &custodyv1.ItemRef{Item: t.Item[:], Prev: t.Prev[:]}, private: map[custodyv1.PrivateField]string{}}
+	p := &Plan{ref: &custodyv1.ItemRef{Item: t.Item[:], Prev: t.Prev[:]}}
 	p.Item = t.Item
-	f, err := s.fetch(ctx, t.Item, nil, 0)
+	f, err := s.Fetch(ctx, t.Item, nil, 0)
 	if mayBeHidden && errors.Is(err, client.ErrRefused) {
 		p.Line = &Line{Label: t.Item.String(), Row: book.Row{Copy: book.Copy{ID: t.Item, Stone: "not shown"}}}
 		return p, nil
@@ -156,61 +152,33 @@ func (s *Service) startPlan(ctx context.Context, t Target, mayBeHidden bool) (*P
 		p.ref.Prev = f.View.Prev
 	}
 	p.item = f
-	p.Line, err = s.lineOf(f)
+	p.Line, err = s.LineOf(f)
 	return p, err
 }
 
-// say words the question and the result: "Sell", "Sold", "to A Customer".
-func (p *Plan) say(verb, past string, rest ...string) {
-	text := words.Join(" ", p.Line.Title(), words.Join(" ", rest...))
-	p.Title = verb + " " + p.Line.Title()
-	p.Question = verb + " " + text + "?"
-	p.Text = past + " " + text + "."
-}
-
-// note adds a sentence to the question and the result.
-func (p *Plan) note(sentence string) {
-	p.Notes = append(p.Notes, sentence)
-	p.Question = sentence + " " + p.Question
-	p.Text += " " + sentence
-}
-
-func (p *Plan) warn(w Warning) { p.Warnings = append(p.Warnings, w) }
-
-// expect sets the obstacle if the item is in one of the states.
-func (s *Service) expect(ctx context.Context, p *Plan, reason ledger.Reason, states ...State) {
+// Expect sets the obstacle if the item is in one of the states.
+func (s *Service) Expect(ctx context.Context, p *Plan, reason ledger.Reason, states ...State) {
 	if slices.Contains(states, p.Line.State) {
 		p.Obstacle = s.Explain(ctx, p.Item, &client.Refused{Reason: reason, Message: p.Line.Status})
 	}
 }
 
-func (s *Service) findDuplicates(ctx context.Context, p *Plan) (_ *Plan, err error) {
+// FindDuplicates warns of other goods with the numbers of a plan's item, and returns the plan.
+func (s *Service) FindDuplicates(ctx context.Context, p *Plan) (_ *Plan, err error) {
 	if p.item != nil && p.Obstacle == nil {
 		p.Duplicates, err = s.duplicatesOf(ctx, p.item)
-		p.warnOfDuplicates()
+		p.WarnOfDuplicates()
 	}
 	return p, err
 }
 
-func (p *Plan) warnOfDuplicates() {
+// WarnOfDuplicates adds a warning for each of the plan's Duplicates.
+func (p *Plan) WarnOfDuplicates() {
 	for _, d := range p.Duplicates {
 		code := DuplicateNumber
 		if d.Stolen {
 			code = StolenNumber
 		}
-		p.warn(Warning{Code: code, Message: d.Text})
+		p.Warn(Warning{Code: code, Message: d.Text})
 	}
-}
-
-// country returns the code of a field's country. If there is no such country it sets the obstacle.
-func (p *Plan) country(field, text string) string {
-	if text == "" {
-		return ""
-	}
-	code, err := stocklist.CountryCode(text)
-	if err != nil {
-		invalid := fault.New(fault.Invalid, field, "%.60q: %w", text, err)
-		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, invalid}
-	}
-	return cmp.Or(code, text)
 }

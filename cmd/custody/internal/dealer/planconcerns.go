@@ -61,8 +61,8 @@ func (s *Service) Strict(concerns []ItemConcern) error {
 	return &Stopped{fault.New(code, "", "%s: %s.", s.ItemName(item), format.Ranked(c.Concern.Concern)), concerns}
 }
 
-// checkGoods adds today's concerns of the plan's item, and of other goods that go into it.
-func (s *Service) checkGoods(ctx context.Context, p *Plan, others ...*Line) error {
+// CheckGoods adds today's concerns of the plan's item, and of other goods that go into it.
+func (s *Service) CheckGoods(ctx context.Context, p *Plan, others ...*Line) error {
 	lines := append([]*Line{p.Line}, others...)
 	if p.item == nil {
 		p.Line.Concerns = summary.List(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
@@ -72,37 +72,37 @@ func (s *Service) checkGoods(ctx context.Context, p *Plan, others ...*Line) erro
 		return nil
 	}
 	err := s.refresh(ctx, lines, s.lacksRecord)
-	s.warnOfConcerns(p, lines...)
+	s.WarnOfConcerns(p, lines...)
 	return err
 }
 
-// checkTrade is checkGoods for goods that change hands.
-func (s *Service) checkTrade(ctx context.Context, p *Plan) error {
+// CheckTrade is CheckGoods for goods that change hands.
+func (s *Service) CheckTrade(ctx context.Context, p *Plan) error {
 	if p.item != nil && p.Obstacle == nil {
 		s.warnOfLostSale(ctx, p)
 	}
-	return s.checkGoods(ctx, p)
+	return s.CheckGoods(ctx, p)
 }
 
-// checkCopy gives a line from the book today's concerns or, if no node answers, says that it is not checked.
-func (s *Service) checkCopy(ctx context.Context, l *Line) error {
-	var f *fetched
+// CheckCopy gives a line from the book today's concerns or, if no node answers, says that it is not checked.
+func (s *Service) CheckCopy(ctx context.Context, l *Line) error {
+	var f *Fetched
 	err := s.awaitNews(ctx, func(ctx context.Context) (err error) {
-		f, err = s.fetch(ctx, l.ID, nil, 0)
+		f, err = s.Fetch(ctx, l.ID, nil, 0)
 		return err
 	})
 	if err != nil {
 		l.Concerns = l.Concerns.With(advisoriesUnchecked)
 		return ctx.Err()
 	}
-	now, err := s.lineOf(f)
+	now, err := s.LineOf(f)
 	err = cmp.Or(err, s.refresh(ctx, []*Line{now}, s.lacksRecord))
 	l.Concerns = now.Concerns
 	return err
 }
 
-// warnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.
-func (s *Service) warnOfConcerns(p *Plan, lines ...*Line) {
+// WarnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.
+func (s *Service) WarnOfConcerns(p *Plan, lines ...*Line) {
 	p.Concerns = []ItemConcern{}
 	var warnings []Warning
 	for _, l := range lines {
@@ -114,11 +114,11 @@ func (s *Service) warnOfConcerns(p *Plan, lines ...*Line) {
 			warnings = append(warnings, Warning{Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "."})
 		}
 	}
-	p.Warnings = withWarnings(p.Warnings, warnings)
+	p.Warnings = WithWarnings(p.Warnings, warnings)
 }
 
-// withWarnings appends warnings, and puts stops first. It says only once that goods are not checked.
-func withWarnings(all, more []Warning) []Warning {
+// WithWarnings appends warnings, and puts stops first. It says only once that goods are not checked.
+func WithWarnings(all, more []Warning) []Warning {
 	isStop := func(w Warning) bool { return w.Concern != nil && w.Concern.Rank == summary.Stop }
 	isUnchecked := func(w Warning) bool { return w.Concern != nil && w.Concern.Code == summary.NotChecked }
 	for _, w := range more {
@@ -133,4 +133,17 @@ func withWarnings(all, more []Warning) []Warning {
 		}
 	}
 	return all
+}
+
+// CheckInputs is CheckGoods for other goods that are named by their ids.
+func (s *Service) CheckInputs(ctx context.Context, p *Plan, others []ledger.ItemID) error {
+	found, err := fetchEach(ctx, others, func(ctx context.Context, id ledger.ItemID) (*Fetched, error) { return s.Fetch(ctx, id, nil, 0) })
+	lines := make([]*Line, len(found))
+	for i := 0; i < len(found) && err == nil; i++ {
+		lines[i], err = s.LineOf(found[i])
+	}
+	if err != nil {
+		return err
+	}
+	return s.CheckGoods(ctx, p, lines...)
 }

@@ -211,7 +211,7 @@ func (s *Service) DraftInbox(ctx context.Context) ([]*PostedDraft, []Warning, er
 // FindDraft returns a posted draft by its number in the inbox that a terminal window showed, or by the start of its id.
 func (s *Service) FindDraft(ctx context.Context, terminal int, text string) (*PostedDraft, error) {
 	prefix := strings.ToLower(text)
-	if number, _ := strconv.Atoi(text); len(text) < shortDigits {
+	if number, _ := strconv.Atoi(text); len(text) < ShortDigits {
 		shown, err := s.Book.ShownInbox(terminal)
 		if err != nil {
 			return nil, err
@@ -243,7 +243,7 @@ func messagesOf(warnings []Warning) (text string) {
 }
 
 // describeDraft verifies a draft, and words what a node says of it.
-func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error) {
+func (n Namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error) {
 	draft, event, err := contract.OpenDraft(status.GetDraft())
 	if err != nil {
 		return nil, err
@@ -258,7 +258,7 @@ func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 	var fields strings.Builder
 	format.EventFields(&fields, received.Message)
 	d := &PostedDraft{
-		ID: event.ID, From: n.party(event.Party), What: telling.Capital(n.Named(format.EventText(event.Body))), Fields: fields.String(),
+		ID: event.ID, From: n.PartyName(event.Party), What: telling.Capital(n.Named(format.EventText(event.Body))), Fields: fields.String(),
 		Made: time.UnixMilli(int64(event.OccurredAt)), Expires: time.UnixMilli(int64(event.NotAfter)),
 		Own: event.Party == n.Book.Party, Received: received, posted: status.Draft,
 	}
@@ -267,14 +267,14 @@ func (n namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 	}
 	for i, party := range status.Parties {
 		if id := wire.PartyID(party); id != (ledger.PartyID{}) {
-			d.Signers = append(d.Signers, DraftSigner{id.String(), n.party(id), draft.Signatures[i] != nil})
+			d.Signers = append(d.Signers, DraftSigner{id.String(), n.PartyName(id), draft.Signatures[i] != nil})
 		}
 	}
 	n.setDraftState(d, status)
 	return d, nil
 }
 
-func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
+func (n Namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 	var missing []string
 	toSign := false
 	for _, signer := range d.Signers {
@@ -283,7 +283,7 @@ func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 		}
 	}
 	end := func(state DraftState, ms uint64, how string) {
-		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.now.Location()))
+		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.At.Location()))
 	}
 	switch closing := d.posted.Closing; {
 	case status.Receipt != nil:
@@ -297,15 +297,15 @@ func (n namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 		if d.closedBy == d.Received.Event.Party {
 			state = DraftWithdrawn
 		}
-		end(state, closing.ClosedMs, string(state)+" by "+n.party(d.closedBy))
-	case n.now.After(d.Expires):
+		end(state, closing.ClosedMs, string(state)+" by "+n.PartyName(d.closedBy))
+	case n.At.After(d.Expires):
 		end(DraftExpired, d.Received.Event.NotAfter, "not signed by all, and expired")
 	case status.Obstacle != "":
 		d.State, d.Status = DraftStale, "the ledger would refuse it now ("+n.Named(words.OneLine(status.Obstacle))+")"
 	case toSign || len(missing) == 0: // two last signers at once leave it for either to record
-		d.State, d.Status = DraftToSign, "from "+d.From+"; answer by "+n.deadline(d.Expires)
+		d.State, d.Status = DraftToSign, "from "+d.From+"; answer by "+n.Deadline(d.Expires)
 	default:
-		d.State, d.Status = DraftWaiting, "waiting for "+telling.List(missing, "and")+" until "+n.deadline(d.Expires)
+		d.State, d.Status = DraftWaiting, "waiting for "+telling.List(missing, "and")+" until "+n.Deadline(d.Expires)
 	}
 }
 

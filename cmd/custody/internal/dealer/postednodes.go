@@ -124,7 +124,7 @@ func (a nodeAnswer) trouble() Warning {
 
 // mergeAnswers returns each draft once, with all that any node has of it. It drops copies that do not verify.
 func (s *Service) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
-	n, merged := s.namer(), map[ledger.EventID]*custodyv1.DraftStatus{}
+	n, merged := s.Namer(), map[ledger.EventID]*custodyv1.DraftStatus{}
 	for _, a := range answers {
 		for _, status := range a.drafts {
 			_, event, err := contract.OpenDraft(status.GetDraft())

@@ -23,9 +23,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// privateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
+// SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
 // rules and lists, and an answer that is not recorded. It syncs only if the book has a rule file, a list or such an answer.
-func (s *Service) privateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
 	setup, err := s.screeningSetup()
 	if err != nil || !setup.screens && len(setup.objections) == 0 {
 		return nil, err
@@ -33,25 +33,25 @@ func (s *Service) privateConcerns(ctx context.Context, items ...ledger.ItemID) (
 	if err := s.Sync(ctx); err != nil {
 		return nil, err
 	}
-	return s.cachedPrivateConcerns(items)
+	return s.CachedPrivateConcerns(items)
 }
 
-// cachedPrivateConcerns is privateConcerns as of the last sync.
-func (s *Service) cachedPrivateConcerns(items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
-	noted, notedErr := s.notedConcerns()
+// CachedPrivateConcerns is SyncedPrivateConcerns as of the last sync.
+func (s *Service) CachedPrivateConcerns(items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+	noted, notedErr := s.NotedConcerns()
 	rows, err := s.Book.Rows(book.WithID(items...).Brief())
 	all := map[ledger.ItemID]summary.Concerns{}
 	for _, row := range rows {
-		if list := row.Cached.Concerns.Filter(isFlag).With(noted[row.ID]...); len(list) > 0 {
+		if list := row.Cached.Concerns.Filter(IsFlag).With(noted[row.ID]...); len(list) > 0 {
 			all[row.ID] = list
 		}
 	}
 	return all, cmp.Or(notedErr, err)
 }
 
-// notedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
+// NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
 // of rules or lists it first screens the goods that need no record. It asks no node, and the result is shared.
-func (s *Service) notedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
+func (s *Service) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 	setup, err := s.screeningSetup()
 	if err != nil {
 		return nil, err
@@ -143,9 +143,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 // findListed compares suppliers and the address book with the lists. Indexing those is slow, so the book keeps the result.
 func (p *screeningSetup) findListed(edition string) error {
 	s := p.service
-	s.reading.Lock()
-	purchases, err := s.readPurchases()
-	s.reading.Unlock()
+	purchases, err := s.AllPurchases()
 	if err != nil {
 		return err
 	}
@@ -222,7 +220,7 @@ func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error)
 		}
 	}
 	for place, said := range p.objections {
-		summaries, err := p.service.summaries(heirs[place.Item]...)
+		summaries, err := p.service.Summaries(heirs[place.Item]...)
 		if err != nil {
 			return nil, err
 		}
@@ -311,8 +309,8 @@ func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
 }
 
 // flagView is like flag for a node's description.
-func (p *screeningSetup) flagView(f *fetched) (list summary.Concerns, err error) {
-	for open := []*fetched{f}; len(open) > 0 && p.screens; open = append(open[1:], open[0].parts...) {
+func (p *screeningSetup) flagView(f *Fetched) (list summary.Concerns, err error) {
+	for open := []*Fetched{f}; len(open) > 0 && p.screens; open = append(open[1:], open[0].Parts...) {
 		item, err := p.service.graphOfView(open[0].Copy, p.me)
 		if err != nil {
 			return nil, err

@@ -7,7 +7,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,7 +20,7 @@ func (s *Service) hideSupplier(ctx context.Context, p *Plan, d Document, body *c
 	if d.Publish || !vocabulary.IsCommercial(d.Kind) || d.Quantity != nil || d.Issuer+d.Number == "" {
 		return nil
 	}
-	if possible, err := s.onVersion3(ctx); !possible {
+	if possible, err := s.OnVersion3(ctx); !possible {
 		return err
 	}
 	for _, text := range d.Claims {
@@ -35,20 +34,7 @@ func (s *Service) hideSupplier(ctx context.Context, p *Plan, d Document, body *c
 	}
 	body.Issuer, body.Number = "", ""
 	return cmp.Or(
-		p.hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "issuer", d.Issuer),
-		p.hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER, "number", d.Number),
+		p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "issuer", d.Issuer),
+		p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER, "number", d.Number),
 	)
-}
-
-// hide adds a private value, unless it is empty. No node checks it, so it must be one that a disclosure can have.
-func (p *Plan) hide(field custodyv1.PrivateField, name, value string) error {
-	if value = words.OneLine(value); value == "" {
-		return nil
-	}
-	opening := &custodyv1.Opening{Field: field, Salt: make([]byte, len(ledger.Opening{}.Salt)), Value: value}
-	if _, rejection := ledger.DecodeOpening(&ledger.Event{}, opening); rejection != nil && rejection.Reason != ledger.OpeningMismatch {
-		return fault.New(fault.Invalid, name, "%s; type it otherwise", rejection.Message)
-	}
-	p.private[field] = value
-	return nil
 }

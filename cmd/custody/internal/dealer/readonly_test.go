@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -15,35 +16,35 @@ import (
 // Earlier releases let a read-only computer rewrite the backup under its own signature.
 func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t, ledgertest.OnVersion3)
+	m := NewMarket(t, ledgertest.OnVersion3)
 	ctx := t.Context()
-	s := m.trader("Example Jewels")
-	owner := must(s.Signer()).Author
+	s := m.Trader("Example Jewels")
+	owner := Must(s.Signer()).Author
 	key := m.Key()
-	add := must(owner.KeyAdd(key.Public(), ledger.ScopeRead))
-	must(0, add.Sign(key))
+	add := Must(owner.KeyAdd(key.Public(), ledger.ScopeRead))
+	Must(0, add.Sign(key))
 	m.Record(m.Signed(add.Signed()))
 	reader := mail.New(mail.Config{ // with the owner's login, so that the node takes its object
 		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: t.TempDir(),
 		Signer: func() (sign.PrivateKey, error) { return key, nil },
 	})
-	audience := fmt.Sprintf("%x", must(reader.Audience(ctx)))
-	must(0, s.Book.SetNote(book.Telephone, "supplier", "555-0100"))
-	must(0, reader.Put(ctx, "0", must(s.Book.Pack("0", []string{audience}, 1<<20))))
-	must(0, s.Book.Derive(func(t *book.Tx) error {
+	audience := fmt.Sprintf("%x", Must(reader.Audience(ctx)))
+	Must(0, s.Book.SetNote(book.Telephone, "supplier", "555-0100"))
+	Must(0, reader.Put(ctx, "0", Must(s.Book.Pack("0", []string{audience}, 1<<20))))
+	Must(0, s.Book.Derive(func(t *book.Tx) error {
 		t.ConfirmObject("0")
 		return nil
 	}))
 
 	wantRestored := func(refused int, note string) {
 		t.Helper()
-		b := m.open(owner).Book
-		restored := must(booksync.Restore(ctx, b, s.Mail))
-		if got := must(b.Note(book.Telephone, "supplier")); restored.Refused != refused || got != note {
+		b := m.Open(owner).Book
+		restored := Must(booksync.Restore(ctx, b, s.Mail))
+		if got := Must(b.Note(book.Telephone, "supplier")); restored.Refused != refused || got != note {
 			t.Errorf("restored %+v with the note %q, want %d refused and %q", restored, got, refused, note)
 		}
 	}
 	wantRestored(1, "")
-	must(0, s.SyncBook(ctx))
+	Must(0, s.SyncBook(ctx))
 	wantRestored(0, "555-0100")
 }

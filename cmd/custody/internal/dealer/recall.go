@@ -2,8 +2,6 @@ package dealer
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -38,12 +36,12 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	body.Second = p.cosignWith(r.Second)
-	p.body = body
+	body.Second = p.CosignWith(r.Second)
+	p.SetBody(body)
 	p.Item = r.Item
-	p.sayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
+	p.SayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
 	s.noteReach(ctx, p, r)
-	p.warn(irreversible)
+	p.Warn(ForGood)
 	return p, nil
 }
 
@@ -54,15 +52,15 @@ const RecallReach fault.Code = "recall-reach"
 func (s *Service) noteReach(ctx context.Context, p *Plan, r Recall) {
 	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
 	copy(from.Document[:], r.DocumentSHA256)
-	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
 	defer cancel()
 	switch traced, err := s.Client.Trace(ctx, from); {
 	case err != nil:
 	case len(traced) == 0:
-		p.warn(Warning{Code: RecallReach, Routine: true,
+		p.Warn(Warning{Code: RecallReach, Routine: true,
 			Message: "No goods on the ledger rest on this now. Check the spelling or the file: the recall would reach only later goods."})
 	default:
-		p.warn(Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
+		p.Warn(Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
 	}
 }
 
@@ -88,7 +86,7 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	}
 	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
 	case !known && d.Item == (ledger.ItemID{}):
-		p.warn(Warning{Code: ItemNotChecked, Field: "item", Routine: true,
+		p.Warn(Warning{Code: ItemNotChecked, Field: "item", Routine: true,
 			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
 	case !known || slices.Contains(about, d.Item):
 	case d.Item != (ledger.ItemID{}):
@@ -96,35 +94,11 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	case len(about) > 0:
 		d.Item = about[0]
 	}
-	p.body = &custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.cosignWith(d.Second)}
+	p.SetBody(&custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.CosignWith(d.Second)})
 	p.Item = d.Item
-	p.sayOf("Lift", "Lifted", dismissedText(d.Event, event))
-	p.warn(irreversible)
+	p.SayOf("Lift", "Lifted", DismissedText(d.Event, event))
+	p.Warn(ForGood)
 	return p, nil
-}
-
-// dismissedText names what a dismissal ends. event is nil if the node does not show it.
-func dismissedText(id ledger.EventID, event *ledger.Event) string {
-	if event == nil {
-		return "the recall or warning of event " + id.String()
-	}
-	if recall, ok := event.Body.(*custodyv1.Recall); ok {
-		return "the recall of " + format.Recalled(recall) + " (" + vocabulary.Word(recall.Ground) + ")"
-	}
-	return "the warning of event " + id.String() + " (" + format.EventText(event.Body) + ")"
-}
-
-// nameDismissed makes the draft of a dismissal say what it ends, if the node shows that.
-func (s *Service) nameDismissed(ctx context.Context, d *PostedDraft) {
-	body, ok := d.Received.Event.Body.(*custodyv1.Dismiss)
-	if !ok {
-		return
-	}
-	var id ledger.EventID
-	copy(id[:], body.Event)
-	if event, err := s.RecordedEvent(ctx, id); err == nil && event != nil {
-		d.What = "Lifted " + s.Named(dismissedText(id, event))
-	}
 }
 
 // itemsOfCause returns the items that an event is about: from the event if the node shows it, else from the
@@ -133,7 +107,7 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 	if event != nil {
 		return event.Touches(), true
 	}
-	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
 	defer cancel()
 	notices, _ := s.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
 	for _, n := range notices {
@@ -148,22 +122,6 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 		}
 	}
 	return nil, false
-}
-
-// RecordedEvent returns an event of the ledger, or nil if the node does not show its content.
-func (s *Service) RecordedEvent(ctx context.Context, id ledger.EventID) (*ledger.Event, error) {
-	receipt, _, err := s.Client.Receipt(ctx, id, client.Linearizable)
-	if err != nil {
-		return nil, err
-	}
-	if receipt == nil {
-		return nil, &client.Refused{Reason: ledger.NotRecorded, Message: fmt.Sprintf("event %s is not on this ledger", id)}
-	}
-	entry, _, err := s.Client.VerifyReceipt(ctx, *receipt)
-	if errors.Is(err, client.ErrRefused) {
-		return nil, nil
-	}
-	return entry.Event, err
 }
 
 func optionalItem(id ledger.ItemID) []byte {

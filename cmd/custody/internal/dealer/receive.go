@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -46,25 +47,25 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
-	if err := s.checkTrade(ctx, p); err != nil {
+	if err := s.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	if err := s.namer().accept(p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
+	if err := s.accept(s.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
 		return nil, err
 	}
-	lost, err := s.lostAnswers()
+	lost, err := s.LostAnswers()
 	if err != nil {
 		return nil, err
 	}
 	lost.renewedBy(offer.EventId).replaceWith(p)
 	if !r.Screened && p.Obstacle == nil {
-		s.screenReceipt(ctx, p, r.Screen)
+		s.ScreenReceipt(ctx, p, r.Screen)
 	}
-	return s.findDuplicates(ctx, p)
+	return s.FindDuplicates(ctx, p)
 }
 
 // accept makes p the acceptance of an offer.
-func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+func (s *Service) accept(n Namer, p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
 	part := cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
@@ -72,7 +73,7 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 		p.Separates = "missing"
 	}
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
-	p.say("Receive", "Received", "from", n.party(from), n.terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
 	if route := p.Line.ShortRoute(); route != "" {
 		p.Question = "Route: " + route + ". " + p.Question
 	}
@@ -80,17 +81,17 @@ func (n namer) accept(p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, 
 		p.Question = "Treatments: " + treated + ". " + p.Question
 		p.Text += " Treatments: " + treated + "."
 	}
-	p.body = &custodyv1.Accept{Item: p.ref, Offer: offer.EventId, From: from[:], Received: part}
-	p.change = change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
+	p.SetBody(&custodyv1.Accept{Item: p.Ref(), Offer: offer.EventId, From: from[:], Received: part})
+	*p.Change() = Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
 	if offer.Part != nil {
-		if err := n.passGrades(p); err != nil {
+		if err := s.passGrades(p); err != nil {
 			return err
 		}
 	}
 	if wire.MovesTitle(offer.Mode) {
 		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Line.Row))
 		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
-		p.change.Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
+		p.Change().Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if !r.Cost.IsZero() || r.Invoice != "" {
 		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
 	}
@@ -104,8 +105,8 @@ func (s *Service) PlanDecline(ctx context.Context, t Target, reason custodyv1.De
 		return nil, err
 	}
 	reason = cmp.Or(reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED)
-	p.say("Decline", "Declined", "from", s.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
-	p.body = &custodyv1.Decline{Item: p.ref, Offer: offer.EventId, Reason: reason}
+	p.Say("Decline", "Declined", "from", s.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
+	p.SetBody(&custodyv1.Decline{Item: p.Ref(), Offer: offer.EventId, Reason: reason})
 	return p, nil
 }
 
@@ -115,20 +116,20 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t Target) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(wire.PartyID(offer.To)))
-	p.body = &custodyv1.Withdraw{Item: p.ref, Offer: offer.EventId}
+	p.Say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(wire.PartyID(offer.To)))
+	p.SetBody(&custodyv1.Withdraw{Item: p.Ref(), Offer: offer.EventId})
 	return p, nil
 }
 
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
 func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.OpenOffer) []byte) (p *Plan, offer *custodyv1.OpenOffer, err error) {
-	if p, err = s.newPlan(ctx, t); err != nil {
+	if p, err = s.StartPlan(ctx, t); err != nil {
 		return nil, nil, err
 	}
 	named := t.Offer != ledger.EventID{}
 	for _, open := range p.Line.View.GetOpenOffers() {
-		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.isMe(side(open))) {
+		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.IsMe(side(open))) {
 			offer = open
 		}
 	}
@@ -139,4 +140,15 @@ func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.Ope
 		return nil, nil, s.Explain(ctx, t.Item, &client.Refused{Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item)})
 	}
 	return p, offer, nil
+}
+
+// passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
+func (s *Service) passGrades(p *Plan) error {
+	discreet, err := s.IsDiscreet(p.Item)
+	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
+		p.Change().Sealed = grades
+	} else {
+		p.Change().Grades = grades
+	}
+	return err
 }

@@ -25,7 +25,8 @@ type Refusal struct {
 	Fault *fault.Error // AL-101 (round diamond 1.01 ct): you sold it to North Gems today at 04:17.
 }
 
-func newRefusal(refused *client.Refused, code fault.Code, what string) *Refusal {
+// NewRefusal returns a refusal with a code and a sentence of its own.
+func NewRefusal(refused *client.Refused, code fault.Code, what string) *Refusal {
 	return &Refusal{refused, fault.New(code, "", "%s", what)}
 }
 
@@ -74,18 +75,18 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if refused.Reason == contract.ReasonNotFound {
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
 		l, _ := s.Item(item)
-		if l != nil && (!s.wasRestored() || !s.holds(l.View) && !s.owns(l.View) && !s.isMe(l.View.GetRegisteredBy())) {
-			return newRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
+		if l != nil && (!s.wasRestored() || !s.Holds(l.View) && !s.Owns(l.View) && !s.IsMe(l.View.GetRegisteredBy())) {
+			return NewRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {
 		return s.ExplainLoss(item, err)
 	}
-	f, fetchErr := s.fetch(ctx, item, nil, 0)
+	f, fetchErr := s.Fetch(ctx, item, nil, 0)
 	if fetchErr != nil || s.story(f) == "" {
 		return err
 	}
-	l, _ := s.lineOf(f)
+	l, _ := s.LineOf(f)
 	what := s.story(f)
 	if f.View.Lost || f.View.Stolen {
 		what = words.Join("; ", telling.Clauses(summary.OfView(f.View))...)
@@ -112,13 +113,13 @@ func (s *Service) stateCode(l *Line) fault.Code {
 		return ItemInRepair
 	case l.Repair:
 		return RepairOut
-	case s.isMe(l.View.Custody.GetOutside().GetReleasedBy()):
+	case s.IsMe(l.View.Custody.GetOutside().GetReleasedBy()):
 		return ItemReleased
 	case l.State == Out:
 		return ItemOut
 	case l.State == Borrowed:
 		return ItemBorrowed
-	case len(l.View.Within) > 0 && s.holds(l.View):
+	case len(l.View.Within) > 0 && s.Holds(l.View):
 		return ItemSet
 	case l.State == InStock:
 		return ItemInStock
@@ -127,13 +128,13 @@ func (s *Service) stateCode(l *Line) fault.Code {
 }
 
 // story tells the last movement of an item that the shop took part in; "" if there is none.
-func (s *Service) story(f *fetched) (story string) {
-	n := s.namer()
-	if s.isMe(f.View.RegisteredBy) {
+func (s *Service) story(f *Fetched) (story string) {
+	n := s.Namer()
+	if s.IsMe(f.View.RegisteredBy) {
 		story = "you registered it " + n.when(f.View.RegisteredAtMs)
 	}
 	offers := map[string]pastOffer{}
-	for _, entry := range f.history {
+	for _, entry := range f.History {
 		if offer, ok := entry.Event.Body.(*custodyv1.Offer); ok {
 			offers[string(entry.Event.ID[:])] = pastOffer{offer, entry.Event.Party}
 		}
@@ -148,22 +149,22 @@ func (s *Service) story(f *fetched) (story string) {
 		}
 	}
 	for _, o := range f.View.OpenOffers {
-		if due := time.UnixMilli(int64(o.ExpiresAtMs)); story != "" && due.Before(n.now) {
-			story += "; the answer was due by " + n.deadline(due)
+		if due := time.UnixMilli(int64(o.ExpiresAtMs)); story != "" && due.Before(n.At) {
+			story += "; the answer was due by " + n.Deadline(due)
 		}
 	}
 	return story
 }
 
-func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOffer) string {
+func (n Namer) ownStep(f *Fetched, entry client.Entry, offers map[string]pastOffer) string {
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
-		return "you sent it to " + n.party(wire.PartyID(body.To)) + " " + modes[body.Mode]
+		return "you sent it to " + n.PartyName(wire.PartyID(body.To)) + " " + modes[body.Mode]
 	case *custodyv1.Accept:
 		if mode := offers[string(body.Offer)].GetMode(); (rules.Offer{Mode: mode}).Lends() {
-			return "you received it " + modes[mode] + " from " + n.party(wire.PartyID(body.From))
+			return "you received it " + modes[mode] + " from " + n.PartyName(wire.PartyID(body.From))
 		}
-		return "you received it from " + n.party(wire.PartyID(body.From))
+		return "you received it from " + n.PartyName(wire.PartyID(body.From))
 	case *custodyv1.Decline:
 		return "you declined it"
 	case *custodyv1.Withdraw:
@@ -174,12 +175,12 @@ func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOff
 		return "you took it back"
 	case *custodyv1.Repair:
 		if body.HandBack {
-			return "you handed it back to " + n.customer(f.ID)
+			return "you handed it back to " + n.CustomerOf(f.ID)
 		}
 		return "you took it in for repair"
 	case *custodyv1.Release:
 		if wire.IsSale(body.Reason) {
-			return "you sold it to " + n.customer(f.ID)
+			return "you sold it to " + n.CustomerOf(f.ID)
 		}
 		return "you gave it to a non-member (" + words.Of(body.Reason) + ")"
 	case *custodyv1.Transform:
@@ -193,15 +194,15 @@ func (n namer) ownStep(f *fetched, entry client.Entry, offers map[string]pastOff
 	return ""
 }
 
-func (n namer) partnersStep(entry client.Entry, offers map[string]pastOffer) string {
-	partner := n.party(entry.Event.Party)
+func (n Namer) partnersStep(entry client.Entry, offers map[string]pastOffer) string {
+	partner := n.PartyName(entry.Event.Party)
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
-		if n.isMe(body.To) {
+		if n.IsMe(body.To) {
 			return partner + " sent it to you " + modes[body.Mode]
 		}
 	case *custodyv1.Withdraw:
-		if n.isMe(offers[string(body.Offer)].GetTo()) {
+		if n.IsMe(offers[string(body.Offer)].GetTo()) {
 			return partner + " withdrew it"
 		}
 	case *custodyv1.Decline:
@@ -214,7 +215,7 @@ func (n namer) partnersStep(entry client.Entry, offers map[string]pastOffer) str
 			it = "a part of it"
 		}
 		switch mode := offer.GetMode(); {
-		case !n.isMe(body.From):
+		case !n.IsMe(body.From):
 		case rules.Offer{Mode: mode}.MovesTitle():
 			return "you sold " + it + " to " + partner
 		case mode == custodyv1.Mode_MODE_RETURN:

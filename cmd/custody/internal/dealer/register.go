@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -19,9 +20,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// NoSecret is the code of a key that cannot hide stock numbers.
-const NoSecret fault.Code = "no-secret"
 
 // OwnEarlierItem is the code of the warning that a trade-in is an item that the business sold. It has the value "item".
 const OwnEarlierItem fault.Code = "own-earlier-item"
@@ -44,7 +42,7 @@ type Registration struct {
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
 func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
 	r := Registration{fields: maps.Clone(fields)}
-	if text := fields["earlier"]; !strings.Contains(text, "/") && reportNumbers(text) != nil && len(text) < reportBytesMax {
+	if text := fields["earlier"]; !strings.Contains(text, "/") && ReportNumbers(text) != nil && len(text) < reportBytesMax {
 		r.earlierReport = text
 		delete(r.fields, "earlier")
 	}
@@ -94,10 +92,10 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			return nil, err
 		}
 	}
-	if err := s.fitRules(ctx, r.Goods); err != nil {
+	if err := s.FitRules(ctx, r.Goods); err != nil {
 		return nil, err
 	}
-	if err := s.needRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
+	if err := s.NeedRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
 		return nil, err
 	}
 	public, sealed := r.Goods, ""
@@ -106,19 +104,15 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			return nil, err
 		}
 	}
-	f := &fetched{Copy: book.Copy{Goods: r.Goods}}
-	f.describe()
-	p = &Plan{Line: &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: f.Copy, Private: book.Private{Name: r.Name}}}}
-	p.say("Register", "Registered")
-	p.private = map[custodyv1.PrivateField]string{
-		custodyv1.PrivateField_PRIVATE_FIELD_PRICE:        r.Price.String(),
-		custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER: r.Stock,
-		custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION:  sealed,
-	}
-	p.body = public
+	p = NewPlan(public)
+	p.Line = &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: Unregistered(r.Goods), Private: book.Private{Name: r.Name}}}
+	p.Say("Register", "Registered")
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, r.Price.String())
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, r.Stock)
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
 	p.Obstacle = r.obstacle(public)
 	for _, d := range stocklist.Doubts(r.Goods, r.Stock) {
-		p.warn(Warning{
+		p.Warn(Warning{
 			Code: d.Code, Field: d.Field, Routine: d.Code != stocklist.GrownReport,
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
@@ -126,16 +120,16 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	if err := s.checkEarlier(ctx, p, r); err != nil {
 		return nil, err
 	}
-	p.change = change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
+	*p.Change() = Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)
-		p.warn(Warning{Code: PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
+		p.Warn(Warning{Code: PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.
-	if p.Duplicates, err = s.sealedDuplicates(ctx, r); err == nil && p.Duplicates == nil {
-		p.Duplicates, err = s.duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
+	if p.Duplicates, err = s.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {
+		p.Duplicates, err = s.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
 	}
-	p.warnOfDuplicates()
+	p.WarnOfDuplicates()
 	return p, err
 }
 
@@ -152,29 +146,34 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
 		return "naming a refiner"
 	}
-	return unknownValues
-}
-
-func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {
-	if goods = proto.CloneOf(goods); number != "" {
-		if by.Secret == nil {
-			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with")
-		}
-		reference := client.StockReference(by.Secret, number)
-		goods.Reference = reference[:]
-	}
-	return by.Author.Register(goods, private...)
+	return UnknownValuesText
 }
 
 // PlanVoid plans taking a registration back; without a reason it was a mistake.
 func (s *Service) PlanVoid(ctx context.Context, t Target, reason custodyv1.VoidReason) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.warn(irreversible)
-	p.say("Take back the registration of", "Took back the registration of")
-	p.body = &custodyv1.ItemVoid{Item: p.ref, Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)}
-	s.expect(ctx, p, ledger.AlreadyOffered, Gone, Waiting, Sent, Out, Borrowed)
+	p.Warn(ForGood)
+	p.Say("Take back the registration of", "Took back the registration of")
+	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)})
+	s.Expect(ctx, p, ledger.AlreadyOffered, Gone, Waiting, Sent, Out, Borrowed)
 	return p, nil
+}
+
+// Purchase is what the book keeps of goods that were bought outside the ledger.
+type Purchase struct {
+	Supplier, Invoice string
+	Cost              money.Price
+}
+
+// trade returns nil for goods that were not bought, as far as is known.
+func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
+	how := goods.Acquisition
+	bought := how == custodyv1.Acquisition_ACQUISITION_TRADE_IN || how == custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
+	if !bought && p == (Purchase{}) {
+		return nil
+	}
+	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost.For(goods.Count, goods.Mass.GetMicrograms())}
 }

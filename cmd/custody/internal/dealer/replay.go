@@ -42,8 +42,8 @@ func NewRequestKey(id string, request ...string) (RequestKey, error) {
 	return RequestKey{ID: id, Digest: hex.EncodeToString(digest.Sum(nil))}, nil
 }
 
-// store keeps results for a repeat, if the key has an id.
-func (k RequestKey) store(tx *book.Tx, event ledger.EventID, results []*Result) error {
+// Store keeps results for a repeat, if the key has an id.
+func (k RequestKey) Store(tx *book.Tx, event ledger.EventID, results []*Result) error {
 	if k.ID == "" {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (s *Service) repeat(ctx context.Context, op Operation) (Outcome, error) {
 	results, err := s.replay(ctx, op)
 	if len(results) > 0 && results[0].Whole != nil {
 		_ = unlock() // trade never waits for mail
-		s.post(ctx)
+		s.hooks.Post(ctx)
 	}
 	return outcomeOf(results), err
 }
@@ -126,4 +126,20 @@ func (s *Service) storedResults(ctx context.Context, encoded []byte, waitFinal b
 		waitFinal = r.Proof != nil // one timeout is enough
 	}
 	return results, nil
+}
+
+// Once runs a request that changes only the book, or returns the result of an earlier one with the same key.
+// No request is sent meanwhile. change saves its result with RequestKey.Store.
+func (s *Service) Once(ctx context.Context, key RequestKey, change func() (*Result, error)) (*Result, error) {
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if results, err := s.replay(ctx, Operation{Key: key}); err != nil {
+		return nil, err
+	} else if results != nil {
+		return results[0], nil
+	}
+	return change()
 }

@@ -22,7 +22,7 @@ type ReportedOrigin struct {
 
 // ReportedOrigins returns those of an item and of what is set in it. It asks no node.
 func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err error) {
-	summaries, err := s.summaries(item)
+	summaries, err := s.Summaries(item)
 	if summaries[item] == nil {
 		return nil, err
 	}
@@ -54,8 +54,8 @@ type Objection struct {
 
 func isObjection(said string) bool { return said == book.SaidGrown || said == book.SaidContrary }
 
-// objections returns those to some items, by material and kind.
-func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
+// Objections returns those to some items, by material and kind.
+func (s *Service) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	all := []Objection{}
 	said, err := s.Book.Notes(book.SupplierSaid)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
@@ -80,9 +80,9 @@ func (s *Service) objections(ids []ledger.ItemID) ([]Objection, error) {
 	return all, err
 }
 
-// lotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
+// LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
 // and of the lots that they were split off.
-func (s *Service) lotsSaidUnknown() (map[string]bool, error) {
+func (s *Service) LotsSaidUnknown() (map[string]bool, error) {
 	said, err := s.Book.Notes(book.SupplierSaid)
 	if len(said) == 0 {
 		return nil, err

@@ -33,7 +33,7 @@ var ErrUnknown = errors.New("not found")
 
 const (
 	// prefixMin is the shortest start of an id that is taken. In a book of more than smallBook
-	// items it is shortDigits, or a mistyped stock number might hit an id by chance.
+	// items it is ShortDigits, or a mistyped stock number might hit an id by chance.
 	prefixMin = 4
 	smallBook = 100
 	// From this length on, text that stands for nothing is taken for a damaged id.
@@ -108,7 +108,7 @@ func (s *Service) byReference(text string) ([]*book.Row, error) {
 	}
 	text = strings.TrimPrefix(text, "stock:")
 	rows, err := s.Book.Rows(book.WithReference(client.StockReference(s.Secret(), text)))
-	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.isMe(row.View.RegisteredBy) })
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.IsMe(row.View.RegisteredBy) })
 	if len(rows) == 1 {
 		_ = s.SetLabel(rows[0].ID, Label{Stock: text}) // if not, it is found this way again
 	}
@@ -118,7 +118,7 @@ func (s *Service) byReference(text string) ([]*book.Row, error) {
 func (s *Service) byPrefix(text string) ([]*book.Row, error) {
 	prefix := idPrefix(text)
 	count, err := s.Book.Count()
-	if err != nil || prefix == "" || len(prefix) >= nearlyID || len(prefix) < shortDigits && count > smallBook {
+	if err != nil || prefix == "" || len(prefix) >= nearlyID || len(prefix) < ShortDigits && count > smallBook {
 		return nil, err
 	}
 	return s.Book.Rows(book.WithPrefix(prefix))
@@ -135,10 +135,10 @@ func (s *Service) bySpelling(text string) ([]*book.Row, error) {
 }
 
 func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.ItemID, error) {
-	n := s.namer()
+	n := s.Namer()
 	for _, isOver := range []func(*book.Row) bool{
 		func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID },
-		func(row *book.Row) bool { return !slices.Contains(prefer, n.line(row).State) },
+		func(row *book.Row) bool { return !slices.Contains(prefer, n.Line(row).State) },
 		func(row *book.Row) bool { return row.Place == book.Gone },
 	} {
 		if rest := slices.DeleteFunc(slices.Clone(rows), isOver); len(rest) > 0 {
@@ -150,7 +150,7 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 	}
 	var choices []string
 	for _, row := range rows {
-		choices = append(choices, fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.line(row).Status)))
+		choices = append(choices, fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Line(row).Status)))
 	}
 	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
 }
@@ -158,7 +158,7 @@ func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.It
 // onLedger asks for a report number that the book does not have; an association's people see such items.
 func (s *Service) onLedger(ctx context.Context, text string) (none ledger.ItemID, err error) {
 	var ids []string
-	for _, number := range reportNumbers(text) {
+	for _, number := range ReportNumbers(text) {
 		for view, err := range s.Client.ListItems(ctx, client.ItemQuery{OutsideID: number}, client.Linearizable) {
 			if err != nil {
 				return none, err

@@ -24,7 +24,6 @@ const (
 	NoSuchFiling  fault.Code = "no-such-filing"
 	OtherIssuer   fault.Code = "other-issuer"
 	OtherDocument fault.Code = "other-document"
-	PublicWord    fault.Code = "public-word" // a routine warning that says what is signed
 )
 
 // Review is an accredited issuer's verdict on a copy that another party filed.
@@ -60,17 +59,17 @@ func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, er
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.newPlanAbout(ctx, Target{Item: wire.ItemID(f.Item)})
+	p, err := s.StartPlanAbout(ctx, Target{Item: wire.ItemID(f.Item)})
 	if err != nil {
 		return nil, err
 	}
-	p.body = &custodyv1.AttestReview{Item: f.Item, Attestation: f.ID[:], Outcome: r.Outcome}
+	p.SetBody(&custodyv1.AttestReview{Item: f.Item, Attestation: f.ID[:], Outcome: r.Outcome})
 	r.describe(p, f, accreditation.Name)
 	return p, nil
 }
 
 func (s *Service) ownAccreditation(ctx context.Context) (*custodyv1.AccreditationView, error) {
-	if err := s.needRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
+	if err := s.NeedRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
 		return nil, err
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
@@ -80,7 +79,7 @@ func (s *Service) ownAccreditation(ctx context.Context) (*custodyv1.Accreditatio
 	accreditation := own.Party.GetAccreditation()
 	if accreditation == nil || accreditation.RevokedIndex != 0 {
 		const what = "Only an accredited issuer confirms or denies a document, and this business is not accredited."
-		return nil, newRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
+		return nil, NewRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
 	}
 	return accreditation, nil
 }
@@ -95,19 +94,19 @@ func (r Review) describe(p *Plan, f filing, name string) {
 	p.Question = p.Title + "?"
 	p.Text = past + " " + document + "."
 	details := words.After("; treatments: ", telling.TreatmentWords(f.Treatments.GetCodes())) + words.After("; producer: ", f.Producer)
-	p.warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
+	p.Warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
 		"You answer as %s, for good. Its filer %s%s. The file has SHA-256 %x.", name, format.EventText(f.Attest), details, f.DocumentSha256)})
 	switch {
 	case f.Own:
-		p.warn(Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
+		p.Warn(Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
 	case f.Issuer == "":
-		p.warn(Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
+		p.Warn(Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
 	case !provenance.NamesIssuer(f.Issuer, name):
-		p.warn(Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
+		p.Warn(Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
 			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})
 	}
 	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) && r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
-		p.warn(Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
+		p.Warn(Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
 	}
 }
 
@@ -134,11 +133,11 @@ func (r Review) choose(all []filing, me ledger.PartyID, kinds []custodyv1.Docume
 // verified: an event's id is its hash, and the ledger refuses the review of an id that it does not have.
 func (s *Service) filingsFor(ctx context.Context, t Target, file []byte) (all []filing, err error) {
 	if file == nil {
-		p, err := s.newPlanAbout(ctx, t)
+		p, err := s.StartPlanAbout(ctx, t)
 		if err != nil {
 			return nil, err
 		}
-		return s.filingsAbout(ctx, p.item), nil
+		return s.filingsAbout(ctx, p.Fetched()), nil
 	}
 	b, err := bundle.Parse(file)
 	if err != nil {
@@ -155,9 +154,9 @@ func (s *Service) filingsFor(ctx context.Context, t Target, file []byte) (all []
 }
 
 // filingsAbout returns the documents that the node shows on an item, which may be nil, and those about it on its pieces.
-func (s *Service) filingsAbout(ctx context.Context, item *fetched) (all []filing) {
+func (s *Service) filingsAbout(ctx context.Context, item *Fetched) (all []filing) {
 	for f, depth := item, 0; f != nil && depth <= wire.NestingMax; depth++ {
-		for _, entry := range f.history {
+		for _, entry := range f.History {
 			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || wire.ItemID(body.Part) == item.ID) {
 				all = appendFiling(all, entry.Event)
 			}
@@ -165,7 +164,7 @@ func (s *Service) filingsAbout(ctx context.Context, item *fetched) (all []filing
 		if len(f.View.Within) == 0 {
 			break
 		}
-		f, _ = s.fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
+		f, _ = s.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
 	}
 	return all
 }

@@ -17,9 +17,9 @@ import (
 
 var serialOfVersion1 = regexp.MustCompile(`^[A-Z0-9]*$`)
 
-// fitRules adapts an event body to the rules in force, or refuses what they cannot record.
+// FitRules adapts an event body to the rules in force, or refuses what they cannot record.
 // It asks a node only if the version matters.
-func (s *Service) fitRules(ctx context.Context, body proto.Message) error {
+func (s *Service) FitRules(ctx context.Context, body proto.Message) error {
 	return protorange.Range(body.ProtoReflect(), func(path protopath.Values) error {
 		part, ok := path.Index(-1).Value.Interface().(interface{ Interface() proto.Message })
 		if !ok {
@@ -35,20 +35,20 @@ func (s *Service) fitRules(ctx context.Context, body proto.Message) error {
 			return err
 		case *custodyv1.Description:
 			if part.Grade != 0 {
-				return s.needRules(ctx, ledger.RulesVersion2, "the grade "+words.Of(part.Grade))
+				return s.NeedRules(ctx, ledger.RulesVersion2, "the grade "+words.Of(part.Grade))
 			}
 		case *custodyv1.OutsideId:
 			if part.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && !serialOfVersion1.MatchString(part.Number) {
-				return s.needRules(ctx, ledger.RulesVersion2, "a serial with small letters or signs")
+				return s.NeedRules(ctx, ledger.RulesVersion2, "a serial with small letters or signs")
 			}
 		}
 		return nil
 	})
 }
 
-// needRules returns nil if the ledger follows at least the given rules version. Otherwise its
+// NeedRules returns nil if the ledger follows at least the given rules version. Otherwise its
 // account.OldRules error says that what needs that version, and which votes are missing.
-func (s *Service) needRules(ctx context.Context, version uint32, what string) error {
+func (s *Service) NeedRules(ctx context.Context, version uint32, what string) error {
 	inForce, err := s.rulesInForce(ctx, version)
 	if err != nil {
 		return err

@@ -79,12 +79,12 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err := q.check(); err != nil {
 		return nil, err
 	}
-	all, err := s.trades(book.Sales)
+	all, err := s.Trades(book.Sales)
 	if err == nil {
-		all, err = s.withWaitingSales(all)
+		all, err = s.WithWaitingSales(all)
 	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
-	country := s.ownCountry()
+	country := s.OwnCountry()
 	for _, linked := range link(all) {
 		if !slices.ContainsFunc(linked, q.names) {
 			continue
@@ -97,9 +97,9 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 }
 
 func (q SalesQuery) names(sale book.Trade) bool {
-	name := nameKey(sale.Name)
+	name := NameKey(sale.Name)
 	missing := func(word string) bool { return !strings.Contains(name, word) }
-	return !slices.ContainsFunc(strings.Fields(nameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
+	return !slices.ContainsFunc(strings.Fields(NameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
 }
 
 func (q SalesQuery) covers(sale book.Trade) bool {

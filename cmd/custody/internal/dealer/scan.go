@@ -37,10 +37,11 @@ func (s *Service) Scanned(text string) (*Line, error) {
 		}
 		return s.Item(id)
 	}
-	return nil, fault.New(UnknownItem, "", "%w: none of your goods has the code %.60q%s", ErrUnknown, text, typoHint(text))
+	return nil, fault.New(UnknownItem, "", "%w: none of your goods has the code %.60q%s", ErrUnknown, text, TypoHint(text))
 }
 
-func typoHint(code string) string {
+// TypoHint returns a clause to append if a code looks like a mistyped tag, or "".
+func TypoHint(code string) string {
 	if tag.IsMistyped(code) {
 		return "; if it is from a tag, a digit is wrong, so scan or type it again"
 	}
@@ -68,11 +69,11 @@ func (s *Service) byScan(text string) ([]*book.Row, error) {
 	if len(rows) > 1 {
 		return nil, fault.New(fault.Invalid, "code", "two of your items have this code; type the stock number instead")
 	}
-	return s.current(rows)
+	return s.CurrentRows(rows)
 }
 
-// current replaces used-up items by their successors, as far as the book knows any.
-func (s *Service) current(rows []*book.Row) (found []*book.Row, err error) {
+// CurrentRows replaces used-up items by their successors, as far as the book knows any.
+func (s *Service) CurrentRows(rows []*book.Row) (found []*book.Row, err error) {
 	for ; len(rows) > 0; rows = rows[1:] {
 		next, err := s.successors(rows[0])
 		if err != nil {

@@ -42,8 +42,8 @@ func CheckScopes(has, needed ledger.Scopes) error {
 	return fault.New(LimitedKey, "", "this computer may only %s; ask the owner", telling.List(may, "and"))
 }
 
-// checkKey returns the ledger's refusal if this computer's key is known to lack one of the needed scopes.
-func (s *Service) checkKey(needed ledger.Scopes) error {
+// CheckKey returns the ledger's refusal if this computer's key is known to lack one of the needed scopes.
+func (s *Service) CheckKey(needed ledger.Scopes) error {
 	has := s.Scopes
 	if has == 0 && s.Mail != nil {
 		if s.DryRun {

@@ -66,11 +66,11 @@ func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partn
 
 // ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
 func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
-	lines, err := s.matching(Query{})
+	lines, err := s.Matching(Query{})
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(lines, byNumber)
+	slices.SortFunc(lines, ByNumber)
 	names, err := s.PartnerNames()
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, 
 // The result has each item once, in their order.
 func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...ledger.ItemID) (*Screening, error) {
 	if len(items) == 0 {
-		lines, err := s.matching(Query{State: Waiting})
+		lines, err := s.Matching(Query{State: Waiting})
 		if err != nil {
 			return nil, err
 		}
@@ -97,11 +97,11 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 	})
 	lines := make([]*Line, len(items))
 	err := meter.Each(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
-		f, err := s.fetch(ctx, items[i], nil, 0)
+		f, err := s.Fetch(ctx, items[i], nil, 0)
 		if err != nil {
 			return s.Explain(ctx, items[i], err)
 		}
-		lines[i], err = s.lineOf(f)
+		lines[i], err = s.LineOf(f)
 		return err
 	})
 	if err != nil {
@@ -115,20 +115,20 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 	at := map[ledger.ItemID]int{}
 	var owned, offered, held []ledger.ItemID
 	for i, l := range lines {
-		items[i].Label = s.label(&l.Row)
+		items[i].Label = s.RowLabel(&l.Row)
 		items[i].position = i
 		at[l.ID] = i
 		for _, o := range l.View.GetOpenOffers() {
-			if s.isMe(o.To) && o.Part.GetMicrograms() > 0 {
+			if s.IsMe(o.To) && o.Part.GetMicrograms() > 0 {
 				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
-			} else if s.isMe(o.To) && o.Part != nil {
+			} else if s.IsMe(o.To) && o.Part != nil {
 				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
 			}
 		}
 		switch {
-		case l.Place == book.Shelf || s.owns(l.View):
+		case l.Place == book.Shelf || s.Owns(l.View):
 			owned = append(owned, l.ID)
-		case slices.ContainsFunc(l.View.GetOpenOffers(), s.sellsToMe):
+		case slices.ContainsFunc(l.View.GetOpenOffers(), s.SellsToMe):
 			offered = append(offered, l.ID)
 		default:
 			held = append(held, l.ID)
@@ -179,7 +179,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 func (s *Service) screenRecords(
 	ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report),
 ) ([]proof.Omission, error) {
-	noted, err := s.notedConcerns()
+	noted, err := s.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
@@ -204,33 +204,39 @@ func (s *Service) screenRecords(
 
 // CompleteScreening adds what an item's record lacks: the book's concerns, and a node's word on goods that were sold.
 func (s *Service) CompleteScreening(ctx context.Context, r *screen.Result) error {
-	noted, notedErr := s.notedConcerns()
-	_, news, err := fetchNews(ctx, s.Client, r.Item)
+	noted, notedErr := s.NotedConcerns()
+	_, news, err := FetchNews(ctx, s.Client, r.Item)
 	r.Include(noted[r.Item].With(news...))
 	return cmp.Or(notedErr, err)
 }
 
 // ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.
 func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
-	f, err := s.fetch(ctx, item, nil, 0)
+	l, f, err := s.LookUnproven(ctx, item)
 	if err != nil {
-		return nil, s.Explain(ctx, item, err)
-	}
-	l, err := s.lineOf(f)
-	if err := cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return false })); err != nil {
 		return nil, err
 	}
 	u := screen.Unproven{
 		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
 		HSCode:   f.View.Registration.GetHsCode(),
-		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !isFlag(c) }),
+		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !IsFlag(c) }),
 		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {
 		u.Owners = append(u.Owners, wire.PartyID(share.GetOwner().GetParty()))
 	}
-	for open := []*fetched{f}; len(open) > 0; open = append(open[1:], open[0].parts...) {
+	for open := []*Fetched{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		u.Parts = append(u.Parts, open[0].View.GetMatter())
 	}
 	return with.Report(with.Described(u, with.asOf), nil), nil
 }
+
+// Codes of errors and warnings about screening.
+const (
+	NoLists          fault.Code = "no-lists"
+	NoMatch          fault.Code = "no-match"
+	SeveralMatches   fault.Code = "several-matches"
+	GoodsFlagged     fault.Code = "goods-flagged"
+	GoodsUndecided   fault.Code = "goods-undetermined"
+	GoodsNotScreened fault.Code = "goods-not-screened"
+)

@@ -1,43 +1,88 @@
-package dealer
+package dealer_test
 
 import (
 	"bytes"
+	"fmt"
+	"maps"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	dealer := m.Dealer()
-	first, second := m.open(dealer), m.open(dealer)
-	merge := func(from, into *Service) {
+	m := NewMarket(t)
+	author := m.Dealer()
+	first, second := m.Open(author), m.Open(author)
+	merge := func(from, into *Shop) {
 		var backup bytes.Buffer
 		secret := book.Shared("a made-up secret")
-		must(0, from.Book.WriteCopy(&backup, secret))
-		must(0, into.Book.Restore(&backup, secret))
+		Must(0, from.Book.WriteCopy(&backup, secret))
+		Must(0, into.Book.Restore(&backup, secret))
 	}
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}}}, m.Now())
-	must(first.AddLists(must(lists, err), nil))
-	must(0, first.SetRules(Rules{Name: "us-russian-diamonds"}))
-	must(first.Decide(MatchDecision{Name: "Quorvane Gems", Finding: Same}))
-	if must(second.Screener(ScreenOptions{})).IsSetUp() {
+	Must(first.AddLists(Must(lists, err), nil))
+	Must(0, first.SetRules(dealer.Rules{Name: "us-russian-diamonds"}))
+	Must(first.Decide(dealer.MatchDecision{Name: "Quorvane Gems", Finding: dealer.Same}))
+	if Must(second.Screener(dealer.ScreenOptions{})).IsSetUp() {
 		t.Fatal("an empty book has rules or lists")
 	}
 
 	merge(first, second)
-	with := must(second.Screener(ScreenOptions{}))
+	with := Must(second.Screener(dealer.ScreenOptions{}))
 	if got := with.Lists.Check("Quorvane Gems"); len(got) != 1 || got[0].Verdict != screen.Flagged || len(with.Policy.Rules) == 0 {
 		t.Errorf("%+v, rules %s", got, with.Policy.Name)
 	}
 
-	must(0, second.RemoveList("Made-Up"))
+	Must(0, second.RemoveList("Made-Up"))
 	merge(first, second)
 	merge(second, first)
-	if left := len(must(first.Lists())) + len(must(second.Lists())); left != 0 {
+	if left := len(Must(first.Lists())) + len(Must(second.Lists())); left != 0 {
 		t.Errorf("a removed list is in %d books", left)
 	}
+}
+
+func TestOneItemDoesNotStopASelection(t *testing.T) {
+	t.Parallel()
+	m, ctx := NewMarket(t), t.Context()
+	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
+	lent := shop.AcceptAll(owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)).Lines[0].Item
+	foreign := owner.Stone("N-2").Item
+	items := []ledger.ItemID{shop.Stone("A-1").Item, lent, shop.Stone("A-2").Item, foreign, shop.Stone("A-3").Item}
+	voided := shop.Do(shop.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item
+
+	d := Must(shop.Fresh().Declare(ctx, dealer.DeclareRequest{Items: append(items, voided)}))
+	WantEqual(t, "declared", d.Counts.Items, 3)
+	reasons := map[string]ledger.Reason{}
+	for _, o := range d.Omitted {
+		reasons[o.Item] = o.Reason
+	}
+	want := map[string]ledger.Reason{lent.String(): client.ReasonNotPermitted, foreign.String(): client.ReasonNotFound, voided.String(): ""}
+	if !maps.Equal(reasons, want) || d.Omitted.Err() == nil {
+		t.Errorf("omitted %v, expected %v", reasons, want)
+	}
+	for _, name := range []string{declaration.JSONFile, declaration.DocumentFile} {
+		var file strings.Builder
+		Must(0, d.Write(&file, name))
+		if !strings.Contains(file.String(), shop.ItemName(lent)) || !strings.Contains(file.String(), foreign.String()) {
+			t.Errorf("%s does not name what it leaves out", name)
+		}
+	}
+	if _, err := shop.Declare(ctx, dealer.DeclareRequest{Items: []ledger.ItemID{lent}}); fault.CodeOf(err) != proof.OwnersProve {
+		t.Errorf("a declaration of nothing: %v", err)
+	}
+
+	lines := []*dealer.Line{Must(owner.Fresh().Item(foreign)), Must(shop.Item(items[0]))}
+	screened := Must(shop.ScreenLines(ctx, Must(shop.Screener(dealer.ScreenOptions{})), lines, nil))
+	WantEqual(t, "screened and omitted", fmt.Sprint(screened.Totals.Items, screened.Items[0].Position(), len(screened.Omitted)), "1 1 1")
 }

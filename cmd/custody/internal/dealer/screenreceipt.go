@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -14,9 +15,9 @@ import (
 // screenTimeout bounds the wait for the record of offered goods: a trade must not hang on a warning.
 const screenTimeout = 15 * time.Second
 
-// screenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
+// ScreenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
 // may be the only true record of where the goods are.
-func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
+func (s *Service) ScreenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout)
 	defer cancel()
 	with, err := s.Screener(o)
@@ -28,7 +29,7 @@ func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 		r, err = s.screenLines(ctx, with, []*Line{p.Line}, nil)
 	}
 	if err != nil {
-		p.warn(notScreened(p.Line.Title(), err))
+		p.Warn(notScreened(p.Line.Title(), err))
 		return
 	}
 	item := r.Items[0]
@@ -36,11 +37,11 @@ func (s *Service) screenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 	text := r.sentences()
 	switch max(item.Verdict, item.Loose) {
 	case screen.Clear:
-		p.note(text)
+		p.Note(text)
 	case screen.Undetermined:
-		p.warn(Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
 	case screen.Flagged:
-		p.warn(Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
 	}
 }
 
@@ -66,4 +67,55 @@ func (r *Screening) sentences() string {
 		text += " Compared with " + telling.List(r.Lists, "and") + ". " + screen.OwnershipNote
 	}
 	return text
+}
+
+// Delivered is the screening of one line of a delivery. It is zero if the line was not screened.
+type Delivered struct {
+	Origin          []string
+	Verdict, Caveat string
+}
+
+// ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
+// It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
+func (s *Service) ScreenDelivery(ctx context.Context, plans []*Plan, withOrigin bool) (lines []Delivered, warnings []Warning) {
+	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(plans))*50*time.Millisecond)
+	defer cancel()
+	with, err := s.Screener(ScreenOptions{})
+	if err == nil && !with.IsSetUp() && !withOrigin {
+		return nil, nil
+	}
+	var r *Screening
+	if err == nil {
+		goods := make([]*Line, len(plans))
+		for i, line := range plans {
+			goods[i] = line.Line
+		}
+		r, err = s.screenLines(ctx, with, goods, nil)
+	}
+	if err != nil {
+		return nil, []Warning{notScreened("The goods", err)}
+	}
+	for _, o := range r.Omitted {
+		warnings = append(warnings, notScreened(o.Label, Omissions{o}.Err()))
+	}
+	lines = make([]Delivered, len(plans))
+	for _, item := range r.Items {
+		i := item.position
+		if lines[i].Origin = item.Origin(); !with.IsSetUp() {
+			continue
+		}
+		lines[i].Verdict = item.Verdict.String()
+		lines[i].Caveat = r.Caveat
+		plans[i].Screening = lines[i].Verdict
+		if verdict := max(item.Verdict, item.Loose); verdict != screen.Clear {
+			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]
+			var causes []string
+			for _, reason := range item.mainReasons() {
+				causes = words.AppendOnce(causes, reason.Cause())
+			}
+			warnings = append(warnings, Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
+				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
+		}
+	}
+	return lines, warnings
 }

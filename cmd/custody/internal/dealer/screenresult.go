@@ -129,7 +129,7 @@ func newScreening(with *Screener, items []ScreenedItem, names []string) *Screeni
 	slices.SortStableFunc(r.Causes, func(a, b *ScreenCause) int {
 		return cmp.Or(cmp.Compare(b.Verdict, a.Verdict), len(b.Items)-len(a.Items))
 	})
-	r.Concerns = groupConcerns(items, func(item ScreenedItem) (string, []telling.Concern) { return item.Label, item.Adverse() })
+	r.Concerns = GroupConcerns(items, func(item ScreenedItem) (string, []telling.Concern) { return item.Label, item.Adverse() })
 	r.Matches = with.Lists.CheckAll(names)
 	return r
 }

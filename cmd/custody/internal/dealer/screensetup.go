@@ -17,17 +17,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Codes of errors and warnings about screening.
+// Codes of errors and warnings about rule files and lists.
 const (
-	UnknownRules     fault.Code = "unknown-rules"
-	UnknownList      fault.Code = "unknown-list"
-	NoLists          fault.Code = "no-lists"
-	ListDropsNames   fault.Code = "list-drops-names"
-	NoMatch          fault.Code = "no-match"
-	SeveralMatches   fault.Code = "several-matches"
-	GoodsFlagged     fault.Code = "goods-flagged"
-	GoodsUndecided   fault.Code = "goods-undetermined"
-	GoodsNotScreened fault.Code = "goods-not-screened"
+	UnknownRules   fault.Code = "unknown-rules"
+	UnknownList    fault.Code = "unknown-list"
+	ListDropsNames fault.Code = "list-drops-names"
 )
 
 // NoRules is the name of the empty rule file.

@@ -2,32 +2,16 @@ package dealer
 
 import (
 	"context"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// seal splits goods into what the rules need, and a line of package describe with the rest.
-func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed string, err error) {
-	for _, line := range goods.Bill {
-		if stocklist.FormatGoods(line.Description, nil) != "" {
-			return nil, "", fault.New(fault.Invalid, "bill", "the grades of a piece's parts cannot be sealed; register each stone discreetly, then assemble them")
-		}
-	}
-	public = proto.CloneOf(goods)
-	public.Description, public.OutsideIds = wire.SpeciesOnly(goods.Description), nil
-	return public, stocklist.FormatGoods(goods.Description, goods.OutsideIds), nil
-}
 
 // unseal adds to goods what the book knows of them.
 func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error {
@@ -45,21 +29,16 @@ func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) erro
 	return err
 }
 
-func exposed(public *custodyv1.ItemRegister) string {
-	return words.Join("; ", format.EventText(public), strings.Join(public.Treatments.GetCodes(), "+"),
-		public.ProcessedIn, public.CustomsOrigin, public.ExportedFrom)
-}
-
-// sealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
-func (s *Service) sealedDuplicates(ctx context.Context, r Registration) ([]Duplicate, error) {
+// SealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
+func (s *Service) SealedDuplicates(ctx context.Context, numbers []*custodyv1.OutsideId, discreet bool) ([]Duplicate, error) {
 	sealed, err := s.Book.Notes(book.Sealed)
-	if err != nil || len(r.Goods.OutsideIds) == 0 || len(sealed) == 0 && !r.Discreet {
+	if err != nil || len(numbers) == 0 || len(sealed) == 0 && !discreet {
 		return nil, err
 	}
 	if err := s.Sync(ctx); err != nil {
 		return nil, err
 	}
-	for _, number := range r.Goods.OutsideIds {
+	for _, number := range numbers {
 		rows, err := s.Book.Rows(book.WithReport(numberText(number)))
 		if err != nil {
 			return nil, err

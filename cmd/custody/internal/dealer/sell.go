@@ -43,23 +43,23 @@ func (s *Service) PlanSale(ctx context.Context, t Target, sale Sale) (*Plan, err
 // PlanRelease plans handing goods to anybody who is not on the ledger. Unless that is a consumer,
 // the ledger gets a salted hash of the name.
 func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.OutsideReason, to Sale) (*Plan, error) {
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkNotSold(t.Item); err != nil {
+	if err := s.CheckNotSold(t.Item); err != nil {
 		return nil, err
 	}
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
 		return nil, err
 	}
 	if reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
-		p.private[custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY] = to.Customer
+		p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, to.Customer)
 	} else {
 		s.warnOfMember(p, to.Customer)
 	}
-	p.warn(irreversible)
-	p.body = &custodyv1.Release{Item: p.ref, Reason: reason, Country: to.Country}
+	p.Warn(ForGood)
+	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: reason, Country: to.Country})
 	if err := s.separate(ctx, p, to.Count); err != nil {
 		return nil, err
 	}
@@ -67,27 +67,27 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 		if to.hasDetails() {
 			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
-		p.say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
-		p.change.Notes = append(p.change.Notes, outwork{to.Customer, to.Due}.note(t.Item))
+		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
+		p.Change().Notes = append(p.Change().Notes, Outwork{to.Customer, to.Due}.Note(t.Item))
 		if !to.Due.IsZero() && to.Due.Before(s.Now()) {
 			return nil, fault.New(DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
 		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
 	}
-	if stock := p.change.Label.Stock; stock != "" {
+	if stock := p.Change().Label.Stock; stock != "" {
 		p.Text += " What went is " + stock + " in your book; the rest keeps its number."
 	}
-	s.expect(ctx, p, ledger.NotHolder, Gone, Waiting)
-	s.expect(ctx, p, ledger.NotOwner, Borrowed, InRepair)
-	s.expect(ctx, p, ledger.OfferOpen, Sent)
+	s.Expect(ctx, p, ledger.NotHolder, Gone, Waiting)
+	s.Expect(ctx, p, ledger.NotOwner, Borrowed, InRepair)
+	s.Expect(ctx, p, ledger.OfferOpen, Sent)
 	if p.Line.View.GetCustody().GetOutside() == nil {
-		s.expect(ctx, p, ledger.NotHolder, Out)
+		s.Expect(ctx, p, ledger.NotHolder, Out)
 	}
-	if err := s.checkTrade(ctx, p); err != nil {
+	if err := s.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	return s.findDuplicates(ctx, p)
+	return s.FindDuplicates(ctx, p)
 }
 
 // saleCountry returns the shop's own country in place of an empty one.
@@ -104,9 +104,9 @@ func (s *Service) saleCountry(ctx context.Context, country string) (string, erro
 
 func (s *Service) warnOfMember(p *Plan, customer string) {
 	for party, name := range s.Contacts() {
-		if party.String() == customer || sameBusiness(name, customer) {
+		if party.String() == customer || SameBusiness(name, customer) {
 			name = cmp.Or(name, customer)
-			p.warn(Warning{
+			p.Warn(Warning{
 				Code: BuyerIsMember, Field: "to", Values: map[string]string{"party": name},
 				Message: name + " is a member, and would not get the item this way.",
 			})
@@ -141,21 +141,21 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
 		payment.At = cmp.Or(payment.At, to.Day)
-		if err := s.addPayment(&sale, payment); err != nil {
+		if err := s.appendPayment(&sale, payment); err != nil {
 			return fault.At("paid", err)
 		}
 		if text := mismatch(sale); text != "" {
-			p.warn(Warning{Code: PaymentMismatch, Field: "paid", Message: text})
+			p.Warn(Warning{Code: PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
 	terms := words.After("for ", words.OneLine(to.Price.String()))
 	if !to.Day.IsZero() {
 		terms = words.Join(" ", terms, "on", format.ISODay(to.Day))
 	}
-	p.say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
-	p.change.Trade = &sale
-	if reminder := s.cashReminder(sale); reminder != "" {
-		p.note(reminder)
+	p.Say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
+	p.Change().Trade = &sale
+	if reminder := s.CashReminder(sale); reminder != "" {
+		p.Note(reminder)
 	}
 	return nil
 }
@@ -185,32 +185,47 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
 		t.Item = wire.ItemID(line.View.Within)
 	}
-	p, err := s.newPlan(ctx, t)
+	p, err := s.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.CheckLabel(t.Item, in.Label); err != nil {
 		return nil, err
 	}
-	p.change.Label = in.Label
-	p.say("Take", "Took", "back into your stock")
+	p.Change().Label = in.Label
+	p.Say("Take", "Took", "back into your stock")
 	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
-	p.body = &custodyv1.Reenter{Item: p.ref, Identity: identity, Mass: in.Mass, Count: in.Count}
+	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: identity, Mass: in.Mass, Count: in.Count})
 	if outside := p.Line.View.GetCustody().GetOutside(); outside == nil {
-		s.expect(ctx, p, ledger.ItemNotOutside, States...)
-	} else if !s.isMe(outside.ReleasedBy) {
-		s.expect(ctx, p, ledger.NotReleaser, States...)
+		s.Expect(ctx, p, ledger.ItemNotOutside, States...)
+	} else if !s.IsMe(outside.ReleasedBy) {
+		s.Expect(ctx, p, ledger.NotReleaser, States...)
 	}
 	if !in.Exactly {
 		if err := cmp.Or(s.mentionRepair(ctx, p), s.weighReturn(ctx, p, in)); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.checkGoods(ctx, p); err != nil {
+	if err := s.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
 	if len(p.Line.View.GetStolenNumbers()) > 0 {
-		return s.findDuplicates(ctx, p)
+		return s.FindDuplicates(ctx, p)
 	}
 	return p, nil
+}
+
+// mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
+func (s *Service) mentionRepair(ctx context.Context, p *Plan) error {
+	if p.Obstacle != nil || !s.SoldToCustomer(p.Line.View) {
+		return nil
+	}
+	available, err := s.OnVersion3(ctx)
+	if available {
+		p.Warn(Warning{
+			Code: BecomesStock, Routine: true, Values: map[string]string{"item": p.Line.Label},
+			Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
+		})
+	}
+	return err
 }

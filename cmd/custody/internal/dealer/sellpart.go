@@ -2,9 +2,7 @@ package dealer
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -19,7 +17,7 @@ func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
 	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
 	switch {
 	case count == 0 && several:
-		p.warn(Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
+		p.Warn(Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
 		return nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil
@@ -28,26 +26,14 @@ func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
 	case count > m.Count:
 		return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	}
-	split, err := s.planTake(ctx, p.Item, &custodyv1.Portion{Count: count}, Label{})
+	split, err := s.PlanSplit(ctx, p.Item, &custodyv1.Portion{Count: count}, Label{})
 	if err != nil {
 		return err
 	}
-	p.splits = []*Plan{split}
-	p.change.Label.Stock = split.change.Taken.Stock
+	p.SplitFirst(split)
+	p.Change().Label.Stock = split.Change().Taken.Stock
 	sold := *p.Line
 	sold.Label = fmt.Sprintf("%d of %s", count, p.Line.Label)
 	p.Line = &sold
 	return nil
-}
-
-// ParseCount reads a number of pieces. Empty text is 0, which stands for all.
-func ParseCount(text string) (uint32, error) {
-	if text == "" {
-		return 0, nil
-	}
-	count, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || count == 0 {
-		return 0, errors.New("expected a number of pieces, such as 1")
-	}
-	return uint32(count), nil
 }

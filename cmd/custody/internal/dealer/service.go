@@ -50,11 +50,13 @@ type Service struct {
 	Mail *mail.Box
 	// ForPrograms writes the dates in sentences in one form for every country, as JSON has them.
 	ForPrograms bool
+	// AfterStep, if set, lets tests interrupt Execute.
+	AfterStep func(step string)
 
 	publicKey func() sign.PublicKey // needs no passphrase; zero without a key file
 	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
 
-	afterStep func(step string) // lets tests interrupt Execute
+	hooks Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites
 
@@ -80,7 +82,7 @@ type Service struct {
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the
-// book is absent: ids still work, but nothing private can be kept. The caller closes the service.
+// book is absent: ids still work, but nothing private can be kept. The caller connects and closes the service.
 func Open(a *account.Account) (*Service, error) {
 	c, err := a.Client()
 	if err != nil {
@@ -131,21 +133,24 @@ type Signer struct {
 	Secret []byte          // hides stock numbers; nil if the key has none
 }
 
-func (s *Service) isMe(party []byte) bool {
+// IsMe reports whether a party id is that of the business.
+func (s *Service) IsMe(party []byte) bool {
 	me := cmp.Or(s.subject, s.Book.Party)
 	return bytes.Equal(party, me[:])
 }
 
-func (s *Service) holds(v *custodyv1.ItemView) bool { return s.isMe(v.GetCustody().GetParty()) }
+// Holds reports whether the business has custody of an item.
+func (s *Service) Holds(v *custodyv1.ItemView) bool { return s.IsMe(v.GetCustody().GetParty()) }
 
-func (s *Service) owns(v *custodyv1.ItemView) bool {
-	return slices.ContainsFunc(v.GetTitle().GetShares(), func(share *custodyv1.TitleShare) bool { return s.isMe(share.GetOwner().GetParty()) })
+// Owns reports whether the business owns a share of an item.
+func (s *Service) Owns(v *custodyv1.ItemView) bool {
+	return slices.ContainsFunc(v.GetTitle().GetShares(), func(share *custodyv1.TitleShare) bool { return s.IsMe(share.GetOwner().GetParty()) })
 }
 
 // lent gives the term under which the party gave an item to another; nil if it did not.
 func (s *Service) lent(v *custodyv1.ItemView) *custodyv1.Term {
 	for _, term := range slices.Backward(v.GetTerms()) { // the first term of a repair is the shop's own
-		if s.isMe(term.From) {
+		if s.IsMe(term.From) {
 			return term
 		}
 	}

@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"path/filepath"
@@ -7,13 +7,15 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 func TestNewAddressOutdatesTheSheet(t *testing.T) {
 	t.Parallel()
-	b := must(book.Open(filepath.Join(t.TempDir(), "book"), book.Owner{}))
+	b := Must(book.Open(filepath.Join(t.TempDir(), "book"), book.Owner{}))
 	defer b.Close()
 	at := func(address string) (m client.Members) {
 		m.InForce.Nodes = []ledger.PolicyNode{{Endpoint: ledger.Endpoint{ClientAddress: address}}}
@@ -22,12 +24,12 @@ func TestNewAddressOutdatesTheSheet(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	moved := at("new.example.org:7402")
 	got := []bool{
-		sheetOutdated(b, at("old.example.org:7402"), now),
-		sheetOutdated(b, moved, now),
-		sheetOutdated(b, moved, now.Add(sheetNews)),
+		dealer.IsSheetOutdated(b, at("old.example.org:7402"), now),
+		dealer.IsSheetOutdated(b, moved, now),
+		dealer.IsSheetOutdated(b, moved, now.Add(dealer.SheetNews)),
 	}
-	must(0, NoteSheetPrinted(b, moved))
-	if got = append(got, sheetOutdated(b, moved, now)); !slices.Equal(got, []bool{false, true, false, false}) {
+	Must(0, dealer.NoteSheetPrinted(b, moved))
+	if got = append(got, dealer.IsSheetOutdated(b, moved, now)); !slices.Equal(got, []bool{false, true, false, false}) {
 		t.Errorf("at first, after a move, later, and after printing: %v", got)
 	}
 }

@@ -260,17 +260,18 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
-	namer
+	*Service
+	names          Namer
 	keeping, kinds map[string]string
-	sales          waitingSales
+	sales          WaitingSales
 	files          map[string]bool
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
-	r := &shipmentReader{namer: s.namer(), files: map[string]bool{}}
+	r := &shipmentReader{Service: s, names: s.Namer(), files: map[string]bool{}}
 	var errs [3]error
 	r.keeping, errs[0] = s.Book.Notes(book.Keeping)
-	r.sales, errs[1] = s.waitingSales()
+	r.sales, errs[1] = s.WaitingSales()
 	r.kinds, errs[2] = s.Book.Notes(book.DocumentKind)
 	files, err := s.Book.Files()
 	for _, f := range files {
@@ -288,7 +289,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	if err != nil {
 		return nil, err
 	}
-	sh := r.head(offers[0], m)
+	sh := r.head(r.names, offers[0], m)
 	var items []ledger.ItemID
 	for _, o := range offers {
 		items = append(items, wire.ItemID(o.Item.Item), o.Received)
@@ -320,9 +321,9 @@ func lends(mode custodyv1.Mode) bool {
 }
 
 // head returns a shipment without lines. m may be nil.
-func (n namer) head(o *book.Offer, m *manifest) *Shipment {
+func (s *Service) head(n Namer, o *book.Offer, m *manifest) *Shipment {
 	sh := &Shipment{
-		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: n.isMe(o.To), Partner: wire.PartyID(o.To),
+		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.IsMe(o.To), Partner: wire.PartyID(o.To),
 		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
 	}
 	if sh.Incoming {
@@ -331,11 +332,11 @@ func (n namer) head(o *book.Offer, m *manifest) *Shipment {
 	if o.UntilMs != 0 {
 		sh.Until = time.UnixMilli(int64(o.UntilMs))
 	}
-	sh.PartnerName = n.party(sh.Partner)
+	sh.PartnerName = n.PartyName(sh.Partner)
 	if m != nil {
 		sh.Number, sh.sender = m.Number, m.Sender
 	}
-	if sh.Incoming && n.names[sh.Partner] == "" && sh.sender.Name != "" {
+	if sh.Incoming && n.Known[sh.Partner] == "" && sh.sender.Name != "" {
 		sh.PartnerName, sh.NameIsOwnWord = sh.sender.Name, true
 	}
 	return sh
@@ -345,30 +346,30 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	l := &ShipmentLine{
 		Item: wire.ItemID(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
-		State: r.stateOf(o, rows), Short: o.Outcome == book.AcceptedShort,
+		State: r.stateOf(r.names, o, rows), Short: o.Outcome == book.AcceptedShort,
 	}
-	l.Label = fmt.Sprintf("%.*s", shortDigits, l.Item)
+	l.Label = fmt.Sprintf("%.*s", ShortDigits, l.Item)
 	if o.Part != nil {
 		l.Part = format.Portion(o.Part)
 	}
 	offered := rows[l.Item]
 	row := cmp.Or(offered, rows[l.Received])
-	if received := rows[l.Received]; received != nil && (r.isMe(o.To) || received.Stock != "") {
+	if received := rows[l.Received]; received != nil && (r.IsMe(o.To) || received.Stock != "") {
 		row = received
 	}
 	if row != nil {
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		line := r.line(row)
+		line := r.names.Line(row)
 		_ = r.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
-		l.Label, l.HasPhoto = r.label(row), offered != nil && offered.HasPicture
+		l.Label, l.HasPhoto = r.RowLabel(row), offered != nil && offered.HasPicture
 	}
 	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
 		l.Goods = sent.Goods
 		l.Report = sent.Report
-		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.isCurrent(row) {
+		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.IsCurrent(row) {
 			l.Treatments = sent.Treatments
 		}
 	}
@@ -392,7 +393,7 @@ func (l *ShipmentLine) describe(line *Line, part *custodyv1.Portion) {
 }
 
 // stateOf returns the state of an offer by itself.
-func (n namer) stateOf(o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+func (s *Service) stateOf(n Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
 	switch o.Outcome {
 	case book.Accepted, book.AcceptedShort:
 		return LineAccepted
@@ -403,13 +404,13 @@ func (n namer) stateOf(o *book.Offer, rows map[ledger.ItemID]*book.Row) LineStat
 	}
 	row := rows[wire.ItemID(o.Item.Item)]
 	listed := func(open *custodyv1.OpenOffer) bool { return bytes.Equal(open.EventId, o.Event.ID[:]) }
-	copyIsOlder := row != nil && !n.isMe(o.To) && row.View.LastIndex < o.Entry
-	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.now.UnixMilli()
+	copyIsOlder := row != nil && !s.IsMe(o.To) && row.View.LastIndex < o.Entry
+	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.At.UnixMilli()
 	if !lapsed && row != nil && (copyIsOlder || slices.ContainsFunc(row.View.OpenOffers, listed)) {
 		return LineOpen
 	}
 	// A node hides a withdrawal from a receiver that has no other right to see the item.
-	if n.isMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
+	if s.IsMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
 		return LineWithdrawn
 	}
 	return LineEnded
@@ -431,7 +432,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 	}
 	for _, l := range sh.In(LineAccepted) {
 		l.State = LineHeld
-		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale waitingSale) bool { return sale.offer != nil && sale.offer.Event.ID == l.Offer })
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}
@@ -451,7 +452,7 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 		if o.Entry <= l.offer.Entry || o.Part != nil || !returns && !sells {
 			continue
 		}
-		switch state := r.stateOf(o, rows); {
+		switch state := r.stateOf(r.names, o, rows); {
 		case state == LineAccepted && returns:
 			l.State, l.next = LineReturned, nil
 			return
@@ -466,11 +467,11 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 	}
 }
 
-// keepShipped copies an offer to or by the business, the answer to one, or the kind of a document.
-func (s *Service) keepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
+// KeepShipped copies an offer to or by the business, the answer to one, or the kind of a document.
+func (s *Service) KeepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
 	switch body := event.Body.(type) {
 	case *custodyv1.Offer:
-		if event.Party == s.Book.Party || s.isMe(body.To) {
+		if event.Party == s.Book.Party || s.IsMe(body.To) {
 			t.AddOffer(event, body, entry, atMs)
 		}
 	case *custodyv1.Accept:
@@ -514,7 +515,7 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 		case l.void():
 		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
 			leftOut = append(leftOut, l.Label)
-		case s.owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
+		case s.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
 			items = append(items, l.now())
 		default:
 			leftOut = append(leftOut, l.Label)

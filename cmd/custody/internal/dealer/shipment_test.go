@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"bytes"
@@ -12,12 +12,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -25,64 +26,16 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase.
-func (m market) trader(name string) *Service {
-	s := m.open(m.Dealer())
-	key := m.KeyOf(s.Book.Party)
-	s.Secret = func() []byte { return make([]byte, 32) }
-	s.Mail = mail.New(mail.Config{
-		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: m.tb.TempDir(),
-		Signer: func() (sign.PrivateKey, error) { return key, nil },
-	})
-	must(s.Settings.SetLetterhead(book.Business{Name: name}))
-	return s.fresh()
-}
-
-// stones registers stones with the numbers N-1, N-2 and so on.
-func (m market) stones(s *Service, count int, price string) (lines []LineRequest) {
-	must(0, s.Book.Update(func(t *book.Tx) error {
-		for i := range count {
-			event := m.Register(must(s.Signer()).Author)
-			m.Record(event)
-			lines = append(lines, LineRequest{Item: client.RegisteredItem(event)})
-			t.Add(book.Item{ID: lines[i].Item, Private: book.Private{Stock: fmt.Sprint("N-", i+1), Price: money.Stored(price)}})
-		}
-		return nil
-	}))
-	return lines
-}
-
-func (s *Service) carryOut(p *ShipmentPlan, err error) Outcome {
-	return must(s.Execute(context.Background(), Operation{Plan: shipping(must(p, err)), Decide: AcceptAll}))
-}
-
-func (s *Service) ship(kind ShipmentKind, to *Service, lines ...LineRequest) string {
-	r := ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: lines}
-	if kind == MemoShipment {
-		r.Until = s.Now().AddDate(0, 0, 30)
-	}
-	return s.carryOut(s.PlanShipment(context.Background(), r)).Shipment
-}
-
-func (s *Service) acceptAll(id string) *Shipment {
-	s.carryOut(s.PlanAnswer(context.Background(), ShipmentAnswer{Shipment: id, All: true}))
-	return s.look(id)
-}
-
-func (s *Service) look(id string) *Shipment { return must(s.fresh().Shipment(id)) }
-
-func (s *Service) attention() string { return strings.Join(must(s.fresh().Unsettled()), "\n") }
-
-func (s *Service) file(item ledger.ItemID, kind custodyv1.DocumentKind, claim string, f book.File) {
+func fileDocument(s *Shop, item ledger.ItemID, kind custodyv1.DocumentKind, claim string, f book.File) {
 	sum := sha256.Sum256(f.Data)
-	s.do(s.PlanDocument(context.Background(), Target{Item: item}, Document{
+	s.Do(s.PlanDocument(context.Background(), dealer.Target{Item: item}, dealer.Document{
 		Kind: kind, SHA256: sum[:], File: &f, Claims: []string{claim}, Issuer: "Example Issuer", Number: "1",
 	}))
 }
 
-func tradeTotal(s *Service, kind book.TradeKind) string {
+func tradeTotal(s *Shop, kind book.TradeKind) string {
 	total := money.Sum{}
-	for _, trade := range must(s.fresh().trades(kind)) {
+	for _, trade := range Must(s.Fresh().Trades(kind)) {
 		if trade.WithMember() {
 			total.Add(trade.Price)
 		}
@@ -90,54 +43,47 @@ func tradeTotal(s *Service, kind book.TradeKind) string {
 	return strings.Join(total.Texts(), " and ")
 }
 
-func wantEqual[T comparable](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Errorf("%s = %v, want %v", what, got, want)
-	}
-}
-
 func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
-	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-	lines := m.stones(seller, 3, "1000 USD")
-	buyer.stone("D-099")
+	m, ctx := NewMarket(t), t.Context()
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	lines := m.Stones(seller, 3, "1000 USD")
+	buyer.Stone("D-099")
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
-	melee := seller.do(seller.PlanRegistration(ctx, Registration{Goods: parcel, Label: Label{Stock: "M-1"}}))
-	lines = append(lines, LineRequest{Item: melee.Item, Part: must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct")})
+	melee := seller.Do(seller.PlanRegistration(ctx, dealer.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
+	lines = append(lines, dealer.LineRequest{Item: melee.Item, Part: Must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct")})
 	var photo bytes.Buffer
-	must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
-	must(0, seller.SetLabel(lines[0].Item, Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
-	id := seller.ship(SaleShipment, buyer, lines...)
+	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
+	Must(0, seller.SetLabel(lines[0].Item, dealer.Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
+	id := seller.Ship(dealer.SaleShipment, buyer, lines...)
 
-	in := must(buyer.Incoming(ctx, id))
-	wantEqual(t, "title", in.Title(), "invoice INV-0001 from North Gems")
-	wantEqual(t, "total", in.Total[0], "3116.66 USD") // 116.655 rounds up
+	in := Must(buyer.Incoming(ctx, id))
+	WantEqual(t, "title", in.Title(), "invoice INV-0001 from North Gems")
+	WantEqual(t, "total", in.Total[0], "3116.66 USD") // 116.655 rounds up
 	if l := in.Lines[0]; !in.NameIsOwnWord || !l.HasPhoto || len(l.Origin) == 0 || l.NextStock != "D-100" {
 		t.Errorf("first line: %+v", l)
 	}
-	buyer.carryOut(buyer.PlanAnswer(ctx, ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, lines[2].Item, melee.Item}}))
-	for _, s := range []*Service{seller, buyer} {
-		wantEqual(t, "status", s.look(id).Status(), "3 accepted, 1 declined")
-		wantEqual(t, "trades", tradeTotal(s, book.AllTrades), "2116.66 USD")
+	buyer.CarryOut(buyer.PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, lines[2].Item, melee.Item}}))
+	for _, s := range []*Shop{seller, buyer} {
+		WantEqual(t, "status", s.SyncedShipment(id).Status(), "3 accepted, 1 declined")
+		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "2116.66 USD")
 	}
-	got := must(buyer.Item(lines[0].Item))
+	got := Must(buyer.Item(lines[0].Item))
 	if got.Stock != "D-100" || got.Name != "<script>Star</script>" || !got.HasPicture || got.Price.String() != "" {
 		t.Errorf("in the buyer's book: %+v", got.Private)
 	}
-	wantEqual(t, "part", must(buyer.Item(buyer.look(id).Lines[3].Received)).Stock, "D-102")
-	wantEqual(t, "seller's number", must(buyer.Book.Note(book.SupplierStock, got.ID.String())), "N-1")
-	wantEqual(t, "contact", buyer.Contacts()[seller.Book.Party], "North Gems")
-	wantEqual(t, "declined", strings.HasSuffix(seller.attention(), " declined N-2."), true)
-	wantEqual(t, "undelivered", seller.look(id).Undelivered, "")
-	wantEqual(t, "next number", must(seller.NextShipmentNumber(SaleShipment)), "INV-0002")
+	WantEqual(t, "part", Must(buyer.Item(buyer.SyncedShipment(id).Lines[3].Received)).Stock, "D-102")
+	WantEqual(t, "seller's number", Must(buyer.Book.Note(book.SupplierStock, got.ID.String())), "N-1")
+	WantEqual(t, "contact", buyer.Contacts()[seller.Book.Party], "North Gems")
+	WantEqual(t, "declined", strings.HasSuffix(seller.Attention(), " declined N-2."), true)
+	WantEqual(t, "undelivered", seller.SyncedShipment(id).Undelivered, "")
+	WantEqual(t, "next number", Must(seller.NextShipmentNumber(dealer.SaleShipment)), "INV-0002")
 	items, leftOut, err := seller.ShipmentItems(id)
-	must(seller.Declare(ctx, DeclareRequest{Items: must(items, err)}))
-	wantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
+	Must(seller.Declare(ctx, dealer.DeclareRequest{Items: Must(items, err)}))
+	WantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
 	var page strings.Builder
-	must(0, buyer.PrintShipment(&page, id, false))
+	Must(0, buyer.PrintShipment(&page, id, false))
 	if text := page.String(); strings.Contains(text, "<script>") || !strings.Contains(text, "2116.66 USD") {
 		t.Error("the printout has markup of the sender, or lacks the total")
 	}
@@ -145,118 +91,120 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 
 func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
-	first, second, third := m.trader("First"), m.trader("Second"), m.trader("Third")
+	m, ctx := NewMarket(t), t.Context()
+	first, second, third := m.Trader("First"), m.Trader("Second"), m.Trader("Third")
 	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	line := LineRequest{Item: first.do(first.PlanRegistration(ctx, Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
+	line := dealer.LineRequest{Item: first.Do(first.PlanRegistration(ctx, dealer.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
 	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{Name: "invoice.pdf", Data: []byte("a made-up invoice")}
-	first.file(line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, "identity", report)
-	first.file(line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "mass", invoice)
-	second.acceptAll(first.carryOut(first.PlanShipment(ctx, ShipmentRequest{
-		Kind: SaleShipment, To: second.Book.Party, Lines: []LineRequest{line}, Documents: map[string]bool{invoice.SHA256(): true},
+	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, "identity", report)
+	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "mass", invoice)
+	second.AcceptAll(first.CarryOut(first.PlanShipment(ctx, dealer.ShipmentRequest{
+		Kind: dealer.SaleShipment, To: second.Book.Party, Lines: []dealer.LineRequest{line}, Documents: map[string]bool{invoice.SHA256(): true},
 	})).Shipment)
-	wantEqual(t, "files of the second owner", len(must(second.Files.List(line.Item))), 2)
+	WantEqual(t, "files of the second owner", len(Must(second.Files.List(line.Item))), 2)
 
 	// The plain commands take the same path.
-	sale := Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77"}
-	second.do(second.PlanOffer(ctx, Target{Item: line.Item}, sale))
-	third.do(third.fresh().PlanReceipt(ctx, Target{Item: line.Item}, Receipt{}))
-	sh := must(third.fresh().Shipments(0))
-	if want := []ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 || !slices.Equal(sh[0].Lines[0].Files, want) {
+	sale := dealer.Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77"}
+	second.Do(second.PlanOffer(ctx, dealer.Target{Item: line.Item}, sale))
+	third.Do(third.Fresh().PlanReceipt(ctx, dealer.Target{Item: line.Item}, dealer.Receipt{}))
+	sh := Must(third.Fresh().Shipments(0))
+	if want := []dealer.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 || !slices.Equal(sh[0].Lines[0].Files, want) {
 		t.Errorf("the third owner has %+v", sh[0].Lines[0])
 	}
-	wantEqual(t, "files of the third owner", len(must(third.Book.Files())), 1)
-	wantEqual(t, "linked files", len(must(third.Files.List(line.Item))), 1)
-	wantEqual(t, "cost", tradeTotal(third, book.Purchases), "900 EUR")
+	WantEqual(t, "files of the third owner", len(Must(third.Book.Files())), 1)
+	WantEqual(t, "linked files", len(Must(third.Files.List(line.Item))), 1)
+	WantEqual(t, "cost", tradeTotal(third, book.Purchases), "900 EUR")
 
 	// Only a shipment opens the description, also for a business that did not register it.
-	wantEqual(t, "sealed report number", must(third.Item(line.Item)).Report, "")
-	second.acceptAll(third.ship(SaleShipment, second, line))
-	wantEqual(t, "opened report number", third.acceptAll(second.ship(SaleShipment, third, line)).Lines[0].Report, "GIA 2300000017")
+	WantEqual(t, "sealed report number", Must(third.Item(line.Item)).Report, "")
+	second.AcceptAll(third.Ship(dealer.SaleShipment, second, line))
+	WantEqual(t, "opened report number", third.AcceptAll(second.Ship(dealer.SaleShipment, third, line)).Lines[0].Report, "GIA 2300000017")
 }
 
 func TestMemoSettlesByTicks(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
-	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
-	id := owner.ship(MemoShipment, shop, m.stones(owner, 25, "100.01 USD")...)
-	items := itemsOf(shop.acceptAll(id).Lines)
+	m, ctx := NewMarket(t), t.Context()
+	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
+	id := owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 25, "100.01 USD")...)
+	items := dealer.ItemsOf(shop.AcceptAll(id).Lines)
 	for _, item := range items[4:6] {
-		shop.carryOut(shop.PlanMemoSale(ctx, item, order))
+		shop.CarryOut(shop.PlanMemoSale(ctx, item, Order))
 	}
-	must(shop.CancelMemoSale(ctx, items[5], ""))
-	_, sellErr := shop.PlanMemoSale(ctx, items[4], order)
-	_, returnErr := shop.PlanSettlement(ctx, Settlement{Shipment: id, Return: items[4:5]})
-	if fault.CodeOf(sellErr) != SoldAlready || fault.CodeOf(returnErr) != SoldAlready {
+	Must(shop.CancelMemoSale(ctx, items[5], ""))
+	_, sellErr := shop.PlanMemoSale(ctx, items[4], Order)
+	_, returnErr := shop.PlanSettlement(ctx, dealer.Settlement{Shipment: id, Return: items[4:5]})
+	if fault.CodeOf(sellErr) != dealer.SoldAlready || fault.CodeOf(returnErr) != dealer.SoldAlready {
 		t.Errorf("a sold piece is sold again (%v) or returned (%v)", sellErr, returnErr)
 	}
-	wantEqual(t, "waiting sales", len(must(shop.Sales(SalesQuery{})).Customers[0].Sales), 1)
-	wantEqual(t, "mentions of the customer", len(must(shop.Book.Mentions(order.Customer))), 1)
-	shop.carryOut(shop.PlanSettlement(ctx, Settlement{Shipment: id, Keep: items[:4], Return: items[5:]}))
-	wantEqual(t, "owner's view", owner.look(id).Status(), "5 kept, 20 returning")
-	wantEqual(t, "owner is told", strings.Contains(owner.attention(), "keeps N-1, N-2"), true)
-	owner.carryOut(owner.PlanSettlement(ctx, owner.look(id).Proposed()))
-	for _, s := range []*Service{shop, owner} {
-		wantEqual(t, "status", s.look(id).Status(), "5 sold, 20 returned")
-		wantEqual(t, "trades", tradeTotal(s, book.AllTrades), "500.05 USD")
-		wantEqual(t, "notices", s.attention(), "")
+	WantEqual(t, "waiting sales", len(Must(shop.Sales(dealer.SalesQuery{})).Customers[0].Sales), 1)
+	WantEqual(t, "mentions of the customer", len(Must(shop.Book.Mentions(Order.Customer))), 1)
+	shop.CarryOut(shop.PlanSettlement(ctx, dealer.Settlement{Shipment: id, Keep: items[:4], Return: items[5:]}))
+	WantEqual(t, "owner's view", owner.SyncedShipment(id).Status(), "5 kept, 20 returning")
+	WantEqual(t, "owner is told", strings.Contains(owner.Attention(), "keeps N-1, N-2"), true)
+	owner.CarryOut(owner.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+	for _, s := range []*Shop{shop, owner} {
+		WantEqual(t, "status", s.SyncedShipment(id).Status(), "5 sold, 20 returned")
+		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "500.05 USD")
+		WantEqual(t, "notices", s.Attention(), "")
 	}
-	shop.checkSales(t, Target{Item: items[4]}, 1)
+	shop.CheckSales(t, dealer.Target{Item: items[4]}, 1)
 }
 
 func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
-	owner, shop := m.trader("North Gems"), m.trader("Corner Shop")
-	lines := m.stones(owner, 1, "100 USD")
-	id := owner.ship(MemoShipment, shop, lines...)
-	shop.acceptAll(id)
-	shop.carryOut(shop.PlanMemoSale(ctx, lines[0].Item, order))
-	owner.ship(MemoSaleShipment, shop, LineRequest{Item: lines[0].Item, Price: money.Stored("101 USD")})
-	wantEqual(t, "status", shop.look(id).Status(), "1 invoiced")
-	p := must(shop.PlanSettlement(ctx, shop.look(id).Proposed()))
-	_, err := shop.Execute(ctx, Operation{Plan: shipping(p)})
-	wantEqual(t, "refusal", fault.CodeOf(err), PriceChanged)
-	shop.carryOut(p, nil)
-	shop.checkSales(t, Target{Item: lines[0].Item}, 1)
+	m, ctx := NewMarket(t), t.Context()
+	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
+	lines := m.Stones(owner, 1, "100 USD")
+	id := owner.Ship(dealer.MemoShipment, shop, lines...)
+	shop.AcceptAll(id)
+	shop.CarryOut(shop.PlanMemoSale(ctx, lines[0].Item, Order))
+	owner.Ship(dealer.MemoSaleShipment, shop, dealer.LineRequest{Item: lines[0].Item, Price: money.Stored("101 USD")})
+	WantEqual(t, "status", shop.SyncedShipment(id).Status(), "1 invoiced")
+	p := Must(shop.PlanSettlement(ctx, shop.SyncedShipment(id).Proposed()))
+	_, err := shop.Execute(ctx, dealer.Operation{Plan: Planned(p)})
+	WantEqual(t, "refusal", fault.CodeOf(err), dealer.PriceChanged)
+	shop.CarryOut(p, nil)
+	shop.CheckSales(t, dealer.Target{Item: lines[0].Item}, 1)
 }
 
 func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
+	m, ctx := NewMarket(t), t.Context()
 	steps := []string{"signed", "stored", "sent", "settled"}
 	for i, step := range append(steps, "posted", "mailbox lost") {
 		t.Run(step, func(t *testing.T) {
-			seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-			request := ShipmentRequest{Kind: SaleShipment, To: buyer.Book.Party, Lines: m.stones(seller, 2, "10 USD")}
-			once := func(s *Service, plan func() (*ShipmentPlan, error)) string {
-				key := must(NewRequestKey("1", "the same request"))
-				return must(s.Execute(ctx, Operation{Key: key, Plan: func() (*Batch, error) { return OfShipment(plan()) }})).Shipment
+			seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+			request := dealer.ShipmentRequest{Kind: dealer.SaleShipment, To: buyer.Book.Party, Lines: m.Stones(seller, 2, "10 USD")}
+			once := func(s *Shop, plan func() (*dealer.ShipmentPlan, error)) string {
+				key := Must(dealer.NewRequestKey("1", "the same request"))
+				return Must(s.Execute(ctx, dealer.Operation{Key: key, Plan: func() (*dealer.Batch, error) { return dealer.OfShipment(plan()) }})).Shipment
 			}
 			send := func() string {
-				return once(seller, func() (*ShipmentPlan, error) { return seller.PlanShipment(ctx, request) })
+				return once(seller, func() (*dealer.ShipmentPlan, error) { return seller.PlanShipment(ctx, request) })
 			}
 			if step == "mailbox lost" {
 				send()
 				m.LoseMail(0)
-				buyer.fresh()
+				buyer.Fresh()
 			} else {
-				seller.killAfter(t, step, func() { send() })
+				seller.KillAfter(t, step, func() { send() })
 			}
-			seller = m.restart(seller)
+			seller = m.Restart(seller)
 			id := send()
-			buyer.killAfter(t, "fetched", func() { buyer.fresh() })
-			buyer = m.restart(buyer)
+			buyer.KillAfter(t, "fetched", func() { buyer.Fresh() })
+			buyer = m.Restart(buyer)
 			accept := func() {
-				once(buyer, func() (*ShipmentPlan, error) { return buyer.PlanAnswer(ctx, ShipmentAnswer{Shipment: id, All: true}) })
+				once(buyer, func() (*dealer.ShipmentPlan, error) {
+					return buyer.PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, All: true})
+				})
 			}
-			buyer.killAfter(t, steps[i%len(steps)], accept)
-			buyer = m.restart(buyer)
+			buyer.KillAfter(t, steps[i%len(steps)], accept)
+			buyer = m.Restart(buyer)
 			accept()
-			for _, s := range []*Service{buyer, seller} {
-				wantEqual(t, "trades", tradeTotal(s, book.AllTrades), "20 USD")
-				wantEqual(t, "shipments", len(must(s.Shipments(0))), 1)
-				wantEqual(t, "undelivered", s.look(id).Undelivered, "")
+			for _, s := range []*Shop{buyer, seller} {
+				WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "20 USD")
+				WantEqual(t, "shipments", len(Must(s.Shipments(0))), 1)
+				WantEqual(t, "undelivered", s.SyncedShipment(id).Undelivered, "")
 			}
 		})
 	}
@@ -268,23 +216,23 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			limits, ctx := mailbox.DefaultLimits(), t.Context()
 			limits.SenderBytes = 1
-			m := newMarketWith(t, func(w *apitest.World, c *api.Config) {
+			m := NewMarketWith(t, func(w *apitest.World, c *api.Config) {
 				if c.Mail = nil; name == "full" {
 					c.Mail = w.Mail(0, limits)
 				}
 			})
-			seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
+			seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 			key := m.KeyOf(buyer.Book.Party)
 			buyer.Mail = buyer.Mail.With(key)
-			id := seller.ship(SaleShipment, buyer, m.stones(seller, 2, "10 USD")...)
-			wantEqual(t, "seller is told", strings.Contains(seller.attention(), "have not gone out"), name == "full")
-			wantEqual(t, "warning", must(buyer.Incoming(ctx, id)).Warnings[0].Code, NoManifest)
-			wantEqual(t, "status", buyer.acceptAll(id).Status(), "2 accepted")
+			id := seller.Ship(dealer.SaleShipment, buyer, m.Stones(seller, 2, "10 USD")...)
+			WantEqual(t, "seller is told", strings.Contains(seller.Attention(), "have not gone out"), name == "full")
+			WantEqual(t, "warning", Must(buyer.Incoming(ctx, id)).Warnings[0].Code, dealer.NoManifest)
+			WantEqual(t, "status", buyer.AcceptAll(id).Status(), "2 accepted")
 			var file bytes.Buffer
-			must(0, seller.ExportShipment(ctx, &file, id))
+			Must(0, seller.ExportShipment(ctx, &file, id))
 			for range 2 {
-				must(buyer.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len())))
-				wantEqual(t, "cost", tradeTotal(buyer, book.Purchases), "20 USD")
+				Must(buyer.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len())))
+				WantEqual(t, "cost", tradeTotal(buyer, book.Purchases), "20 USD")
 			}
 		})
 	}
@@ -292,89 +240,91 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 
 func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	t.Parallel()
-	m, ctx := newMarket(t), t.Context()
-	seller, buyer, stranger := m.trader("North Gems"), m.trader("Corner Shop"), m.trader("Stranger")
-	lines, box := m.stones(seller, 3, "10 USD"), seller.Mail
+	m, ctx := NewMarket(t), t.Context()
+	seller, buyer, stranger := m.Trader("North Gems"), m.Trader("Corner Shop"), m.Trader("Stranger")
+	lines, box := m.Stones(seller, 3, "10 USD"), seller.Mail
 	seller.Mail = nil
-	id, other := seller.ship(SaleShipment, buyer, lines[:2]...), seller.ship(SaleShipment, buyer, lines[2])
-	trade := stranger.look(stranger.ship(SaleShipment, buyer, m.stones(stranger, 1, "1 USD")...)).Lines[0].Offer
-	letter := func(edit func(*manifest)) mail.Letter {
-		sent := must(seller.manifestOf(id))
+	id, other := seller.Ship(dealer.SaleShipment, buyer, lines[:2]...), seller.Ship(dealer.SaleShipment, buyer, lines[2])
+	trade := stranger.SyncedShipment(stranger.Ship(dealer.SaleShipment, buyer, m.Stones(stranger, 1, "1 USD")...)).Lines[0].Offer
+	letter := func(edit func(*dealer.Manifest)) mail.Letter {
+		sent := Must(seller.ManifestOf(id))
 		offer := sent.Lines[0].Offer
 		edit(sent)
-		return mail.Letter{To: buyer.Book.Party, ID: mail.IDOf(book.JSONText(sent)), Trade: offer, Body: letterBody{Manifest: sent}.encode()}
+		return mail.Letter{To: buyer.Book.Party, ID: mail.IDOf(book.JSONText(sent)), Trade: offer, Body: dealer.LetterBody{Manifest: sent}.Encode()}
 	}
 	deliver := func(from *mail.Box, l mail.Letter) fault.Code {
 		var file bytes.Buffer
-		must(0, from.Seal(ctx, &file, l))
+		Must(0, from.Seal(ctx, &file, l))
 		_, err := buyer.ImportShipment(ctx, bytes.NewReader(file.Bytes()), int64(file.Len()))
 		if err != nil && fault.CodeOf(err) == "" {
 			t.Fatal(err)
 		}
 		return fault.CodeOf(err)
 	}
-	for name, edit := range map[string]func(*manifest){
-		"price":           func(m *manifest) { m.Lines[1].Openings[0].Value = "1 USD" },
-		"no price":        func(m *manifest) { m.Lines[1].Openings = m.Lines[1].Openings[1:] },
-		"number":          func(m *manifest) { m.Number = "INV-9" },
-		"goods":           func(m *manifest) { m.Lines[0].Item = lines[2].Item },
-		"missing line":    func(m *manifest) { m.Lines = m.Lines[:1] },
-		"description":     func(m *manifest) { m.Lines[0].Sealed = &manifestOpening{Field: fieldDescription, Value: "colour=D"} },
-		"path for a hash": func(m *manifest) { m.Lines[0].Files = []manifestFile{{"../x", "x"}} },
-		"other shipment":  func(m *manifest) { m.Shipment = other },
+	for name, edit := range map[string]func(*dealer.Manifest){
+		"price":        func(m *dealer.Manifest) { m.Lines[1].Openings[0].Value = "1 USD" },
+		"no price":     func(m *dealer.Manifest) { m.Lines[1].Openings = m.Lines[1].Openings[1:] },
+		"number":       func(m *dealer.Manifest) { m.Number = "INV-9" },
+		"goods":        func(m *dealer.Manifest) { m.Lines[0].Item = lines[2].Item },
+		"missing line": func(m *dealer.Manifest) { m.Lines = m.Lines[:1] },
+		"description": func(m *dealer.Manifest) {
+			m.Lines[0].Sealed = &dealer.ManifestOpening{Field: dealer.FieldDescription, Value: "colour=D"}
+		},
+		"path for a hash": func(m *dealer.Manifest) { m.Lines[0].Files = []dealer.ManifestFile{{"../x", "x"}} },
+		"other shipment":  func(m *dealer.Manifest) { m.Shipment = other },
 	} {
-		wantEqual(t, name, deliver(box, letter(edit)), ManifestAltered)
+		WantEqual(t, name, deliver(box, letter(edit)), dealer.ManifestAltered)
 	}
-	wantEqual(t, "large", deliver(box, letter(func(m *manifest) { m.Lines = slices.Repeat(m.Lines, PlansMax) })), ManifestTooLarge)
-	passedOn := letter(func(*manifest) {})
+	WantEqual(t, "large", deliver(box, letter(func(m *dealer.Manifest) { m.Lines = slices.Repeat(m.Lines, dealer.PlansMax) })), dealer.ManifestTooLarge)
+	passedOn := letter(func(*dealer.Manifest) {})
 	passedOn.Trade = trade
-	wantEqual(t, "stranger", deliver(stranger.Mail, passedOn), ManifestStranger)
-	must(box.Send(ctx, letter(func(m *manifest) { m.Number = "INV-9" })))
-	wantEqual(t, "inbox", strings.Contains(buyer.attention(), "its number is not the one that was signed"), true)
-	wantEqual(t, "kept", buyer.look(id).HasManifest, false)
+	WantEqual(t, "stranger", deliver(stranger.Mail, passedOn), dealer.ManifestStranger)
+	Must(box.Send(ctx, letter(func(m *dealer.Manifest) { m.Number = "INV-9" })))
+	WantEqual(t, "inbox", strings.Contains(buyer.Attention(), "its number is not the one that was signed"), true)
+	WantEqual(t, "kept", buyer.SyncedShipment(id).HasManifest, false)
 
 	report := book.File{Data: []byte("a made-up report")}
-	l := letter(func(m *manifest) {
-		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = money.Stored("1 USD"), money.Stored("1 USD/ct"), []manifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
+	l := letter(func(m *dealer.Manifest) {
+		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = money.Stored("1 USD"), money.Stored("1 USD/ct"), []dealer.ManifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
 	})
-	for content, want := range map[string]fault.Code{"another report": ManifestAltered, string(report.Data): ""} {
+	for content, want := range map[string]fault.Code{"another report": dealer.ManifestAltered, string(report.Data): ""} {
 		l.Files = []mail.File{{Name: report.SHA256(), Read: func() ([]byte, error) { return []byte(content), nil }}}
-		wantEqual(t, content, deliver(box, l), want)
+		WantEqual(t, content, deliver(box, l), want)
 	}
-	if got := buyer.look(id).Lines[0]; got.Price.String() != "10 USD" || got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
+	if got := buyer.SyncedShipment(id).Lines[0]; got.Price.String() != "10 USD" || got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
 		t.Errorf("the sender's word was taken: %+v", got)
 	}
-	wantEqual(t, "second manifest", deliver(box, letter(func(m *manifest) { m.Lines[0].Name = "Other" })), ManifestReplayed)
+	WantEqual(t, "second manifest", deliver(box, letter(func(m *dealer.Manifest) { m.Lines[0].Name = "Other" })), dealer.ManifestReplayed)
 }
 
 func TestReadLineList(t *testing.T) {
 	for list, want := range map[string]string{
 		"Stock No;Carats;Qty;Price/ct;Currency\nM-1;2,5;10;410,50;USD\n": "[{2 M-1 2.5ct/10 410,50 USD/ct}]",
 		"Invoice\n\nSKU,Quantity,Unit price\nC-1,2,120 EUR\n":            "[{4 C-1 2 120 EUR each}]",
-		"Stock number\nA-1\n":                         "[{2 A-1  }]",
-		"Stock,Net price\nA-1,5 EUR\n":                "",
-		"Stock,Price\nA-1,1,200 EUR\nB,1 EUR":         "",
-		"Stock\n" + strings.Repeat("A\n", PlansMax+1): "",
+		"Stock number\nA-1\n":                                "[{2 A-1  }]",
+		"Stock,Net price\nA-1,5 EUR\n":                       "",
+		"Stock,Price\nA-1,1,200 EUR\nB,1 EUR":                "",
+		"Stock\n" + strings.Repeat("A\n", dealer.PlansMax+1): "",
 	} {
-		if got, err := ReadLineList([]byte(list)); (err == nil) != (want != "") || err == nil && fmt.Sprint(got) != want {
+		if got, err := dealer.ReadLineList([]byte(list)); (err == nil) != (want != "") || err == nil && fmt.Sprint(got) != want {
 			t.Errorf("%.60q: %v, %v", list, got, err)
 		}
 	}
 }
 
 func FuzzManifest(f *testing.F) {
-	m := newMarket(f)
-	seller, buyer := m.trader("North Gems"), m.trader("Corner Shop")
-	id := seller.ship(SaleShipment, buyer, m.stones(seller, 2, "10 USD")...)
-	offers := must(seller.Book.OffersOf(id))
-	f.Add(letterBody{Manifest: must(seller.manifestOf(id))}.encode())
-	f.Add(letterBody{Keep: &keepNotice{Shipment: id}}.encode())
+	m := NewMarket(f)
+	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
+	id := seller.Ship(dealer.SaleShipment, buyer, m.Stones(seller, 2, "10 USD")...)
+	offers := Must(seller.Book.OffersOf(id))
+	f.Add(dealer.LetterBody{Manifest: Must(seller.ManifestOf(id))}.Encode())
+	f.Add(dealer.LetterBody{Keep: &dealer.KeepNotice{Shipment: id}}.Encode())
 	f.Fuzz(func(t *testing.T, data []byte) {
-		body, err := parseLetter(data)
+		body, err := dealer.ParseLetter(data)
 		if err != nil || body.Manifest == nil {
 			return
 		}
-		if v, err := body.Manifest.verified(offers, nil); err == nil {
+		if v, err := body.Manifest.Verified(offers, nil); err == nil {
 			if v.Number != "INV-0001" || len(v.Lines) != 2 || v.Lines[0].Total.String() != "10 USD" || v.Lines[1].Total.String() != "10 USD" {
 				t.Errorf("accepted values that were not signed: %+v", v)
 			}

@@ -31,9 +31,9 @@ func keepDocumentKind(t *book.Tx, body *custodyv1.Attest) {
 }
 
 // withSetItems returns an item and all that is set in it.
-func withSetItems(f *fetched) []ledger.ItemID {
+func withSetItems(f *Fetched) []ledger.ItemID {
 	items := []ledger.ItemID{f.ID}
-	for _, part := range f.parts {
+	for _, part := range f.Parts {
 		items = append(items, withSetItems(part)...)
 	}
 	return items
@@ -44,7 +44,7 @@ func withSetItems(f *fetched) []ledger.ItemID {
 func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
 	var items []ledger.ItemID
 	for _, p := range plans {
-		items = append(items, withSetItems(p.item)...)
+		items = append(items, withSetItems(p.Fetched())...)
 	}
 	kept, err := s.Book.FilesByItem(items)
 	if err != nil {
@@ -58,14 +58,14 @@ func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[str
 	}
 	unknown, files := maps.Clone(ticks), make([][]ShipmentFile, len(plans))
 	for i, p := range plans {
-		returns := p.body.(*custodyv1.Offer).Mode == custodyv1.Mode_MODE_RETURN
-		for _, item := range withSetItems(p.item) {
+		returns := p.Body().(*custodyv1.Offer).Mode == custodyv1.Mode_MODE_RETURN
+		for _, item := range withSetItems(p.Fetched()) {
 			for _, f := range kept[item] {
 				if slices.ContainsFunc(files[i], func(other ShipmentFile) bool { return other.SHA256 == f.SHA256 }) {
 					continue
 				}
 				delete(unknown, f.SHA256)
-				fits := f.Bytes <= fileBytesMax && len(p.listed.Files) < lineFilesMax
+				fits := f.Bytes <= fileBytesMax && len(listingOf(p).Files) < lineFilesMax
 				goes, ticked := ticks[f.SHA256]
 				if goes && !fits {
 					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB",
@@ -75,7 +75,7 @@ func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[str
 					goes = fits && !returns && slices.Contains(laboratoryReports, kinds[f.SHA256])
 				}
 				if files[i] = append(files[i], ShipmentFile{f.SHA256, f.Name, kinds[f.SHA256], goes}); goes {
-					p.listed.Files = append(p.listed.Files, manifestFile{f.SHA256, f.Name})
+					listingOf(p).Files = append(listingOf(p).Files, manifestFile{f.SHA256, f.Name})
 				}
 			}
 		}
@@ -101,12 +101,12 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 	}
 	return meter.Each(ctx, "Preparing the lines", len(plans), func(ctx context.Context, i int) error {
 		p := plans[i]
-		if mode := p.body.(*custodyv1.Offer).Mode; sealed[p.Item.String()] == "" || !isPriced(mode) {
+		if mode := p.Body().(*custodyv1.Offer).Mode; sealed[p.Item.String()] == "" || !isPriced(mode) {
 			return nil
 		}
 		passedOn := &manifestOpening{}
 		if found, err := s.Book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
-			p.listed.Sealed = passedOn
+			listingOf(p).Sealed = passedOn
 			return err
 		}
 		o, ok := opened[p.Item]
@@ -115,7 +115,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 		}
 		for entry, err := range s.Client.History(ctx, p.Item, client.Linearizable) {
 			if err == nil && entry.Event.ID == o.Event {
-				p.listed.Sealed = &manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value, Event: &entry.Event.Signed}
+				listingOf(p).Sealed = &manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value, Event: &entry.Event.Signed}
 			}
 			break // the registration comes first
 		}

@@ -55,7 +55,7 @@ func (s *Service) completeLines(ctx context.Context) error {
 	}
 	graded, err := s.nameLentParts()
 	if graded && err == nil {
-		err = s.syncLedger(ctx)
+		err = s.SyncLedger(ctx)
 	}
 	if err != nil {
 		return err
@@ -114,7 +114,7 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 	slices.SortStableFunc(offers, func(a, b *book.Offer) int { return a.Answered.Compare(b.Answered) })
 	var others, lent []*book.Offer
 	for _, o := range offers {
-		if s.isMe(o.To) || !lends(o.Mode) {
+		if s.IsMe(o.To) || !lends(o.Mode) {
 			others = append(others, o)
 		} else {
 			lent = append(lent, o)
@@ -143,7 +143,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 		return false, err
 	}
 	private := parcel.Private
-	if private.Stock, err = s.partNumber(parcel.Stock); err != nil {
+	if private.Stock, err = s.PartNumber(parcel.Stock); err != nil {
 		return false, err
 	}
 	if private.Price.Is(money.Total) { // a total is not the price of a part

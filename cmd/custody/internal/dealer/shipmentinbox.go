@@ -3,6 +3,7 @@ package dealer
 import (
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -51,4 +52,27 @@ func (s *Service) OpenShipments(notices []Notice) ([]*Shipment, error) {
 func (sh *Shipment) WaitsForAnswer() bool {
 	proposed := sh.Proposed()
 	return sh.Incoming && len(sh.In(LineOpen)) > 0 || len(proposed.Return)+len(proposed.Keep) > 0
+}
+
+// ShipmentRef names a shipment.
+type ShipmentRef struct {
+	ID     string `json:"id"`
+	Number string `json:"number,omitempty"` // once its manifest has arrived
+}
+
+// ShipmentOf returns the shipment of an offer of an item; nil if the book has no such offer. It asks no node.
+func (s *Service) ShipmentOf(item ledger.ItemID, offer ledger.EventID) (*ShipmentRef, error) {
+	offers, err := s.Book.OffersOn(item)
+	at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == offer })
+	if at < 0 {
+		return nil, err
+	}
+	found := &ShipmentRef{ID: offers[at].Shipment}
+	numbers, err := s.Book.ShipmentNumbers()
+	for _, n := range numbers {
+		if n.Shipment == found.ID {
+			found.Number = n.Number
+		}
+	}
+	return found, err
 }

@@ -214,7 +214,7 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 		return nil, err
 	}
 	for _, row := range rows {
-		items = append(items, withSetItems(s.withParts(row.Copy, 0))[1:]...)
+		items = append(items, withSetItems(s.WithParts(row.Copy, 0))[1:]...)
 	}
 	byItem, err := s.Book.FilesByItem(items)
 	for _, kept := range byItem {

@@ -74,9 +74,9 @@ func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(con
 	return err
 }
 
-// post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
+// Post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
 // the next call retries.
-func (s *Service) post(ctx context.Context) {
+func (s *Service) Post(ctx context.Context) {
 	if s.Mail == nil || s.DryRun {
 		return
 	}
@@ -90,7 +90,7 @@ func (s *Service) post(ctx context.Context) {
 		return nil
 	})
 	if len(names) > 0 {
-		s.step("posted")
+		s.Step("posted")
 	}
 }
 
@@ -241,7 +241,7 @@ func (s *Service) ExportShipment(ctx context.Context, w io.Writer, id string) er
 
 // ImportShipment takes in a file that ExportShipment wrote, and returns its shipment. It syncs first.
 func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64) (*Shipment, error) {
-	if err := s.syncLedger(ctx); err != nil {
+	if err := s.SyncLedger(ctx); err != nil {
 		return nil, err
 	}
 	message, err := s.Mail.Open(ctx, r, size)
@@ -266,12 +266,12 @@ func (s *Service) syncShipments(ctx context.Context) error {
 	}
 	s.mailing.Lock()
 	defer s.mailing.Unlock()
-	if err := cmp.Or(s.fetchMail(ctx), s.fillAccepted(), s.keepAgain(ctx)); err != nil && !book.IsFull(err) {
+	if err := cmp.Or(s.fetchMail(ctx), s.FillAccepted(), s.KeepAgain(ctx)); err != nil && !book.IsFull(err) {
 		return err
 	}
-	s.post(ctx)
+	s.Post(ctx)
 	if signed, _ := s.finishKept(ctx); signed { // what it cannot finish stays in the inbox
-		return s.syncLedger(ctx)
+		return s.SyncLedger(ctx)
 	}
 	return nil
 }
@@ -285,7 +285,7 @@ func (s *Service) fetchMail(ctx context.Context) error {
 	if err != nil || len(waiting) == 0 {
 		return nil
 	}
-	if err := s.syncLedger(ctx); err != nil { // a letter is posted after its offers are recorded
+	if err := s.SyncLedger(ctx); err != nil { // a letter is posted after its offers are recorded
 		return err
 	}
 	for _, listed := range waiting {
@@ -293,7 +293,7 @@ func (s *Service) fetchMail(ctx context.Context) error {
 		if err == nil {
 			_, err = s.takeIn(message)
 		}
-		s.step("fetched")
+		s.Step("fetched")
 		switch code := fault.CodeOf(err); {
 		case s.DryRun: // the letter stays in the mailbox
 		case err == nil:
@@ -310,7 +310,7 @@ func (s *Service) fetchMail(ctx context.Context) error {
 
 // afterMail reads again the goods whose description has come, and fills the book.
 func (s *Service) afterMail(ctx context.Context) error {
-	return cmp.Or(s.syncLedger(ctx), s.fillAccepted())
+	return cmp.Or(s.SyncLedger(ctx), s.FillAccepted())
 }
 
 var refusedMail = []fault.Code{
@@ -332,22 +332,23 @@ func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	}
 }
 
-func (n namer) mailNotices() (notices []string, err error) {
-	refused, refusedErr := n.Book.Notes(book.RefusedMail)
+func (s *Service) mailNotices() (notices []string, err error) {
+	n := s.Namer()
+	refused, refusedErr := s.Book.Notes(book.RefusedMail)
 	for subject, text := range refused {
 		var r refusal
-		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.now.Sub(r.At) < noticeDays {
-			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.party(from), r.Cause))
+		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
+			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
 		}
 	}
-	queued, err := n.Book.Notes(book.Unposted)
+	queued, err := s.Book.Notes(book.Unposted)
 	for name, text := range queued {
 		var p posting
 		id, isKeep := strings.CutSuffix(name, keepSuffix)
 		if json.Unmarshal([]byte(text), &p) != nil || p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
 			continue // without mailboxes, trade goes on quietly
 		}
-		switch sh, err := n.Shipment(id); {
+		switch sh, err := s.Shipment(id); {
 		case err != nil:
 		case !isKeep:
 			notices = append(notices, fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))
@@ -356,4 +357,15 @@ func (n namer) mailNotices() (notices []string, err error) {
 		}
 	}
 	return notices, cmp.Or(refusedErr, err)
+}
+
+// Exchange is the part of a sync that concerns shipments.
+func (s *Service) Exchange(ctx context.Context) error {
+	if err := s.syncShipments(ctx); err != nil || s.Book.Absent() {
+		return err
+	}
+	if err := s.completeLines(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
 }

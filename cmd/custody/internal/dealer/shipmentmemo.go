@@ -3,7 +3,6 @@ package dealer
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -19,12 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
-)
-
-// Codes about the sale of memo goods to a customer.
-const (
-	SoldAlready fault.Code = "sold-already" // an error
-	SaleWaits   fault.Code = "sale-waits"   // a warning
 )
 
 // Settlement settles lines of a memo, or of other lent goods, from either side.
@@ -57,7 +50,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 	switch {
 	case len(r.Return)+len(r.Keep) == 0 && slices.ContainsFunc(sh.In(LineSold), func(l *ShipmentLine) bool { return l.SaleWaits }):
 		plans, err := s.waitingReleases(ctx, false)
-		p := &ShipmentPlan{Shipment: sh}
+		p := &ShipmentPlan{service: s, Shipment: sh}
 		for _, line := range plans {
 			err = cmp.Or(err, p.add(line))
 		}
@@ -82,7 +75,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
 		return nil, fault.New(NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
 	}
-	p := &ShipmentPlan{Shipment: sh}
+	p := &ShipmentPlan{service: s, Shipment: sh}
 	if sh.Incoming {
 		err = s.settleAsHolder(ctx, p, back, kept, r.Number)
 	} else {
@@ -220,7 +213,7 @@ func keepNotes(o *book.Offer, keep bool) []book.Note {
 func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 	offers, err := s.Book.OffersOn(item)
 	for _, o := range slices.Backward(offers) {
-		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.isMe(o.To) || o.Received != item {
+		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.IsMe(o.To) || o.Received != item {
 			continue
 		}
 		sh, err := s.Shipment(o.Shipment)
@@ -241,64 +234,49 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
-	if err := cmp.Or(err, s.checkNotSold(item)); err != nil {
+	if err := cmp.Or(err, s.CheckNotSold(item)); err != nil {
 		return nil, err
 	}
-	plans, err := s.plansFromCopy(ctx, []ledger.ItemID{item})
+	plans, err := s.PlansFromCopy(ctx, []ledger.ItemID{item})
 	if err != nil {
 		return nil, err
 	}
 	line := plans[0]
 	switch {
-	case sh == nil || !s.holds(line.Line.View):
+	case sh == nil || !s.Holds(line.Line.View):
 		return nil, fault.New(NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
 	case sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
-	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
+	waiting, paid, err := s.PlanWaitingSale(ctx, line, l.Offer, sale)
+	if err != nil {
 		return nil, err
 	}
-	s.warnOfMember(line, sale.Customer)
-	if err := cmp.Or(s.addSale(line, sale), s.checkCopy(ctx, line.Line), s.warnFromCopy(ctx, line)); err != nil {
-		return nil, err
-	}
-	waiting := waitingSale{Item: item, Offer: l.Offer, Country: sale.Country, Trade: *line.change.Trade, Kept: l.State == LineKept}
-	rand.Read(waiting.id[:])
-	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
-	// Payments are rows of their own, so that those of two computers add up.
-	paid := book.Trade{Event: waiting.id, Payments: waiting.Trade.Payments}
-	for i := range paid.Payments {
-		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
-	}
-	waiting.Trade.Payments = nil
+	waiting.Kept = l.State == LineKept
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price.String()))
 	return &ShipmentPlan{
-		Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
+		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
-		notes:    append(keepNotes(l.offer, true), waiting.note()),
+		notes:    append(keepNotes(l.offer, true), waiting.Note()),
 		paid:     paid,
 	}, nil
 }
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
 func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*Plan, err error) {
-	sales, err := s.waitingSales()
+	sales, err := s.WaitingSales()
 	for _, sale := range sales {
-		if sale.Canceled || len(sales.of(sale.Item)) > 1 { // a person decides
+		if sale.Canceled || len(sales.Of(sale.Item)) > 1 { // a person decides
 			continue
 		}
-		if unasked && (sale.offer == nil || !sale.offer.KeptHere) { // two computers would sign two sales
+		if unasked && (sale.Memo() == nil || !sale.Memo().KeptHere) { // two computers would sign two sales
 			continue
 		}
-		p, err := s.newPlan(ctx, Target{Item: sale.Item})
-		if err != nil || p.Line.State != InStock || s.checkGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
+		p, err := s.StartPlan(ctx, Target{Item: sale.Item})
+		if err != nil || p.Line.State != InStock || s.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
 			continue
 		}
-		p.say("Record the sale of", "Recorded the sale of")
-		p.body = &custodyv1.Release{Item: p.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country}
-		p.change = change{Trade: &sale.Trade, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
-		p.change.PaidUnder = sale.id
-		p.waited = true
+		sale.Release(p)
 		plans = append(plans, p)
 	}
 	return plans, err
@@ -347,10 +325,10 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
 			return !slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer && o.KeptHere })
 		})
-		if len(agreed) == 0 || s.Secret() == nil || s.syncSummaries(ctx) != nil {
+		if len(agreed) == 0 || s.Secret() == nil || s.UpdateSummaries(ctx) != nil {
 			continue
 		}
-		p := &ShipmentPlan{Shipment: sh}
+		p := &ShipmentPlan{service: s, Shipment: sh}
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
@@ -365,7 +343,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 			return signed, err
 		}
 	}
-	return signed, s.writeNotes(done...)
+	return signed, s.WriteNotes(done...)
 }
 
 func needsPerson(w Warning) bool { return w.Code != MixedCurrencies }
@@ -376,16 +354,16 @@ const declinedShown = 7 * 24 * time.Hour
 // ShipmentNotices returns a sentence for each thing about shipments that the inbox should show: what was
 // declined, what a holder keeps, sales that wait, numbers used twice, and mail that was refused or could not be sent.
 func (s *Service) ShipmentNotices() (notices []string, err error) {
-	n := s.namer()
-	declined, declinedErr := s.Book.DeclinedSince(n.now.Add(-declinedShown))
+	n := s.Namer()
+	declined, declinedErr := s.Book.DeclinedSince(n.At.Add(-declinedShown))
 	byPartner := map[ledger.PartyID][]string{}
 	for _, o := range declined {
-		if !s.isMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
+		if !s.IsMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
 			byPartner[wire.PartyID(o.To)] = append(byPartner[wire.PartyID(o.To)], s.ItemName(wire.ItemID(o.Item.Item)))
 		}
 	}
 	for partner, labels := range byPartner {
-		notices = append(notices, n.party(partner)+" declined "+words.Some(labels, 12, "and")+".")
+		notices = append(notices, n.PartyName(partner)+" declined "+words.Some(labels, 12, "and")+".")
 	}
 	told, toldErr := s.Book.Notes(book.KeptByHolder)
 	for id, text := range told {
@@ -397,10 +375,44 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
 		}
 	}
-	sales, err := n.waitingSaleNotices()
-	mail, mailErr := n.mailNotices()
+	sales, err := s.WaitingSaleNotices()
+	mail, mailErr := s.mailNotices()
 	clashes, clashesErr := s.numberNotices()
 	notices = slices.Concat(notices, sales, mail, clashes)
 	slices.Sort(notices)
 	return notices, cmp.Or(declinedErr, toldErr, err, mailErr, clashesErr)
+}
+
+// KeepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
+func (s *Service) KeepAgain(ctx context.Context) error {
+	sales, err := s.WaitingSales()
+	var notes []book.Note
+	for _, sale := range sales {
+		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
+			continue
+		}
+		kept, keptErr := s.Book.Note(book.Keeping, sale.Memo().Event.ID.String())
+		_, line, err := s.MemoOf(sale.Item)
+		if err := cmp.Or(keptErr, err); err != nil {
+			return err
+		}
+		if kept == "" && line != nil && line.SaleWaits {
+			notes = append(notes, keepNotes(sale.Memo(), true)...)
+		}
+	}
+	if len(notes) > 0 {
+		err = s.WriteNotes(notes...)
+		s.Post(ctx)
+	}
+	return err
+}
+
+// CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
+// If the item has several, which names the buyer, the invoice or the id of one.
+func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
+	text, err := s.CancelWaitingSale(item, which, keepNotes)
+	if err == nil {
+		s.Post(ctx)
+	}
+	return text, err
 }

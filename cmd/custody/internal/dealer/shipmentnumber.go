@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -27,9 +28,13 @@ func (s *Service) refreshNumbers(ctx context.Context) {
 func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
 	numbers, numbersErr := s.Book.ShipmentNumbers()
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
-	requests, err := s.pending()
+	requests, err := s.PendingRequests()
 	for _, r := range requests {
-		for _, m := range r.Manifests {
+		for _, encoded := range r.Enclosures {
+			m, err := pendingManifest(encoded)
+			if err != nil {
+				return nil, err
+			}
 			numbers = append(numbers, book.ShipmentNumber{Shipment: m.Shipment, Number: m.Number, Own: true})
 		}
 	}
@@ -56,7 +61,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	}
 	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
 		sales, salesErr := s.Book.Trades(book.Sales)
-		sales, err = s.withWaitingSales(sales)
+		sales, err = s.WithWaitingSales(sales)
 		if err := cmp.Or(salesErr, err); err != nil {
 			return "", err
 		}
@@ -112,6 +117,9 @@ func (s *Service) checkStillUnused(number string) error {
 	return err
 }
 
+// clashShown is how long the inbox names a number that was used twice.
+const clashShown = 14 * 24 * time.Hour
+
 // numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
 func (s *Service) numberNotices() (notices []string, err error) {
 	numbers, numbersErr := s.sentNumbers()
@@ -134,7 +142,7 @@ func (s *Service) numberNotices() (notices []string, err error) {
 				titles = append(titles, fmt.Sprintf("%s (%.8s)", sh.Title(), id))
 				m, _ := s.manifestOf(id)
 				allAgain = allAgain && m != nil && len(m.Lines) > 0 && m.Lines[0].First != ledger.EventID{}
-				recent = recent || s.Now().Sub(sh.At) < failureShown
+				recent = recent || s.Now().Sub(sh.At) < clashShown
 			}
 		}
 		if slices.Sort(titles); len(titles) > 1 && recent && !allAgain {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -14,8 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/screen"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -99,20 +96,20 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 		}
 	}
 	declined := slices.DeleteFunc(sh.In(LineOpen), func(l *ShipmentLine) bool { return slices.Contains(accepted, l) })
-	p := &ShipmentPlan{Shipment: sh}
+	p := &ShipmentPlan{service: s, Shipment: sh}
 	if err := s.acceptLines(ctx, p, sh, accepted, withOrigin); err != nil {
 		return nil, err
 	}
-	plans, err := s.plansFromCopy(ctx, itemsOf(declined))
+	plans, err := s.PlansFromCopy(ctx, itemsOf(declined))
 	if err != nil {
 		return nil, err
 	}
 	for i, line := range plans {
 		declined[i].Label = cmp.Or(declined[i].SenderStock, declined[i].Label)
-		line.say("Decline", "Declined", "from", sh.PartnerName)
-		line.body = &custodyv1.Decline{
-			Item: line.ref, Offer: declined[i].Offer[:], Reason: cmp.Or(a.Reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED),
-		}
+		line.Say("Decline", "Declined", "from", sh.PartnerName)
+		line.SetBody(&custodyv1.Decline{
+			Item: line.Ref(), Offer: declined[i].Offer[:], Reason: cmp.Or(a.Reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED),
+		})
 		p.plans = append(p.plans, line)
 	}
 	if len(accepted) == 0 {
@@ -148,13 +145,13 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	if len(lines) == 0 {
 		return nil
 	}
-	plans, plansErr := s.plansFromCopy(ctx, itemsOf(lines))
+	plans, plansErr := s.PlansFromCopy(ctx, itemsOf(lines))
 	numbers, err := s.NextStockNumbers(len(lines))
-	lost, lostErr := s.lostAnswers()
+	lost, lostErr := s.LostAnswers()
 	if err := cmp.Or(plansErr, err, lostErr); err != nil {
 		return err
 	}
-	n, mode := s.namer(), lines[0].offer.Mode
+	n, mode := s.Namer(), lines[0].offer.Mode
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
 		earlier := lost.renewedBy(l.Offer[:])
@@ -169,13 +166,13 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		}
 		o := l.offer
 		open := &custodyv1.OpenOffer{EventId: l.Offer[:], From: sh.Partner[:], Mode: o.Mode, UntilMs: o.UntilMs, Part: o.Part}
-		if err := n.accept(line, open, sh.Partner, r); err != nil {
+		if err := s.accept(n, line, open, sh.Partner, r); err != nil {
 			return err
 		}
 		earlier.replaceWith(line)
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
-		line.completesSale = mode == custodyv1.Mode_MODE_MEMO_TO_SALE
-		if err := s.warnFromCopy(ctx, line); err != nil {
+		p.completesSale = p.completesSale || mode == custodyv1.Mode_MODE_MEMO_TO_SALE
+		if err := s.WarnFromCopy(ctx, line); err != nil {
 			return err
 		}
 		if err := p.add(line); err != nil {
@@ -194,15 +191,21 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		p.warnOfPrices(lines, mode)
 	}
 	if mode != custodyv1.Mode_MODE_RETURN {
-		s.screenShipment(ctx, p, lines, plans, withOrigin)
+		screened, warnings := s.ScreenDelivery(ctx, plans, withOrigin)
+		for i, found := range screened {
+			lines[i].Origin = found.Origin
+			lines[i].Screening = found.Verdict
+			lines[i].Caveat = found.Caveat
+		}
+		p.Warnings = append(p.Warnings, warnings...)
 	}
 	return nil
 }
 
 // nameSender puts the sender's own name into the address book, unless another business has it there.
-func (p *ShipmentPlan) nameSender(n namer, sh *Shipment) {
-	for _, taken := range n.names {
-		if sameBusiness(taken, sh.sender.Name) {
+func (p *ShipmentPlan) nameSender(n Namer, sh *Shipment) {
+	for _, taken := range n.Known {
+		if SameBusiness(taken, sh.sender.Name) {
 			p.Warnings = append(p.Warnings, Warning{Code: NameTaken, Message: fmt.Sprintf(
 				"The sender calls itself %q, but your address book has another business of that name. Call them before you accept or pay.", sh.sender.Name)})
 			return
@@ -214,59 +217,16 @@ func (p *ShipmentPlan) nameSender(n namer, sh *Shipment) {
 	}
 }
 
-// screenShipment screens lines if the business has rules or lists. As in screenReceipt, nothing stops the receipt.
-func (s *Service) screenShipment(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine, plans []*Plan, withOrigin bool) {
-	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(lines))*50*time.Millisecond)
-	defer cancel()
-	with, err := s.Screener(ScreenOptions{})
-	if err == nil && !with.IsSetUp() && !withOrigin {
-		return
-	}
-	var r *Screening
-	if err == nil {
-		goods := make([]*Line, len(plans))
-		for i, line := range plans {
-			goods[i] = line.Line
-		}
-		r, err = s.screenLines(ctx, with, goods, nil)
-	}
-	if err != nil {
-		p.Warnings = append(p.Warnings, notScreened("The goods", err))
-		return
-	}
-	for _, o := range r.Omitted {
-		p.Warnings = append(p.Warnings, notScreened(o.Label, o.err))
-	}
-	for _, item := range r.Items {
-		i := item.position
-		if lines[i].Origin = item.Origin(); !with.IsSetUp() {
-			continue
-		}
-		lines[i].Screening = item.Verdict.String()
-		lines[i].Caveat = r.Caveat
-		plans[i].Screening = lines[i].Screening
-		if verdict := max(item.Verdict, item.Loose); verdict != screen.Clear {
-			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]
-			var causes []string
-			for _, reason := range item.mainReasons() {
-				causes = words.AppendOnce(causes, reason.Cause())
-			}
-			p.Warnings = append(p.Warnings, Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
-				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
-		}
-	}
-}
-
-// fillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
+// FillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
 // that a person has entered, and does not depend on whether the manifest or the acceptance came first.
-func (s *Service) fillAccepted() error {
+func (s *Service) FillAccepted() error {
 	offers, err := s.Book.UnfilledOffers()
 	if len(offers) == 0 || err != nil {
 		return err
 	}
 	manifests, lines := map[string]*manifest{}, map[ledger.EventID]manifestLine{}
 	for _, o := range offers {
-		if manifests[o.Shipment] != nil || !s.isMe(o.To) {
+		if manifests[o.Shipment] != nil || !s.IsMe(o.To) {
 			continue
 		}
 		if manifests[o.Shipment], err = s.manifestOf(o.Shipment); err != nil {

@@ -60,7 +60,9 @@ type ShipmentPlan struct {
 	notes []book.Note // written with the events, or alone
 	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
 	// newNumber is the number of the shipment that the plan sends, if no other had it then.
-	newNumber string
+	newNumber     string
+	completesSale bool // it accepts a title that a sale to a customer may wait for
+	service       *Service
 }
 
 // Codes returns the codes of the warnings.
@@ -74,7 +76,7 @@ func (p *ShipmentPlan) Codes() (codes []fault.Code) {
 // add takes in the plan of one line, unless the ledger would refuse it.
 func (p *ShipmentPlan) add(line *Plan) error {
 	p.plans = append(p.plans, line)
-	p.Warnings = withWarnings(p.Warnings, line.Warnings)
+	p.Warnings = WithWarnings(p.Warnings, line.Warnings)
 	p.Concerns = append(p.Concerns, line.Concerns...)
 	return line.Obstacle
 }
@@ -83,43 +85,36 @@ func (p *ShipmentPlan) say(verb, past, rest string) {
 	p.Question, p.Text = verb+" "+rest+"?", past+" "+rest+"."
 }
 
-// commitShipment carries out an approved plan. It then posts what the other side needs; if that fails, Sync retries.
-func (s *Service) commitShipment(ctx context.Context, op Operation, p *ShipmentPlan) (Outcome, error) {
-	if len(p.plans) == 0 {
-		err := s.writeNotesAnd(p.notes, func(t *book.Tx) {
-			for _, payment := range p.paid.Payments {
-				t.AddPayment(p.paid.Event, payment)
-			}
-		})
-		if err != nil {
-			return Outcome{}, err
-		}
-		s.post(ctx)
-		return Outcome{Shipment: p.ID, Text: p.Text, Concerns: p.Concerns, Warnings: coded(p.Warnings)}, nil
-	}
-	first := *p.plans[0]
-	first.change.Notes = slices.Concat(first.change.Notes, p.notes)
-	first.Whole = &Whole{Shipment: p.ID, Text: p.Text, Accepted: coded(p.Warnings)}
-	results, err := s.commitPlans(ctx, op, slices.Concat([]*Plan{&first}, p.plans[1:]))
+// OfShipment returns the batch of an action on a shipment, or the planner's error.
+func OfShipment(p *ShipmentPlan, err error) (*Batch, error) {
 	if err != nil {
-		return Outcome{}, err
+		return nil, err
 	}
-	if p.newNumber != "" {
-		s.BackUp(ctx) // so that the other computers do not choose it
-	}
-	outcome := outcomeOf(results)
-	if slices.ContainsFunc(p.plans, func(line *Plan) bool { return line.completesSale }) {
-		sold, _ := s.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
-		outcome.Text = words.Join(" ", outcome.Text, sold)
-	}
-	return outcome, nil
+	return &Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &Action{
+		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes,
+		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
+		Store:   p.storePayments,
+		Finish:  p.finish,
+	}}, nil
 }
 
-// Whole describes the action that an event is the first of.
-type Whole struct {
-	Shipment string         `json:"shipment,omitzero"` // empty for a new one
-	Text     string         `json:"text"`
-	Accepted []CodedWarning `json:"accepted,omitzero"`
+// PlanOf returns the plan of a batch that OfShipment made.
+func PlanOf(b *Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
+
+func (p *ShipmentPlan) storePayments(t *book.Tx) {
+	for _, payment := range p.paid.Payments {
+		t.AddPayment(p.paid.Event, payment)
+	}
+}
+
+func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
+	if p.newNumber != "" {
+		p.service.BackUp(ctx) // so that the other computers do not choose it
+	}
+	if p.completesSale {
+		sold, _ = p.service.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
+	}
+	return sold
 }
 
 var shipmentModes = map[ShipmentKind]custodyv1.Mode{
@@ -152,29 +147,30 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	for i, l := range r.Lines {
 		items[i] = l.Item
 	}
-	plans, err := s.plansFromCopy(ctx, items)
+	plans, err := s.PlansFromCopy(ctx, items)
 	if err != nil {
 		return nil, err
 	}
-	n := s.namer()
-	sh := &Shipment{Number: number, Kind: r.Kind, At: n.now, Until: r.Until, HasManifest: true}
-	p := &ShipmentPlan{Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
+	n := s.Namer()
+	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true}
+	p := &ShipmentPlan{service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
 	}
-	terms.To = cmp.Or(terms.To, otherSide(terms.Mode, plans[0].Line.View))
+	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Line.View))
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := s.checkNotSold(items...); err != nil {
+	if err := s.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	for i, line := range plans {
-		l, err := n.planLine(ctx, line, r.Lines[i], terms, askingPrices)
+		l, err := s.planLine(ctx, n, line, r.Lines[i], terms, askingPrices)
 		if err != nil {
 			return nil, err
 		}
-		line.number, line.private[numberField(terms.Mode)] = number, number
+		listingOf(line).number = number
+		line.SetPrivate(numberField(terms.Mode), number)
 		if err := p.add(line); err != nil {
 			return nil, err
 		}
@@ -187,7 +183,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	for i, l := range sh.Lines {
 		l.Files = files[i]
 	}
-	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.party(terms.To), plans[0].Due, totalOfLines(sh.Lines)
+	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
 	p.say("Send", "Sent", sh.Title()+": "+linesText(sh.Lines))
 	return p, nil
@@ -228,55 +224,11 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 	}
 }
 
-// plansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
-// Execute reads each item again before it signs.
-func (s *Service) plansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
-	behind, behindErr := s.Book.AdvisoriesBehind()
-	rows, err := s.Book.RowsByID(items)
-	if err := cmp.Or(behindErr, err); err != nil {
-		return nil, err
-	}
-	n, plans, seen := s.namer(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
-	for i, item := range items {
-		row := rows[item]
-		if row == nil {
-			return nil, fault.New(UnknownItem, "lines", "%w: %s is not among your goods", ErrUnknown, item)
-		}
-		p := &Plan{
-			item: s.withParts(row.Copy, 0), Line: n.line(row), private: map[custodyv1.PrivateField]string{},
-			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
-		}
-		p.Item = item
-		p.Line.Label = s.label(row)
-		if behind {
-			p.Line.Concerns = p.Line.Concerns.With(advisoriesUnchecked)
-		}
-		if err := s.Describe(p.Line); err != nil {
-			return nil, err
-		}
-		if seen[item] {
-			return nil, fault.New(NamedTwice, "lines", "%s is on two lines; make them one", p.Line.Title())
-		}
-		plans[i], seen[item] = p, true
-	}
-	return plans, ctx.Err()
-}
-
-// warnFromCopy warns of the concerns that the last sync found, and of numbers that other goods have too.
-func (s *Service) warnFromCopy(ctx context.Context, p *Plan) error {
-	s.warnOfConcerns(p, p.Line)
-	if s.wasRestored() {
-		s.warnOfLostSale(ctx, p)
-	}
-	_, err := s.findDuplicates(ctx, p)
-	return err
-}
-
-func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
+func (s *Service) planLine(ctx context.Context, n Namer, p *Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
 	if isWhole(r.Part, p.Line.View.GetMatter()) {
 		r.Part = nil
 	}
-	if o.Part, err = n.completePortion(ctx, p, "part", r.Part); err != nil {
+	if o.Part, err = s.completePortion(ctx, p, "part", r.Part); err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
 	}
 	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
@@ -295,15 +247,15 @@ func (n namer) planLine(ctx context.Context, p *Plan, r LineRequest, o Sending, 
 		}
 	}
 	o.Price = l.Price
-	if err := n.offer(ctx, p, o); err != nil {
+	if err := s.offer(ctx, n, p, o); err != nil {
 		return nil, err
 	}
-	p.listed.Rate = l.Rate
+	listingOf(p).Rate = l.Rate
 	if p.Obstacle == nil && p.Line.State == Sent {
-		n.expect(ctx, p, ledger.OfferOpen, Sent)
+		s.Expect(ctx, p, ledger.OfferOpen, Sent)
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		return l, nil
 	}
-	return l, n.warnFromCopy(ctx, p)
+	return l, s.WarnFromCopy(ctx, p)
 }

@@ -20,12 +20,12 @@ func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*Shipm
 		return nil, fault.New(fault.Invalid, "", "%s has no line that you can withdraw: %s", sh.Title(), sh.Status())
 	}
 	open := sh.In(LineOpen)
-	plans, err := s.plansFromCopy(ctx, itemsOf(open))
+	plans, err := s.PlansFromCopy(ctx, itemsOf(open))
 	for i, line := range plans {
-		line.say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
-		line.body = &custodyv1.Withdraw{Item: line.ref, Offer: open[i].Offer[:]}
+		line.Say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
+		line.SetBody(&custodyv1.Withdraw{Item: line.Ref(), Offer: open[i].Offer[:]})
 	}
-	p := &ShipmentPlan{Shipment: sh, plans: plans}
+	p := &ShipmentPlan{service: s, Shipment: sh, plans: plans}
 	p.say("Withdraw", "Withdrew", sh.Title()+": "+linesText(open))
 	return p, err
 }

@@ -13,18 +13,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var newsUnchecked = summary.Concern{Code: summary.NotChecked, Ground: summary.NoNews}
-
-// fetchNews returns a node's view of an item and its concerns as of today, even if the goods have left.
-func fetchNews(ctx context.Context, c *client.Client, item ledger.ItemID) (*custodyv1.ItemView, summary.Concerns, error) {
-	now, err := c.GetItem(ctx, item, client.Linearizable)
-	news := summary.OfView(now.GetItem())
-	if err != nil || now.AsOfIndex != 0 && now.Item.GetNews() == nil {
-		news = news.With(newsUnchecked)
-	}
-	return now.GetItem(), news, err
-}
-
 // AddNews adds what a node knows of goods whose record ends early, as at a sale, or lacks its advisories.
 // That is one node's word.
 func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
@@ -34,7 +22,7 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 		if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
 			continue
 		}
-		now, news, err := fetchNews(ctx, c, item.ID)
+		now, news, err := FetchNews(ctx, c, item.ID)
 		if err != nil {
 			return err
 		}

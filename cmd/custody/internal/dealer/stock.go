@@ -43,7 +43,7 @@ type Totals struct {
 
 // Stock answers a query from the book's copy.
 func (s *Service) Stock(q Query) (*Stock, error) {
-	lines, err := s.matching(q)
+	lines, err := s.Matching(q)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 	brief := map[ledger.ItemID]*Line{}
 	for _, shared := range lines {
 		l := *shared
-		l.Label = s.label(&l.Row)
+		l.Label = s.RowLabel(&l.Row)
 		if copies = append(copies, &l); l.View == nil && !stayBrief {
 			brief[l.ID] = &l
 		}
@@ -87,14 +87,15 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 	return copies, err
 }
 
-func (s *Service) matching(q Query) (lines []*Line, err error) {
-	noted, err := s.notedConcerns()
+// Matching returns all lines of a query. They are shared, may be brief, and have no labels.
+func (s *Service) Matching(q Query) (lines []*Line, err error) {
+	noted, err := s.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
 	if rows, err := s.byScan(q.Text); err != nil || len(rows) > 0 {
 		isLeftOut := func(l *Line) bool { return !q.admits(l) || l.State == Gone && !q.Past && q.State != Gone }
-		return slices.DeleteFunc(s.linesOf(rows), isLeftOut), err
+		return slices.DeleteFunc(s.LinesOf(rows), isLeftOut), err
 	}
 	places := []book.Place{book.Busy}
 	if q.Past || q.State == Gone || q.State == Waiting {
@@ -106,10 +107,10 @@ func (s *Service) matching(q Query) (lines []*Line, err error) {
 	if err := cmp.Or(othersErr, shelfErr, salesErr); err != nil {
 		return nil, err
 	}
-	n, wanted := s.namer(), newSearch(q.Text)
+	n, wanted := s.Namer(), newSearch(q.Text)
 	stockOnly := !q.Past && !q.Late && !q.Contested && q.State == "" && q.With == ledger.PartyID{}
 	for _, row := range others {
-		if l := n.line(row); q.admits(l) && !(stockOnly && l.Repair) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
+		if l := n.Line(row); q.admits(l) && !(stockOnly && l.Repair) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
 			lines = append(lines, l)
 		}
 	}
@@ -204,10 +205,10 @@ func rank(l *Line) int {
 }
 
 // Compare is the order of a Stock.
-func Compare(a, b *Line) int { return cmp.Or(rank(a)-rank(b), a.Due.Compare(b.Due), byNumber(a, b)) }
+func Compare(a, b *Line) int { return cmp.Or(rank(a)-rank(b), a.Due.Compare(b.Due), ByNumber(a, b)) }
 
-// byNumber puts A-9 before A-10.
-func byNumber(a, b *Line) int {
+// ByNumber puts A-9 before A-10.
+func ByNumber(a, b *Line) int {
 	if order := cmp.Or(strings.Compare(series(a.Stock), series(b.Stock)), len(a.Stock)-len(b.Stock), strings.Compare(a.Stock, b.Stock)); order != 0 {
 		return order
 	}

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -37,18 +36,18 @@ func (s *Service) readShelf() (shelf, error) {
 	if err != nil {
 		return shelf{}, err
 	}
-	n, lines := s.namer(), unchanged(s.shelf.lines, changes, func(l shelfLine) ledger.ItemID { return l.ID })
+	n, lines := s.Namer(), Unchanged(s.shelf.lines, changes, func(l shelfLine) ledger.ItemID { return l.ID })
 	n.private = nil // they change without the item
 	for _, row := range rows {
-		l := n.line(row)
+		l := n.Line(row)
 		lines = append(lines, shelfLine{l, sync.OnceValue(func() string { return textOf(l) })})
 	}
-	s.shelf = shelf{changes.Serial, mergeTail(lines, len(rows), func(a, b shelfLine) int { return byNumber(a.Line, b.Line) })}
+	s.shelf = shelf{changes.Serial, MergeTail(lines, len(rows), func(a, b shelfLine) int { return ByNumber(a.Line, b.Line) })}
 	return s.shelf, nil
 }
 
-// unchanged returns a copy of the values whose items have not changed.
-func unchanged[T any](values []T, changes book.Changes, itemOf func(T) ledger.ItemID) []T {
+// Unchanged returns a copy of the values whose items have not changed.
+func Unchanged[T any](values []T, changes book.Changes, itemOf func(T) ledger.ItemID) []T {
 	if changes.All {
 		return nil
 	}
@@ -59,8 +58,8 @@ func unchanged[T any](values []T, changes book.Changes, itemOf func(T) ledger.It
 	return slices.DeleteFunc(slices.Clone(values), func(v T) bool { return changed[itemOf(v)] })
 }
 
-// mergeTail sorts values of which all but the last count are sorted.
-func mergeTail[T any](values []T, count int, compare func(a, b T) int) []T {
+// MergeTail sorts values of which all but the last count are sorted.
+func MergeTail[T any](values []T, count int, compare func(a, b T) int) []T {
 	head, tail := values[:len(values)-count], values[len(values)-count:]
 	slices.SortFunc(tail, compare)
 	merged := make([]T, 0, len(values))
@@ -92,12 +91,12 @@ func (s *Service) readPurchases() ([]cachedTrade, error) {
 	if err != nil {
 		return nil, err
 	}
-	trades := unchanged(s.purchases.trades, changes, func(t cachedTrade) ledger.ItemID { return t.Item })
+	trades := Unchanged(s.purchases.trades, changes, func(t cachedTrade) ledger.ItemID { return t.Item })
 	for i := range changed {
 		t := &changed[i]
 		trades = append(trades, cachedTrade{t, sync.OnceValue(func() string { return textOfTrade(t) })})
 	}
-	s.purchases = purchaseCache{changes.Serial, mergeTail(trades, len(changed), func(a, b cachedTrade) int {
+	s.purchases = purchaseCache{changes.Serial, MergeTail(trades, len(changed), func(a, b cachedTrade) int {
 		return cmp.Or(cmp.Compare(a.Entry, b.Entry), slices.Compare(a.Event[:], b.Event[:]))
 	})}
 	return s.purchases.trades, nil
@@ -124,18 +123,18 @@ func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
 	for _, p := range purchases {
 		latest[p.Item] = *p.Trade
 	}
-	inherited, err := s.inheritedPurchases(latest)
+	inherited, err := s.InheritedPurchases(latest)
 	if err != nil {
 		return nil, err
 	}
 	maps.Copy(latest, inherited)
-	n, facts := s.namer(), make(map[ledger.ItemID]tableFacts, len(s.table.facts))
+	n, facts := s.Namer(), make(map[ledger.ItemID]tableFacts, len(s.table.facts))
 	for item, f := range s.table.facts {
 		facts[item] = tableFacts{Kind: f.Kind, Mass: f.Mass, Count: f.Count}
 	}
 	for item, p := range latest {
 		if p.WithMember() {
-			p.Name = n.party(p.Partner)
+			p.Name = n.PartyName(p.Partner)
 		}
 		f := facts[item]
 		f.Supplier, f.Invoice, f.Bought = p.Name, p.Invoice, p.At
@@ -152,100 +151,30 @@ func (s *Service) readTableFacts() (map[ledger.ItemID]tableFacts, error) {
 	return facts, err
 }
 
-// materialCache has the materials of the business's own goods.
-type materialCache struct {
-	mu        sync.Mutex
-	serial    uint64           // guarded by mu
-	materials []cachedMaterial // guarded by mu; sorted
-}
-
-type cachedMaterial struct {
-	*Material
-	of       *Line // only what byNumber reads
-	position int   // among those of its item
-}
-
-// allMaterials lists what the business's own goods are made of, by stock number. It asks no node.
-func (s *Service) allMaterials() ([]cachedMaterial, error) {
-	c := &s.materialCache
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	changes, err := s.Book.ChangesSince(c.serial)
-	if err == nil && changes.Serial != c.serial {
-		err = s.updateMaterials(c, changes)
-	}
-	return c.materials, err
-}
-
-// materials returns copies of those materials that suppliers are asked about.
-func (s *Service) materials() ([]*Material, error) {
-	all, err := s.allMaterials()
-	if err != nil {
-		return nil, err
-	}
-	values, copies := make([]Material, len(all)), make([]*Material, 0, len(all))
-	for i, m := range all {
-		if m.asked {
-			values[i] = *m.Material
-			copies = append(copies, &values[i])
-		}
-	}
-	return copies, nil
-}
-
-func (s *Service) updateMaterials(c *materialCache, changes book.Changes) (err error) {
-	if changes.All, err = s.reachesOthers(changes); err != nil {
-		return err
-	}
-	lines, linesErr := s.lines(changes.Select(book.In(book.Shelf, book.Busy)))
-	purchases, err := s.changedSupplierPurchases(changes)
-	if err := cmp.Or(linesErr, err); err != nil {
-		return err
-	}
-	lines = slices.DeleteFunc(lines, func(l *Line) bool { return !s.owns(l.View) })
-	found, err := (&materialLister{Service: s, purchases: purchases}).list(lines)
-	if err != nil {
-		return err
-	}
-	keys := make(map[ledger.ItemID]*Line, len(lines))
-	for _, l := range lines {
-		key := &Line{}
-		key.ID, key.Stock, key.Entry, keys[l.ID] = l.ID, l.Stock, l.Entry, key
-	}
-	all := unchanged(c.materials, changes, func(m cachedMaterial) ledger.ItemID { return m.Item })
-	for i, m := range found {
-		all = append(all, cachedMaterial{m, keys[m.Item], i})
-	}
-	c.serial = changes.Serial
-	c.materials = mergeTail(all, len(found), func(a, b cachedMaterial) int { return cmp.Or(byNumber(a.of, b.of), a.position-b.position) })
-	return nil
-}
-
-// reachesOthers reports whether changes can alter the materials of items that they do not name,
-// or need the purchases of such items.
-func (s *Service) reachesOthers(changes book.Changes) (bool, error) {
-	if changes.All || changes.Notes {
-		return true, nil
-	}
-	changed := map[ledger.ItemID]bool{}
-	for _, item := range changes.Items {
-		changed[item] = true
-	}
-	splits, splitsErr := s.Book.Splits()
-	for part, split := range splits {
-		if changed[part] || changed[split.From] {
-			return true, nil
-		}
-	}
-	rows, err := s.Book.Rows(book.WithID(changes.Items...))
-	return slices.ContainsFunc(rows, func(row *book.Row) bool {
-		isInOther := len(row.View.GetWithin()) > 0 && !changed[wire.ItemID(row.View.Within)]
-		return isInOther || row.Place != book.Gone && len(row.View.GetMatter().GetChildren()) > 0
-	}), cmp.Or(splitsErr, err)
-}
-
 // Preload reads the stock into memory, so that the first list or search is as quick as the next.
 func (s *Service) Preload() error {
 	_, err := s.Table(TableQuery{Query: Query{Text: "a", Past: true, Limit: 1}})
 	return err
+}
+
+// ShelfLines returns the goods that nothing is happening to. The lines are shared and brief.
+func (s *Service) ShelfLines() ([]*Line, error) {
+	shelf, err := s.readShelf()
+	lines := make([]*Line, len(shelf.lines))
+	for i, l := range shelf.lines {
+		lines[i] = l.Line
+	}
+	return lines, err
+}
+
+// AllPurchases returns the purchases in the order of the ledger. The trades are shared.
+func (s *Service) AllPurchases() ([]*book.Trade, error) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
+	cached, err := s.readPurchases()
+	all := make([]*book.Trade, len(cached))
+	for i, t := range cached {
+		all[i] = t.Trade
+	}
+	return all, err
 }

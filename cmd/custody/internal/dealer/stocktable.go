@@ -94,7 +94,7 @@ type Table struct {
 
 // Table answers a query from the book's copy.
 func (s *Service) Table(q TableQuery) (*Table, error) {
-	lines, linesErr := s.matching(q.Query)
+	lines, linesErr := s.Matching(q.Query)
 	facts, factsErr := s.readTableFacts()
 	if err := cmp.Or(linesErr, factsErr); err != nil {
 		return nil, err
@@ -174,7 +174,7 @@ func (q TableQuery) sort(rows []TableRow) {
 	slices.SortFunc(keys, func(a, b *sortKey) int {
 		order := cmp.Or(strings.Compare(a.text, b.text), strings.Compare(a.second, b.second), cmp.Compare(a.number, b.number))
 		if q.Sort == "number" {
-			order = byNumber(unsorted[a.position].Line, unsorted[b.position].Line)
+			order = ByNumber(unsorted[a.position].Line, unsorted[b.position].Line)
 		}
 		switch {
 		case a.isEmpty && !b.isEmpty:

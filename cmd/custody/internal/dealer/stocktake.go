@@ -39,7 +39,7 @@ func (s Sighting) Surprise() string {
 	case s.Line.IsReported():
 		return s.Line.Standing()
 	case !s.IsHere && !s.Expected:
-		return s.Line.whyAway()
+		return whyAway(s.Line)
 	}
 	return ""
 }
@@ -81,11 +81,8 @@ func (s Sighting) Tally() string {
 	return "counted " + text(*s.Counted) + ", as in the book"
 }
 
-// IsReported reports whether the goods are reported lost or stolen.
-func (l *Line) IsReported() bool { return l.View.GetLost() || l.View.GetStolen() }
-
 // whyAway says where goods are that do not belong on the shelves.
-func (l *Line) whyAway() string {
+func whyAway(l *Line) string {
 	if l.State == Borrowed {
 		return "sold to a customer; " + l.Status
 	}
@@ -98,20 +95,17 @@ func (s *Service) belongsHere(l *Line) bool {
 	case InStock, InRepair:
 		return true
 	case Borrowed, Waiting:
-		return s.holds(l.View) && fault.CodeOf(s.checkNotSold(l.ID)) != SoldAlready
+		return s.Holds(l.View) && fault.CodeOf(s.CheckNotSold(l.ID)) != SoldAlready
 	}
 	return false
 }
 
 // linesHere returns what should be on the shelves. The lines are shared and may be brief.
 func (s *Service) linesHere() ([]*Line, error) {
-	busy, busyErr := s.lines(book.In(book.Busy))
-	shelf, err := s.readShelf()
+	busy, busyErr := s.Lines(book.In(book.Busy))
+	shelf, err := s.ShelfLines()
 	lines := slices.DeleteFunc(busy, func(l *Line) bool { return !s.belongsHere(l) })
-	for _, l := range shelf.lines {
-		lines = append(lines, l.Line)
-	}
-	return lines, cmp.Or(busyErr, err)
+	return append(lines, shelf...), cmp.Or(busyErr, err)
 }
 
 // AddScans notes codes as found on the shelves, and begins a stock-take if none is under way. A repeated code counts
@@ -238,7 +232,7 @@ func (s *Service) Sightings(limit int) ([]Sighting, error) {
 			ids = append(ids, id)
 		}
 	}
-	lines, err := s.lines(book.WithID(ids...))
+	lines, err := s.Lines(book.WithID(ids...))
 	if err != nil {
 		return nil, err
 	}
@@ -260,16 +254,16 @@ func (s *Service) sighting(scan book.Scan, l *Line) (_ Sighting, err error) {
 	if l == nil {
 		switch l, err = s.Scanned(scan.Code); {
 		case fault.CodeOf(err) == UnknownItem:
-			return Sighting{Scan: scan, Unknown: "unknown code" + typoHint(scan.Code)}, nil
+			return Sighting{Scan: scan, Unknown: "unknown code" + TypoHint(scan.Code)}, nil
 		case fault.CodeOf(err) != "":
 			return Sighting{Scan: scan, Unknown: err.Error()}, nil
 		case err != nil:
 			return Sighting{}, err
 		}
 	}
-	now, err := s.current([]*book.Row{&l.Row})
+	now, err := s.CurrentRows([]*book.Row{&l.Row})
 	if len(now) == 1 && now[0].ID != l.ID {
-		l = s.linesOf(now)[0]
+		l = s.LinesOf(now)[0]
 	}
 	return Sighting{Scan: scan, Line: l, IsHere: s.belongsHere(l)}, err
 }

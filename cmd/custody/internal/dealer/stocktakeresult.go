@@ -67,7 +67,7 @@ func (s *Service) StockTake() (*StockTake, error) {
 	none := []CountedLine{}
 	t := &StockTake{began, none, none, none, none, none, none, none}
 	add := func(list *[]CountedLine, l *Line, remark string) {
-		*list = append(*list, CountedLine{l.ID.String(), s.label(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
+		*list = append(*list, CountedLine{l.ID.String(), s.RowLabel(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
 	}
 	scanned := map[ledger.ItemID]Sighting{}
 	for _, one := range slices.Backward(seen) {
@@ -80,14 +80,14 @@ func (s *Service) StockTake() (*StockTake, error) {
 		}
 		scanned[one.Line.ID] = one
 	}
-	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return byNumber(a.Line, b.Line) }) {
+	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return ByNumber(a.Line, b.Line) }) {
 		switch remark := words.Join("; ", remarkOn(one.Line), one.Tally()); {
 		case one.Surprise() != "":
 			add(&t.Unexpected, one.Line, one.Surprise())
 		case one.Differs():
 			add(&t.Different, one.Line, remark)
 		case !one.IsHere:
-			add(&t.Left, one.Line, one.Line.whyAway())
+			add(&t.Left, one.Line, whyAway(one.Line))
 		case one.IsLot() && one.Counted == nil:
 			add(&t.Uncounted, one.Line, remark)
 		default:
@@ -98,7 +98,7 @@ func (s *Service) StockTake() (*StockTake, error) {
 		switch {
 		case scanned[l.ID].Line != nil:
 		case !s.belongsHere(l):
-			add(&t.Left, l, l.whyAway())
+			add(&t.Left, l, whyAway(l))
 		case atStart[l.ID] || began.IsZero():
 			add(&t.Missing, l, remarkOn(l))
 		default:
@@ -132,14 +132,14 @@ func (s *Service) sinceStart(here []*Line) (atStart map[ledger.ItemID]bool, left
 	}
 	rows, err := s.Book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
 	if err == nil {
-		rows, err = s.current(rows)
+		rows, err = s.CurrentRows(rows)
 	}
-	for _, l := range s.linesOf(rows) {
+	for _, l := range s.LinesOf(rows) {
 		if atStart[l.ID] = true; !s.belongsHere(l) {
 			left = append(left, l)
 		}
 	}
-	slices.SortFunc(left, byNumber)
+	slices.SortFunc(left, ByNumber)
 	return atStart, slices.CompactFunc(left, func(a, b *Line) bool { return a.ID == b.ID }), err
 }
 

@@ -2,8 +2,10 @@ package dealer
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -35,18 +37,18 @@ type PartPlace struct {
 	Line uint32        `json:"line,omitzero"` // from 1
 }
 
-// summaries returns the summaries of those items that the book has. It asks no node. book.Changes names an item
+// Summaries returns the summaries of those items that the book has. It asks no node. book.Changes names an item
 // whenever its summary changes.
-func (s *Service) summaries(items ...ledger.ItemID) (map[ledger.ItemID]*ItemSummary, error) {
+func (s *Service) Summaries(items ...ledger.ItemID) (map[ledger.ItemID]*ItemSummary, error) {
 	rows, err := s.Book.Rows(book.WithID(items...))
 	if err != nil {
 		return nil, err
 	}
-	return s.summariesOf(rows)
+	return s.SummariesOf(rows)
 }
 
-// summariesOf is like summaries for rows that are not brief.
-func (s *Service) summariesOf(rows []*book.Row) (map[ledger.ItemID]*ItemSummary, error) {
+// SummariesOf is like summaries for rows that are not brief.
+func (s *Service) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*ItemSummary, error) {
 	all := make(map[ledger.ItemID]*ItemSummary, len(rows))
 	var stored []ledger.ItemID
 	for _, row := range rows {
@@ -66,11 +68,11 @@ func (s *Service) summariesOf(rows []*book.Row) (map[ledger.ItemID]*ItemSummary,
 		found := all[row.ID]
 		if found != nil {
 			found.At = time.UnixMilli(row.Cached.At)
-		} else if found, err = s.summarizeView(s.withParts(row.Copy, 0), me); err != nil {
+		} else if found, err = s.summarizeView(s.WithParts(row.Copy, 0), me); err != nil {
 			return nil, err
 		}
-		found.Current = s.isCurrent(row)
-		found.Concerns = s.concernsOf(row).Filter(func(c summary.Concern) bool { return !isFlag(c) }).With(found.Concerns...)
+		found.Current = s.IsCurrent(row)
+		found.Concerns = s.concernsOf(row).Filter(func(c summary.Concern) bool { return !IsFlag(c) }).With(found.Concerns...)
 		all[row.ID] = found
 	}
 	return all, nil
@@ -82,16 +84,19 @@ func (s *Service) concernsOf(row *book.Row) summary.Concerns {
 		return nil
 	}
 	news := viewConcerns(row.Copy).With(summary.OfNews(row.Advisories.News)...)
-	if s.isCurrent(row) {
+	if s.IsCurrent(row) {
 		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
 	}
 	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
-	list := summary.List(row.Cached.Concerns.Adverse().Filter(isChecked)...).With(advised...).With(news...)
+	list := summary.List(row.Cached.Concerns.Adverse().Filter(IsChecked)...).With(advised...).With(news...)
 	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
 }
 
-func isChecked(c summary.Concern) bool { return c.Code != summary.NotChecked }
-func isFlag(c summary.Concern) bool    { return c.Code == summary.ScreeningFlagged }
+// IsChecked reports whether a concern is a finding, as opposed to a check that was not made.
+func IsChecked(c summary.Concern) bool { return c.Code != summary.NotChecked }
+
+// IsFlag reports whether a concern comes from the business's own rules or lists.
+func IsFlag(c summary.Concern) bool { return c.Code == summary.ScreeningFlagged }
 
 // viewConcerns returns the concerns in the node's view of an item and its parts.
 func viewConcerns(c book.Copy) summary.Concerns {
@@ -102,12 +107,13 @@ func viewConcerns(c book.Copy) summary.Concerns {
 	return list
 }
 
-func (s *Service) isCurrent(row *book.Row) bool {
+// IsCurrent reports whether a row needs no new summary.
+func (s *Service) IsCurrent(row *book.Row) bool {
 	return row.Cached.At != 0 && row.Cached.Stale == 0 && !s.hasLeft(row.Copy) || row.View == nil || s.isPlain(row)
 }
 
 // hasLeft reports whether syncs have stopped following the summary of goods.
-func (s *Service) hasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.isCustomers(c.View) }
+func (s *Service) hasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.IsCustomers(c.View) }
 
 // isPlain reports whether the business's own registration is all that the ledger has on an item.
 func (s *Service) isPlain(row *book.Row) bool {
@@ -135,7 +141,7 @@ func summarizeRecord(item *provenance.Item) *ItemSummary {
 
 // summarizeView summarizes goods by a node's description. For a plain item the result equals that of its record.
 // For others it lacks documents, owners and concerns.
-func (s *Service) summarizeView(f *fetched, me rules.Party) (*ItemSummary, error) {
+func (s *Service) summarizeView(f *Fetched, me rules.Party) (*ItemSummary, error) {
 	item, err := s.graphOfView(f.Copy, me)
 	if err != nil {
 		return nil, err
@@ -152,7 +158,7 @@ func (s *Service) summarizeView(f *fetched, me rules.Party) (*ItemSummary, error
 	if !plain {
 		found.Concerns = nil
 	}
-	for _, part := range f.parts {
+	for _, part := range f.Parts {
 		inner, err := s.summarizeView(part, me)
 		if err != nil {
 			return nil, err
@@ -192,4 +198,22 @@ func (s *Service) graphOfView(c book.Copy, me rules.Party) (*provenance.Item, er
 		return nil, err
 	}
 	return g.Item(id), nil
+}
+
+// String returns the subject of the part's notes in the book.
+func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
+
+// Summarize summarizes a node's description of an item. With fillGaps, it reads the record of own goods
+// instead, if that may say more about their origin.
+func (s *Service) Summarize(ctx context.Context, item *Fetched, fillGaps bool) (*ItemSummary, error) {
+	found, err := s.summarizeView(item, s.ownRecord())
+	if err != nil || !fillGaps || !slices.ContainsFunc(found.Parts, summary.Part.HasGap) {
+		return found, err
+	}
+	if s.Owns(item.View) && !s.isPlain(&book.Row{Copy: item.Copy}) {
+		if g, _ := Record(ctx, s.Client, item.ID); g != nil {
+			return summarizeRecord(g.Subjects[0]), nil
+		}
+	}
+	return found, nil
 }

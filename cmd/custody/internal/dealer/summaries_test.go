@@ -1,4 +1,4 @@
-package dealer
+package dealer_test
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -17,11 +19,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func checkCached(t *testing.T, s *Service, item ledger.ItemID) *ItemSummary {
+func checkCached(t *testing.T, s *Shop, item ledger.ItemID) *dealer.ItemSummary {
 	t.Helper()
-	cached := must(s.fresh().summaries(item))[item]
-	fresh := summarizeRecord(must(proof.FetchRecord(t.Context(), s.Client, item)).Graph.Subjects[0])
-	if got, want := must(json.Marshal(cached)), must(json.Marshal(fresh)); !cached.Current || !bytes.Equal(got, want) {
+	cached := Must(s.Fresh().Summaries(item))[item]
+	fresh := dealer.SummarizeRecord(Must(proof.FetchRecord(t.Context(), s.Client, item)).Graph.Subjects[0])
+	if got, want := Must(json.Marshal(cached)), Must(json.Marshal(fresh)); !cached.Current || !bytes.Equal(got, want) {
 		t.Errorf("current: %t\ncached %s\nfresh  %s", cached.Current, got, want)
 	}
 	return cached
@@ -29,17 +31,17 @@ func checkCached(t *testing.T, s *Service, item ledger.ItemID) *ItemSummary {
 
 func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	seller, buyer := m.open(m.Dealer()), m.open(m.Dealer())
-	stone := seller.stone("A-1")
+	m := NewMarket(t)
+	seller, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
+	stone := seller.Stone("A-1")
 	if !checkCached(t, seller, stone.Item).At.IsZero() {
 		t.Error("a plain item has a stored summary")
 	}
-	seller.do(seller.PlanOffer(t.Context(), stone, Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
-	must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
+	seller.Do(seller.PlanOffer(t.Context(), stone, dealer.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+	Must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
 	checkCached(t, seller, stone.Item)
 	checkCached(t, buyer, stone.Item)
-	if found := must(seller.privateConcerns(t.Context(), stone.Item)); !found[stone.Item].Has(summary.AnswerUnrecorded) {
+	if found := Must(seller.SyncedPrivateConcerns(t.Context(), stone.Item)); !found[stone.Item].Has(summary.AnswerUnrecorded) {
 		t.Errorf("private concerns: %v", found)
 	}
 }
@@ -54,29 +56,29 @@ rules:
 
 func TestPrivateConcernsFollowGoods(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s := m.open(m.Dealer())
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
 	const supplier = "Made-Up Listed Mining"
-	plan := must(lot(s, "MEL", 100))
-	plan.body.(*custodyv1.ItemRegister).ExportedFrom = "RU"
-	parcel := s.do(plan, nil).Item
-	must(0, s.fresh().Book.Update(func(tx *book.Tx) error {
+	plan := Must(Lot(s, "MEL", 100))
+	plan.Body().(*custodyv1.ItemRegister).ExportedFrom = "RU"
+	parcel := s.Do(plan, nil).Item
+	Must(0, s.Fresh().Book.Update(func(tx *book.Tx) error {
 		tx.CorrectPurchase(tx.StartPurchase(parcel, 1), supplier, "", time.Time{})
 		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", book.SaidGrown)
 		return nil
 	}))
-	rest := must(s.commit(t.Context(), "", must(s.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, Label{}))))[0].Made()[0]
-	ring := must(s.commit(t.Context(), "", must(s.fresh().PlanTransform(t.Context(), ringOf(rest, "R-1")))))[0].Made()[0]
+	rest := Must(s.Commit(t.Context(), "", Must(s.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
+	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
 	goods := apitest.Stone()
 	goods.ExportedFrom = "RU"
-	plain := s.do(s.PlanRegistration(t.Context(), Registration{Goods: goods})).Item
+	plain := s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: goods})).Item
 	checkCached(t, s, plain)
 	checkCached(t, s, ring)
 	want := func(item ledger.ItemID, codes ...summary.Code) {
 		t.Helper()
-		lines := must(s.Stock(Query{Brief: true})).Lines
+		lines := Must(s.Stock(dealer.Query{Brief: true})).Lines
 		var got []summary.Code
-		for _, c := range lines[slices.IndexFunc(lines, func(l *Line) bool { return l.ID == item })].Problems() {
+		for _, c := range lines[slices.IndexFunc(lines, func(l *dealer.Line) bool { return l.ID == item })].Problems() {
 			got = append(got, c.Code)
 		}
 		if !slices.Equal(got, codes) {
@@ -88,34 +90,34 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 
 	file := sanctions.File{Name: "made-up.csv", Data: []byte("name\n" + supplier + "\n")}
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{file}}, s.Now())
-	must(s.AddLists(must(lists, err), nil))
-	must(0, s.SetRules(Rules{Name: "made up", Text: madeUpRules}))
+	Must(s.AddLists(Must(lists, err), nil))
+	Must(0, s.SetRules(dealer.Rules{Name: "made up", Text: madeUpRules}))
 	want(plain, summary.ScreeningFlagged)
 	want(ring, summary.SupplierListed, summary.AnswerUnrecorded)
-	s.fresh()
+	s.Fresh()
 	want(ring, summary.SupplierListed, summary.ScreeningFlagged, summary.AnswerUnrecorded)
 
-	must(0, s.SetRules(Rules{Name: NoRules}))
+	Must(0, s.SetRules(dealer.Rules{Name: dealer.NoRules}))
 	want(plain)
 }
 
 func TestStaleSummarySaysItsAge(t *testing.T) {
 	t.Parallel()
-	m := newMarket(t)
-	s, holder := m.open(m.Dealer()), m.open(m.Dealer())
-	stone := s.stone("A-1")
-	s.do(s.PlanOffer(t.Context(), stone, memoTo(holder, 5)))
+	m := NewMarket(t)
+	s, holder := m.Open(m.Dealer()), m.Open(m.Dealer())
+	stone := s.Stone("A-1")
+	s.Do(s.PlanOffer(t.Context(), stone, MemoTo(holder, 5)))
 	read := checkCached(t, s, stone.Item).At
-	holder.do(holder.PlanReceipt(t.Context(), stone, Receipt{}))
-	must(0, s.SyncCopy(t.Context()))
-	if got := must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked || got[0].At != uint64(read.UnixMilli()) {
+	holder.Do(holder.PlanReceipt(t.Context(), stone, dealer.Receipt{}))
+	Must(0, s.SyncCopy(t.Context()))
+	if got := Must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked || got[0].At != uint64(read.UnixMilli()) {
 		t.Errorf("concerns: %+v", got)
 	}
-	wantEqual(t, "section", must(s.Inbox())[0].Kind, Out)
+	WantEqual(t, "section", Must(s.Inbox())[0].Kind, dealer.Out)
 
-	must(0, s.Book.UpdateCopy(func(tx *book.Tx) error {
+	Must(0, s.Book.UpdateCopy(func(tx *book.Tx) error {
 		tx.ReadAllAgain()
 		return nil
 	}))
-	wantEqual(t, "summary after a recovery", must(s.Item(stone.Item)).Cached.At, 0)
+	WantEqual(t, "summary after a recovery", Must(s.Item(stone.Item)).Cached.At, 0)
 }

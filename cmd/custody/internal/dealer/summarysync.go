@@ -24,7 +24,7 @@ import (
 
 // Records and advisories need a quorum and a current index, and no command may hang on them.
 const (
-	newsTimeout      = 5 * time.Second
+	NewsTimeout      = 5 * time.Second
 	newsRetryTimeout = 750 * time.Millisecond // for newsRetryPeriod after a timeout
 	newsRetryPeriod  = 5 * time.Minute
 	recordTimeout    = 30 * time.Second // for each bundle, once a quorum has answered
@@ -37,7 +37,7 @@ func (s *Service) patience() (timeout time.Duration, ranOut func()) {
 	if last, _ := time.Parse(time.RFC3339, text); time.Since(last).Abs() < newsRetryPeriod {
 		return newsRetryTimeout, func() {}
 	}
-	return newsTimeout, func() { s.remember(book.NewsTimedOut, time.Now().Format(time.RFC3339)) }
+	return NewsTimeout, func() { s.remember(book.NewsTimedOut, time.Now().Format(time.RFC3339)) }
 }
 
 // awaitNews calls ask with the timeout for news.
@@ -63,8 +63,8 @@ func (s *Service) remember(name book.Setting, value string) {
 	}
 }
 
-// syncSummaries replaces the stale summaries. Those that nodes do not deliver stay stale.
-func (s *Service) syncSummaries(ctx context.Context) error {
+// UpdateSummaries replaces the stale summaries. Those that nodes do not deliver stay stale.
+func (s *Service) UpdateSummaries(ctx context.Context) error {
 	s.summarizing.Lock()
 	defer s.summarizing.Unlock()
 	if s.ownRecord().Country == "" {
@@ -91,11 +91,12 @@ func (s *Service) syncSummaries(ctx context.Context) error {
 
 // getsRecord reports whether the business owns goods, is offered them for sale, or has sold them to a customer.
 func (s *Service) getsRecord(c book.Copy) bool {
-	return s.isCustomers(c.View) || c.Place != book.Gone && (s.owns(c.View) || slices.ContainsFunc(c.View.OpenOffers, s.sellsToMe))
+	return s.IsCustomers(c.View) || c.Place != book.Gone && (s.Owns(c.View) || slices.ContainsFunc(c.View.OpenOffers, s.SellsToMe))
 }
 
-func (s *Service) isCustomers(v *custodyv1.ItemView) bool {
-	return s.soldToCustomer(v) && v.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0
+// IsCustomers reports whether an item that the business sold is still whole, and its customer's.
+func (s *Service) IsCustomers(v *custodyv1.ItemView) bool {
+	return s.SoldToCustomer(v) && v.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0
 }
 
 // summarizeOffline replaces the stale summaries that need no record, and returns the rows of the others.
@@ -133,8 +134,8 @@ func (s *Service) encodeView(setup *screeningSetup, row *book.Row) (stored book.
 		stored.Keep = row.View.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(row.View.Within) == 0 // for its invoice
 		return stored, nil
 	}
-	whole := s.withParts(row.Copy, 0)
-	if statesRoute(row.View) || len(whole.parts) > 0 {
+	whole := s.WithParts(row.Copy, 0)
+	if statesRoute(row.View) || len(whole.Parts) > 0 {
 		found, err := s.summarizeView(whole, setup.me)
 		if err != nil {
 			return stored, err
@@ -295,14 +296,14 @@ func sourcesOf(path []*provenance.Item) (ids []ledger.ItemID) {
 }
 
 // inheritSummaries passes known concerns on to what the entries since the last sync have made.
-func inheritSummaries(t *book.Tx, found []*fetched, since uint64) {
+func inheritSummaries(t *book.Tx, found []*Fetched, since uint64) {
 	events := map[uint64]*ledger.Event{}
 	for open := slices.Clone(found); len(open) > 0 && since > 1; open = open[1:] {
 		if open[0] == nil {
 			continue
 		}
-		open = append(open, open[0].parts...)
-		for _, entry := range open[0].history {
+		open = append(open, open[0].Parts...)
+		for _, entry := range open[0].History {
 			if entry.Index >= since && len(entry.Event.Items) > 0 {
 				events[entry.Index] = entry.Event
 			}

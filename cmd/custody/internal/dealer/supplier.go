@@ -32,8 +32,7 @@ func checkSupplierName(name string) error {
 	if parse.Key(name) == "" {
 		return fault.New(fault.Invalid, "supplier", "%.40q: expected the supplier's name", name)
 	}
-	scratch := Plan{private: map[custodyv1.PrivateField]string{}}
-	return scratch.hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
+	return NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
 }
 
 // findSupplier returns the name that text is, or else the only one that begins with it.

@@ -25,15 +25,15 @@ func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*Plan, error)
 		return nil, fault.New(fault.Missing, "reason", "say why the member is suspended")
 	}
 	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
-	p := &Plan{Line: &Line{}, body: body}
-	p.sayOf("Suspend", "Suspended", s.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
-	p.warn(Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
+	p := NewPlan(body)
+	p.SayOf("Suspend", "Suspended", s.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
+	p.Warn(Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }
 
 // PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
 func PlanSponsorship(party ledger.PartyID, name string) *Plan {
-	p := &Plan{Line: &Line{}, body: &custodyv1.PartySponsor{Party: party[:]}}
-	p.sayOf("Sponsor", "Sponsored", name)
+	p := NewPlan(&custodyv1.PartySponsor{Party: party[:]})
+	p.SayOf("Sponsor", "Sponsored", name)
 	return p
 }

@@ -37,33 +37,27 @@ func (s *Service) Sync(ctx context.Context) error {
 
 // SyncSummaries completes a SyncCopy to a Sync.
 func (s *Service) SyncSummaries(ctx context.Context) error {
-	if err := s.syncSummaries(ctx); !book.IsFull(err) {
+	if err := s.UpdateSummaries(ctx); !book.IsFull(err) {
 		return err
 	}
 	return nil
 }
 
 // SyncCopy sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
-// other computers have changed, and exchanges manifests.
+// other computers have changed, and runs Hooks.AfterSync.
 func (s *Service) SyncCopy(ctx context.Context) error {
-	if err := s.syncLedger(ctx); err != nil {
+	if err := s.SyncLedger(ctx); err != nil {
 		return err
 	}
 	if err := s.refreshBook(ctx); err != nil {
 		return err
 	}
-	if err := s.syncShipments(ctx); err != nil || s.Book.Absent() {
-		return err
-	}
-	if err := s.completeLines(ctx); !book.IsFull(err) {
-		return err
-	}
-	return nil
+	return s.hooks.AfterSync(ctx)
 }
 
-// syncLedger is SyncCopy without mail. If nothing has changed it takes three calls.
-func (s *Service) syncLedger(ctx context.Context) error {
-	if err := s.flush(ctx); err != nil {
+// SyncLedger is SyncCopy without mail. If nothing has changed it takes three calls.
+func (s *Service) SyncLedger(ctx context.Context) error {
+	if err := s.Flush(ctx); err != nil {
 		return err
 	}
 	s.syncing.Lock()
@@ -120,8 +114,8 @@ func (s *Service) CopyWrites(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
-	if s.syncLedger(ctx) == nil {
-		_ = s.keepAgain(ctx)
+	if s.SyncLedger(ctx) == nil {
+		_ = s.hooks.AfterCopyWrites(ctx)
 	}
 }
 
@@ -263,8 +257,8 @@ func (u *update) save(ctx context.Context, since uint64) error {
 	}
 }
 
-func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*fetched, error) {
-	f, err := u.fetchWhole(ctx, id, u.stale[id])
+func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*Fetched, error) {
+	f, err := u.FetchWhole(ctx, id, u.stale[id])
 	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return u.outOfSight(id)
 	}
@@ -272,18 +266,18 @@ func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*fetched, er
 }
 
 // outOfSight keeps the last that was seen of an item; nil if nothing was.
-func (u *update) outOfSight(id ledger.ItemID) (*fetched, error) {
+func (u *update) outOfSight(id ledger.ItemID) (*Fetched, error) {
 	rows, err := u.Book.Rows(book.WithID(id))
 	if len(rows) == 0 {
 		return nil, err
 	}
 	last := rows[0].Copy
 	last.Place, last.Entry, last.Contested, last.View.OpenOffers = book.Gone, 0, false, nil
-	return &fetched{Copy: last}, err
+	return &Fetched{Copy: last}, err
 }
 
 // keep stores an item, and the partners, trades and splits in its history.
-func (u *update) keep(t *book.Tx, f *fetched) {
+func (u *update) keep(t *book.Tx, f *Fetched) {
 	if f == nil {
 		return
 	}
@@ -303,10 +297,10 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		}
 	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}
-	for _, entry := range f.history {
+	for _, entry := range f.History {
 		t.AddPartner(entry.Event.Party)
 		keepSplits(t, entry)
-		u.keepShipped(t, entry.Event, entry.Index, entry.RecordedAt, offers)
+		u.hooks.CopyEvent(t, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
 			t.AddPartner(wire.PartyID(body.To))
@@ -323,7 +317,10 @@ func (u *update) keep(t *book.Tx, f *fetched) {
 		}
 	}
 	t.NoteMissedOffers(f.ID, stillOpen, u.size, u.Now())
-	for _, part := range f.parts {
+	for _, part := range f.Parts {
 		u.keep(t, part)
 	}
 }
+
+// NoteWrite tells CopyWrites of an event that was recorded without the outbox.
+func (s *Service) NoteWrite() { s.written.Add(1) }

@@ -39,7 +39,7 @@ func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*Line, err error)
 	if len(items) > labelsMax {
 		return nil, fault.New(LabelCount, "", "that makes %d tags: expected 1 to %d", len(items), labelsMax)
 	}
-	found, err := s.lines(book.WithID(items...).Brief())
+	found, err := s.Lines(book.WithID(items...).Brief())
 	if err != nil {
 		return nil, err
 	}

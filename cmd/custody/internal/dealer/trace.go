@@ -65,19 +65,19 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	for _, t := range found {
 		ids = append(ids, wire.ItemID(t.Item.Item), wire.ItemID(t.Piece))
 	}
-	lines, err := s.lines(book.WithID(ids...))
+	lines, err := s.Lines(book.WithID(ids...))
 	own := map[ledger.ItemID]*Line{}
 	for _, l := range lines {
 		own[l.ID] = l
 	}
-	n, all := s.namer(), make([]Traced, len(found))
+	n, all := s.Namer(), make([]Traced, len(found))
 	for i, t := range found {
-		all[i] = n.traced(t, own)
+		all[i] = s.traced(n, t, own)
 	}
 	return all, err
 }
 
-func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Traced {
+func (s *Service) traced(n Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Traced {
 	id := wire.ItemID(t.Item.Item)
 	r := Traced{
 		Item: id.String(), State: words.Of(t.State), BehindMelt: t.BehindMelt,
@@ -89,17 +89,17 @@ func (n namer) traced(t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Trac
 		r.Goods = GoodsText(t.Item)
 		r.Title = r.Item + " (" + r.Goods + ")"
 	}
-	r.Where = n.whereTraced(t)
+	r.Where = s.whereTraced(n, t)
 	whole := own[id]
 	if len(t.Piece) > 0 {
-		r.Where = "set in " + n.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
+		r.Where = "set in " + s.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
 		whole = own[wire.ItemID(t.Piece)]
 	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
 	}
 	if whole != nil && whole.State == Gone {
-		r.Buyer = n.buyerOf(whole)
+		r.Buyer = s.buyerOf(whole)
 	}
 	return r
 }
@@ -119,15 +119,15 @@ func idText(id []byte) string {
 	return wire.PartyID(id).String()
 }
 
-func (n namer) whereTraced(t *custodyv1.TracedItem) string {
+func (s *Service) whereTraced(n Namer, t *custodyv1.TracedItem) string {
 	name := func(party []byte) string {
 		switch {
 		case len(party) == 0:
 			return "a non-member"
-		case n.isMe(party):
+		case s.IsMe(party):
 			return "you"
 		}
-		return n.party(wire.PartyID(party))
+		return n.PartyName(wire.PartyID(party))
 	}
 	switch t.State {
 	case custodyv1.TraceState_TRACE_STATE_IN_TRADE:

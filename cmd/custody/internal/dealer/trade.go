@@ -2,12 +2,10 @@ package dealer
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -16,22 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// Purchase is what the book keeps of goods that were bought outside the ledger.
-type Purchase struct {
-	Supplier, Invoice string
-	Cost              money.Price
-}
-
-// trade returns nil for goods that were not bought, as far as is known.
-func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
-	how := goods.Acquisition
-	bought := how == custodyv1.Acquisition_ACQUISITION_TRADE_IN || how == custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
-	if !bought && p == (Purchase{}) {
-		return nil
-	}
-	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost.For(goods.Count, goods.Mass.GetMicrograms())}
-}
 
 // tradeOf returns the trade that an acceptance completes, if the business is its seller or buyer.
 // offer is nil if the node does not show it.
@@ -43,7 +25,7 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 	switch {
 	case !wire.MovesTitle(offer.GetMode()):
 		return t, false
-	case s.isMe(accept.From):
+	case s.IsMe(accept.From):
 		t.Partner = entry.Event.Party
 		if offer.Part != nil {
 			t.Part = cmp.Or(accept.Received, offer.Part).GetMicrograms()
@@ -63,8 +45,8 @@ func (s *Service) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *c
 	return t, entry.Event.Party == s.Book.Party
 }
 
-// trades returns the trades of a kind by date, each with a name and a total price.
-func (s *Service) trades(kind book.TradeKind) ([]book.Trade, error) {
+// Trades returns the trades of a kind by date, each with a name and a total price.
+func (s *Service) Trades(kind book.TradeKind) ([]book.Trade, error) {
 	all, err := s.Book.Trades(kind)
 	s.completeTrades(all)
 	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
@@ -79,17 +61,17 @@ func (s *Service) TradesOf(item ledger.ItemID, kind book.TradeKind) ([]book.Trad
 }
 
 func (s *Service) completeTrades(all []book.Trade) {
-	n := s.namer()
+	n := s.Namer()
 	for i, t := range all {
-		all[i].Price = s.totalPrice(t)
+		all[i].Price = s.TotalPrice(t)
 		if t.WithMember() {
-			all[i].Name = n.party(t.Partner)
+			all[i].Name = n.PartyName(t.Partner)
 		}
 	}
 }
 
-// totalPrice multiplies out a price per carat.
-func (s *Service) totalPrice(t book.Trade) money.Price {
+// TotalPrice multiplies out a price per carat.
+func (s *Service) TotalPrice(t book.Trade) money.Price {
 	if !t.Price.Is(money.PerCarat) {
 		return t.Price
 	}
@@ -97,98 +79,4 @@ func (s *Service) totalPrice(t book.Trade) money.Price {
 		return t.Price.For(1, cmp.Or(t.Part, line.Micrograms))
 	}
 	return t.Price
-}
-
-// PurchaseRecord is one item that was bought.
-type PurchaseRecord struct {
-	Day      string `json:"day"`
-	Supplier string `json:"supplier,omitempty"`
-	Party    string `json:"party,omitempty"` // of a member
-	Item     string `json:"item"`
-	Goods    string `json:"goods"`
-	Cost     string `json:"cost,omitempty"`
-	Invoice  string `json:"invoice,omitempty"`
-	Event    string `json:"event"`
-}
-
-// Purchases lists purchases, oldest first. It asks no node.
-func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
-	records, _, err := s.LatestPurchases(q, math.MaxInt)
-	slices.Reverse(records)
-	return records, err
-}
-
-// LatestPurchases returns up to limit of Purchases, the latest first, and the number of earlier ones.
-// That number includes any whose registration was taken back.
-func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
-	if err := q.check(); err != nil {
-		return nil, 0, err
-	}
-	s.reading.Lock()
-	all, err := s.readPurchases()
-	s.reading.Unlock()
-	all = slices.Clone(all)
-	slices.SortStableFunc(all, func(a, b cachedTrade) int { return a.At.Compare(b.At) })
-	n, records := s.namer(), []PurchaseRecord{}
-	for _, cached := range slices.Backward(all) {
-		t := *cached.Trade
-		if t.WithMember() {
-			t.Name = n.party(t.Partner)
-		}
-		if q != (SalesQuery{}) && (!q.names(t) || !q.covers(t)) {
-			continue
-		}
-		if len(records) == limit {
-			earlier++
-			continue
-		}
-		if line, err := s.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
-			continue
-		}
-		t.Price = s.totalPrice(t)
-		r := newSale(s, t)
-		records = append(records, PurchaseRecord{
-			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
-		})
-	}
-	return records, earlier, err
-}
-
-// CostRequest sets the cost and invoice of a purchase. An empty value changes nothing.
-type CostRequest struct {
-	Item     ledger.ItemID
-	Purchase ledger.EventID // zero for the item's latest
-	Cost     money.Price
-	Invoice  string
-}
-
-// SetCost completes or corrects a purchase in the book. Nothing is signed or sent.
-func (s *Service) SetCost(r CostRequest) error {
-	if r.Cost.IsZero() && r.Invoice == "" {
-		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
-	}
-	all, err := s.Book.TradesOf(r.Item, book.AllTrades)
-	if err != nil {
-		return err
-	}
-	if r.Cost.Is(money.PerCarat, money.PerGram) {
-		line, err := s.Item(r.Item)
-		if err != nil {
-			return err
-		}
-		partSold := slices.ContainsFunc(all, func(t book.Trade) bool { return t.Part > 0 })
-		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
-			return fault.New(fault.Invalid, "cost", "your book does not keep the weight that you bought: expected the total cost")
-		}
-		r.Cost = r.Cost.For(line.View.GetMatter().GetCount(), line.Micrograms)
-	}
-	for _, t := range slices.Backward(all) {
-		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
-			return s.Book.Update(func(tx *book.Tx) error {
-				tx.CorrectTrade(t.Event, r.Cost, r.Invoice)
-				return nil
-			})
-		}
-	}
-	return fault.New(fault.Invalid, "", "your private book has no purchase of %s; keep its cost in a note", s.ItemName(r.Item))
 }

@@ -52,9 +52,9 @@ func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) err
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.isMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+	if l, _ := s.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
 		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
-		p.warn(Warning{
+		p.Warn(Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
 			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
 		})
@@ -72,11 +72,11 @@ func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) err
 	const call = " Call your association before you buy them."
 	switch {
 	case stolen:
-		p.warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
+		p.Warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
 	case lost:
-		p.warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
+		p.Warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
 	case !checked:
-		p.warn(Warning{
+		p.Warn(Warning{
 			Code: EarlierUnchecked, Field: "earlier", Routine: true,
 			Message: "Whether the earlier record is reported stolen could not be checked. That needs a certificate whose link still works.",
 		})

@@ -30,7 +30,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 		return err
 	}
 	if earlier == nil {
-		p.warn(Warning{
+		p.Warn(Warning{
 			Code: EarlierNamed, Field: "earlier", Routine: true,
 			Message: "The earlier record could not be read, so compare the goods with the certificate yourself. " + signed,
 		})
@@ -47,14 +47,14 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 	if was.Form == custodyv1.Form_FORM_PIECE {
 		what = "a piece (" + telling.TagWeight(was.Mass, was.Material) + ") of " + what
 	}
-	p.warn(Warning{Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed})
+	p.Warn(Warning{Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed})
 
 	is := outline{Matter: rules.Registered(ledger.ItemID{}, goods)}
 	if is.parts = is.Bill; is.Form != custodyv1.Form_FORM_PIECE {
 		is.parts = []rules.Matter{is.Matter}
 	}
 	if differing := differences(was, is); differing != nil {
-		p.warn(Warning{
+		p.Warn(Warning{
 			Code: EarlierDiffers, Field: "earlier",
 			Message: "What you entered differs from the certificate in " + telling.List(differing, "and") +
 				". It may belong to other goods: check what you entered, or leave the certificate out.",
@@ -68,7 +68,7 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *Plan, item ledger.ItemID
 	l, _ := s.Item(item)
 	switch {
 	case l != nil:
-		if err := s.checkCopy(ctx, l); err != nil {
+		if err := s.CheckCopy(ctx, l); err != nil {
 			return err
 		}
 	case record != nil:
@@ -78,10 +78,10 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *Plan, item ledger.ItemID
 	default:
 		return nil
 	}
-	if record != nil && !s.isCustomers(l.View) { // else checkCopy has read it
+	if record != nil && !s.IsCustomers(l.View) { // else CheckCopy has read it
 		l.Concerns = summary.Of(record).Concerns.With(l.Concerns...)
 	}
-	s.warnOfConcerns(p, l)
+	s.WarnOfConcerns(p, l)
 	return nil
 }
 
@@ -93,7 +93,7 @@ func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token s
 		}
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
 	defer cancel()
 	_, report, err := s.Client.LinkedBundle(ctx, token)
 	if errors.Is(err, client.ErrTampered) {

@@ -1,23 +1,19 @@
 package dealer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"regexp"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -80,23 +76,24 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	if part, ok := t.onlyTakes(); ok {
 		return s.PlanTake(ctx, t.Items[0], part, t.Label)
 	}
-	p, err := s.newPlan(ctx, Target{Item: t.Items[0]})
+	p, err := s.StartPlan(ctx, Target{Item: t.Items[0]})
 	if err != nil {
 		return nil, err
 	}
-	parts, err := s.planTakes(ctx, p, t)
+	splits, parts, err := s.planTakes(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	b := &transformBuilder{client: s.Client, parts: parts, body: &custodyv1.Transform{
-		Process: t.Process, Country: p.country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
+		Process: t.Process, Country: p.Country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
 	}}
 	if err := b.build(ctx, t); err != nil {
 		return nil, err
 	}
-	p.body = b.body
-	p.inputs = b.inputs
-	p.change = change{OfOutput: true, Label: t.Label}
+	p.SetBody(b.body)
+	p.SetInputs(b.inputs...)
+	p.SplitFirst(splits...)
+	*p.Change() = Change{OfOutput: true, Label: t.Label}
 	p.Outputs = len(b.body.Outputs)
 	p.Lost = b.lost
 	process := words.Of(t.Process)
@@ -104,36 +101,24 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	p.Title = "Record work (" + process + ") on " + p.Line.Title()
 	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
-	for _, split := range p.splits {
+	for _, split := range splits {
 		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question
 		p.Text += " " + split.Text
 	}
 	if err := s.warnOfLostLines(ctx, p, b); err != nil {
 		return nil, err
 	}
-	if err := s.fitRules(ctx, b.body); err != nil {
+	if err := s.FitRules(ctx, b.body); err != nil {
 		return nil, err
 	}
-	err = s.needRulesOf(ctx, b.body, unknownValues)
+	err = s.NeedRulesOf(ctx, b.body, UnknownValuesText)
 	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
 		err = fault.At("add", err)
 	}
 	if err != nil {
 		return p, err
 	}
-	return p, s.checkInputs(ctx, p, t.Items[1:])
-}
-
-func (s *Service) checkInputs(ctx context.Context, p *Plan, others []ledger.ItemID) error {
-	found, err := fetchEach(ctx, others, func(ctx context.Context, id ledger.ItemID) (*fetched, error) { return s.fetch(ctx, id, nil, 0) })
-	lines := make([]*Line, len(found))
-	for i := 0; i < len(found) && err == nil; i++ {
-		lines[i], err = s.lineOf(found[i])
-	}
-	if err != nil {
-		return err
-	}
-	return s.checkGoods(ctx, p, lines...)
+	return p, s.CheckInputs(ctx, p, t.Items[1:])
 }
 
 // onlyTakes returns the part if the request is a split that names one part and leaves the rest unsaid.
@@ -153,21 +138,22 @@ func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
 
 var onlyQuantity = regexp.MustCompile(`^\s*((mass|count)=\S+\s*)+$`)
 
-// planTakes adds to a plan the splits that come before it, and returns the parts that they take out.
-func (s *Service) planTakes(ctx context.Context, p *Plan, t Transformation) (map[ledger.ItemID]*custodyv1.Output, error) {
+// planTakes returns the splits that come before a transformation, and the parts that they take out.
+func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*Plan, map[ledger.ItemID]*custodyv1.Output, error) {
+	var splits []*Plan
 	parts := map[ledger.ItemID]*custodyv1.Output{}
 	for _, item := range t.Items {
 		if t.Take[item] == nil || parts[item] != nil {
 			continue
 		}
-		split, err := s.planTake(ctx, item, t.Take[item], Label{})
+		split, err := s.PlanSplit(ctx, item, t.Take[item], Label{})
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		p.splits = append(p.splits, split)
-		parts[item] = split.body.(*custodyv1.Transform).Outputs[takenOutput]
+		splits = append(splits, split)
+		parts[item] = split.Body().(*custodyv1.Transform).Outputs[TakenOutput]
 	}
-	return parts, nil
+	return splits, parts, nil
 }
 
 // LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
@@ -179,38 +165,10 @@ func (s *Service) warnOfLostLines(ctx context.Context, p *Plan, b *transformBuil
 		return nil
 	}
 	// Released scripts, which run on older rules, did not stop here.
-	stops, err := s.onVersion3(ctx)
-	p.warn(Warning{
+	stops, err := s.OnVersion3(ctx)
+	p.Warn(Warning{
 		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
 		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
 	})
 	return err
-}
-
-// Made returns the items that a transformation made.
-func (r *Result) Made() (items []ledger.ItemID) {
-	for i := range r.Outputs {
-		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
-	}
-	return items
-}
-
-// explainDueDates returns a Refusal if one sender's goods were refused for their different due dates, or else nil.
-func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) error {
-	if refused.Reason != ledger.TitleDiffers {
-		return nil
-	}
-	term := wire.LastTerm(inputs[0])
-	for _, input := range inputs[1:] {
-		other := wire.LastTerm(input)
-		if term == nil || other == nil || !bytes.Equal(term.From, other.From) || term.UntilMs == other.UntilMs {
-			continue
-		}
-		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
-		return &Refusal{
-			Refused: refused,
-			Fault:   fault.New(DueDatesDiffer, "", "These goods are due back at different times, and one piece can have only one due date.").With("until", due),
-		}
-	}
-	return nil
 }

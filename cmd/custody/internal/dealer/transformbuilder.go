@@ -92,7 +92,7 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 	for i, line := range b.inputs[0].Matter.GetBill() {
 		if isUnweighed(line) {
 			what := fmt.Sprintf("The weight or fineness of line %d is not known, so the piece cannot be taken apart yet.", i+1)
-			return newRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
+			return NewRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
 		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.GetMicrograms(), line.Composition)...)
 	}
@@ -251,3 +251,5 @@ func (b *transformBuilder) billDefaults(goods *stocklist.Goods) (*custodyv1.Matt
 		Material: line.Material, Nature: line.Nature, Stage: line.Stage, Species: line.Description.GetSpecies(), Composition: line.Composition,
 	}, nil
 }
+
+func isUnweighed(line *custodyv1.BillLine) bool { return line.Mass == nil || line.Metal != 0 }

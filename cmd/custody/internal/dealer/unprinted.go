@@ -37,9 +37,9 @@ type PrivateQuery struct {
 func (s *Service) PrivateConcerns(ctx context.Context, q PrivateQuery) (_ []Unprinted, err error) {
 	var private map[ledger.ItemID]summary.Concerns
 	if q.Offline {
-		private, err = s.cachedPrivateConcerns(q.Items)
+		private, err = s.CachedPrivateConcerns(q.Items)
 	} else {
-		private, err = s.privateConcerns(ctx, q.Items...)
+		private, err = s.SyncedPrivateConcerns(ctx, q.Items...)
 	}
 	list := []Unprinted{}
 	for _, id := range q.Items {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -17,8 +18,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// waitingSale is the sale of memo goods to a customer. The book stores it as JSON.
-type waitingSale struct {
+// WaitingSale is the sale of memo goods to a customer. The book stores it as JSON.
+type WaitingSale struct {
 	Item    ledger.ItemID  `json:"item"`
 	Offer   ledger.EventID `json:"offer,omitzero"` // of the memo
 	Country string         `json:"country"`
@@ -35,12 +36,13 @@ type waitingSale struct {
 	paid  []book.Payment
 }
 
-func (sale waitingSale) note() book.Note {
+// Note returns the note that stores it.
+func (sale WaitingSale) Note() book.Note {
 	return book.Note{Kind: book.WaitingSale, Subject: sale.id.String(), Value: book.JSONText(sale)}
 }
 
 // trade returns the sale as lists show it.
-func (sale waitingSale) trade() book.Trade {
+func (sale WaitingSale) trade() book.Trade {
 	t := sale.Trade
 	t.Item = sale.Item
 	t.Event = sale.id
@@ -49,20 +51,22 @@ func (sale waitingSale) trade() book.Trade {
 	return t
 }
 
-// waitingSales is a list of sales, oldest first.
-type waitingSales []waitingSale
+// WaitingSales is a list of sales, oldest first.
+type WaitingSales []WaitingSale
 
-func (all waitingSales) of(item ledger.ItemID) waitingSales {
-	return slices.DeleteFunc(slices.Clone(all), func(sale waitingSale) bool { return sale.Item != item })
+// Of returns the sales of an item.
+func (all WaitingSales) Of(item ledger.ItemID) WaitingSales {
+	return slices.DeleteFunc(slices.Clone(all), func(sale WaitingSale) bool { return sale.Item != item })
 }
 
-func (s *Service) waitingSales() (all waitingSales, err error) {
+// WaitingSales returns the sales that wait for the title.
+func (s *Service) WaitingSales() (all WaitingSales, err error) {
 	notes, err := s.Book.WaitingSales()
 	if err != nil {
 		return nil, err
 	}
 	for subject, text := range notes {
-		var sale waitingSale
+		var sale WaitingSale
 		if sale.id, err = ledger.ParseEventID(subject); err != nil || json.Unmarshal([]byte(text), &sale) != nil {
 			continue
 		}
@@ -78,7 +82,7 @@ func (s *Service) waitingSales() (all waitingSales, err error) {
 		}
 		all = append(all, sale)
 	}
-	slices.SortFunc(all, func(a, b waitingSale) int {
+	slices.SortFunc(all, func(a, b WaitingSale) int {
 		return cmp.Or(a.Trade.At.Compare(b.Trade.At), bytes.Compare(a.id[:], b.id[:]))
 	})
 	return all, nil
@@ -86,7 +90,7 @@ func (s *Service) waitingSales() (all waitingSales, err error) {
 
 // findMemo sets a sale's offer, and follows lost goods to the id under which they were received again. The note stays
 // as it is, because a rewritten one could undo another computer's cancellation in a merge.
-func (s *Service) findMemo(sale *waitingSale) error {
+func (s *Service) findMemo(sale *WaitingSale) error {
 	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
 		seen[sale.Item] = true
 		offers, err := s.Book.OffersOn(sale.Item)
@@ -105,37 +109,13 @@ func (s *Service) findMemo(sale *waitingSale) error {
 	return nil
 }
 
-// keepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
-func (s *Service) keepAgain(ctx context.Context) error {
-	sales, err := s.waitingSales()
-	var notes []book.Note
-	for _, sale := range sales {
-		if sale.Canceled || sale.offer == nil || sale.offer.Event.ID == sale.Offer {
-			continue
-		}
-		kept, keptErr := s.Book.Note(book.Keeping, sale.offer.Event.ID.String())
-		_, line, err := s.MemoOf(sale.Item)
-		if err := cmp.Or(keptErr, err); err != nil {
-			return err
-		}
-		if kept == "" && line != nil && line.SaleWaits {
-			notes = append(notes, keepNotes(sale.offer, true)...)
-		}
-	}
-	if len(notes) > 0 {
-		err = s.writeNotes(notes...)
-		s.post(ctx)
-	}
-	return err
-}
-
 // memoAmong returns the offer with an id. If the ledger has lost that, it returns a memo that was sent in its place, or nil.
 func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book.Offer) {
 	for _, o := range offers {
 		switch {
 		case o.Event.ID == id:
 			return o
-		case o.Mode == custodyv1.Mode_MODE_MEMO && s.isMe(o.To):
+		case o.Mode == custodyv1.Mode_MODE_MEMO && s.IsMe(o.To):
 			memo = o
 		case o.Mode == custodyv1.Mode_MODE_RETURN:
 			memo = nil
@@ -144,9 +124,9 @@ func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book
 	return memo
 }
 
-// checkNotSold refuses goods whose sale to a customer waits in the book.
-func (s *Service) checkNotSold(items ...ledger.ItemID) error {
-	sales, err := s.waitingSales()
+// CheckNotSold refuses goods whose sale to a customer waits in the book.
+func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
+	sales, err := s.WaitingSales()
 	for _, sale := range sales {
 		if slices.Contains(items, sale.Item) {
 			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
@@ -158,23 +138,23 @@ func (s *Service) checkNotSold(items ...ledger.ItemID) error {
 
 // MarkWaitingSales sets SaleWaits on lines.
 func (s *Service) MarkWaitingSales(lines ...*Line) error {
-	sales, err := s.waitingSales()
+	sales, err := s.WaitingSales()
 	for _, l := range lines {
-		l.SaleWaits = slices.ContainsFunc(sales, func(sale waitingSale) bool { return sale.Item == l.ID })
+		l.SaleWaits = slices.ContainsFunc(sales, func(sale WaitingSale) bool { return sale.Item == l.ID })
 	}
 	return err
 }
 
 func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name), "a customer") }
 
-// CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
-// If the item has several, which names the buyer, the invoice or the id of one.
-func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
-	all, err := s.waitingSales()
+// CancelWaitingSale takes back a sale that still waits in the book, and says what it did. If the item has several,
+// which names the buyer, the invoice or the id of one. With the last sale it stores the notes that restore returns.
+func (s *Service) CancelWaitingSale(item ledger.ItemID, which string, restore func(memo *book.Offer, kept bool) []book.Note) (string, error) {
+	all, err := s.WaitingSales()
 	if err != nil {
 		return "", err
 	}
-	sales := all.of(item)
+	sales := all.Of(item)
 	var trades []book.Trade
 	for _, sale := range sales {
 		trades = append(trades, sale.trade())
@@ -188,18 +168,18 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	case len(chosen) > 1:
 		return "", severalSales("the piece was sold more than once", chosen)
 	}
-	sale := sales[slices.IndexFunc(sales, func(sale waitingSale) bool { return sale.id == chosen[0].Event })]
+	sale := sales[slices.IndexFunc(sales, func(sale WaitingSale) bool { return sale.id == chosen[0].Event })]
 	text := s.cancelText(sale, sales)
 	sale.Canceled = true
 	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
-	notes := []book.Note{sale.note()}
+	notes := []book.Note{sale.Note()}
 	if sale.id == sale.Offer { // the release that wrote it takes any value for a sale
 		notes[0].Value = ""
 	}
 	if len(sales) == 1 && sale.offer != nil {
-		notes = append(notes, keepNotes(sale.offer, sale.Kept)...)
+		notes = append(notes, restore(sale.offer, sale.Kept)...)
 	}
-	err = s.writeNotesAnd(notes, func(t *book.Tx) {
+	err = s.WriteNotesAnd(notes, func(t *book.Tx) {
 		t.CancelWaiting(sale.id)
 		for _, p := range sale.paid {
 			t.RemovePayment(p.ID)
@@ -208,12 +188,11 @@ func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which 
 	if err != nil {
 		return "", err
 	}
-	s.post(ctx)
 	return text, nil
 }
 
 // cancelText says what canceling one of an item's sales does.
-func (s *Service) cancelText(sale waitingSale, sales waitingSales) string {
+func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
 	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.ItemName(sale.Item), customerOf(sale.Trade))
 	var payments, others []string
 	for _, p := range sale.paid {
@@ -277,16 +256,16 @@ var clashTexts = map[SaleClash]string{
 	MemoLost:            "the ledger has lost its memo",
 }
 
-func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
+func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 	line, err := s.Item(sale.Item)
 	switch {
 	case sale.Canceled:
 		return PaidAfterCancel
 	case sale.offer == nil:
 		return MemoLost
-	case len(all.of(sale.Item)) > 1:
+	case len(all.Of(sale.Item)) > 1:
 		return SoldTwice
-	case err == nil && line.State == Gone && s.isMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+	case err == nil && line.State == Gone && s.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
 		if _, ok := s.recordedSale(sale.Item); ok {
 			return SoldTwice
 		}
@@ -297,8 +276,8 @@ func (s *Service) clashOf(sale waitingSale, all waitingSales) SaleClash {
 	return ""
 }
 
-// withWaitingSales adds the sales that wait for the title to a list of sales, and marks the clashes.
-func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
+// WithWaitingSales adds the sales that wait for the title to a list of sales, and marks the clashes.
+func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	canceled, err := s.Book.CanceledSales()
 	if err != nil {
 		return nil, err
@@ -309,7 +288,7 @@ func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
 			all[i].Note = words.Join("; ", t.Note, "memo goods: "+clashTexts[RecordedAfterCancel])
 		}
 	}
-	sales, err := s.waitingSales()
+	sales, err := s.WaitingSales()
 	for _, sale := range sales {
 		t := sale.trade()
 		clash := s.clashOf(sale, sales)
@@ -321,19 +300,21 @@ func (s *Service) withWaitingSales(all []book.Trade) ([]book.Trade, error) {
 	return all, err
 }
 
-func (n namer) waitingSaleNotices() (notices []string, err error) {
-	canceled, err := n.Book.CanceledSales()
+// WaitingSaleNotices returns a sentence for each sale that waits or clashes.
+func (s *Service) WaitingSaleNotices() (notices []string, err error) {
+	n := s.Namer()
+	canceled, err := s.Book.CanceledSales()
 	if err != nil {
 		return nil, err
 	}
 	for _, t := range canceled {
 		notices = append(notices, fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
-			n.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
+			s.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
 	}
-	sales, err := n.waitingSales()
+	sales, err := s.WaitingSales()
 	for _, sale := range sales {
-		text := fmt.Sprintf("The sale of %s to %s ", n.ItemName(sale.Item), customerOf(sale.Trade))
-		switch clash := n.clashOf(sale, sales); {
+		text := fmt.Sprintf("The sale of %s to %s ", s.ItemName(sale.Item), customerOf(sale.Trade))
+		switch clash := s.clashOf(sale, sales); {
 		case clash == MemoLost:
 			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to record it again, and receive it. " +
 				"The sale and its payments then move to it. Cancel the sale and enter it anew only if this notice " +
@@ -344,9 +325,48 @@ func (n namer) waitingSaleNotices() (notices []string, err error) {
 		case clash != "":
 			text += "cannot be recorded: " + clashTexts[clash] + ". Look at your sales, cancel the one that does not hold, and refund its payments."
 		default:
-			text += "is not on the ledger yet: its memo from " + n.party(sale.offer.Event.Party) + " must be settled first."
+			text += "is not on the ledger yet: its memo from " + n.PartyName(sale.offer.Event.Party) + " must be settled first."
 		}
 		notices = append(notices, text)
 	}
 	return notices, err
 }
+
+// Codes about the sale of memo goods to a customer.
+const (
+	SoldAlready fault.Code = "sold-already" // an error
+	SaleWaits   fault.Code = "sale-waits"   // a warning
+)
+
+// PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale
+// and its payments, for the caller to store.
+func (s *Service) PlanWaitingSale(ctx context.Context, line *Plan, offer ledger.EventID, sale Sale) (waiting WaitingSale, paid book.Trade, err error) {
+	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
+		return waiting, paid, err
+	}
+	s.warnOfMember(line, sale.Customer)
+	if err := cmp.Or(s.addSale(line, sale), s.CheckCopy(ctx, line.Line), s.WarnFromCopy(ctx, line)); err != nil {
+		return waiting, paid, err
+	}
+	waiting = WaitingSale{Item: line.Item, Offer: offer, Country: sale.Country, Trade: *line.Change().Trade}
+	rand.Read(waiting.id[:])
+	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
+	// Payments are rows of their own, so that those of two computers add up.
+	paid = book.Trade{Event: waiting.id, Payments: waiting.Trade.Payments}
+	for i := range paid.Payments {
+		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
+	}
+	waiting.Trade.Payments = nil
+	return waiting, paid, nil
+}
+
+// Release makes p the event that records the sale.
+func (sale WaitingSale) Release(p *Plan) {
+	p.Say("Record the sale of", "Recorded the sale of")
+	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country})
+	*p.Change() = Change{Trade: &sale.Trade, PaidUnder: sale.id, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
+	p.UseReservation()
+}
+
+// Memo returns the offer by which the goods came, or nil if the ledger has lost it.
+func (sale WaitingSale) Memo() *book.Offer { return sale.offer }

@@ -91,10 +91,10 @@ func (w weighedPiece) fitsScales(now *custodyv1.Mass) bool {
 
 // weighReturn turns the new weight of a piece that comes back lighter into a loss of metal.
 func (s *Service) weighReturn(ctx context.Context, p *Plan, in TakingIn) error {
-	if in.Mass == nil || p.Obstacle != nil || p.item == nil {
+	if in.Mass == nil || p.Obstacle != nil || p.Fetched() == nil {
 		return nil
 	}
-	piece := weighedPiece{view: p.item.View, name: p.Line.Label}
+	piece := weighedPiece{view: p.Fetched().View, name: p.Line.Label}
 	for _, child := range piece.view.Matter.GetChildren() {
 		found, err := s.Client.GetItem(ctx, wire.ItemID(child), client.Linearizable)
 		if err != nil {
@@ -108,7 +108,7 @@ func (s *Service) weighReturn(ctx context.Context, p *Plan, in TakingIn) error {
 	if err := s.addLoss(ctx, p, piece, in); err != nil {
 		return err
 	}
-	p.body.(*custodyv1.Reenter).Mass = nil
+	p.Body().(*custodyv1.Reenter).Mass = nil
 	return nil
 }
 
@@ -119,7 +119,7 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
 	}
 	refuse := func(code fault.Code, field, why string) error {
-		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(unitHint(in.Mass, was), why))
+		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(UnitHint(in.Mass, was), why))
 		return &Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	if now > was {
@@ -156,18 +156,18 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 		for _, c := range stocklist.Composition(stocklist.Proportions(metal.composition), lost) {
 			body.Balances = append(body.Balances, &custodyv1.Balance{Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms})
 		}
-	} else if available, err := s.onVersion3(ctx); !available {
+	} else if available, err := s.OnVersion3(ctx); !available {
 		return cmp.Or(err, refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record."))
 	} else {
 		body.LineLoss = &custodyv1.LineLoss{BillLine: metal.line, Micrograms: lost}
 	}
-	p.then = append(p.then, p.step(body, wire.ItemID(piece.view.Item)))
+	p.Then(p.Step(body, wire.ItemID(piece.view.Item)))
 	message := fmt.Sprintf("It is %s lighter: %s instead of %s. You sign that only metal was lost (%s), and that every stone is there, unchanged.",
 		weight(lost), weight(now), weight(was), metal.name)
 	if stoneFits {
 		message += " A missing stone could weigh as much, so count them."
 	}
-	p.warn(Warning{Code: WeightLost, Field: "mass", Message: message})
+	p.Warn(Warning{Code: WeightLost, Field: "mass", Message: message})
 	p.Text += fmt.Sprintf(" It has lost %s of metal, and now weighs %s.", weight(lost), weight(now))
 	return nil
 }

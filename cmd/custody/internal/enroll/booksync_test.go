@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 )
 
@@ -18,7 +18,7 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 	code := must(InviteComputer(first, ComputerInviteRequest{Name: "Counter", May: "counter", File: path}))
 	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
 	must(AdmitComputer(ctx, first, answer))
-	office, counter := must(dealer.Open(first)), must(dealer.Open(second))
+	office, counter := must(business.Open(first)), must(business.Open(second))
 	defer office.Book.Close()
 	defer counter.Book.Close()
 	oldKey := must(second.OpenKey()).Private

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -260,7 +261,7 @@ func (p *pendingJoin) makeDiscreet(a *account.Account, folder string) error {
 	if a.BookPath() == "" {
 		return pinProfile(folder)
 	}
-	s, err := dealer.Open(a)
+	s, err := business.Open(a)
 	if err != nil {
 		return err
 	}

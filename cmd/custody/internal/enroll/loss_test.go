@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -14,12 +15,12 @@ import (
 
 // counter is one run of a program on a computer.
 type counter struct {
-	*dealer.Service
+	*business.Service
 	t *testing.T
 }
 
 func (g *guild) counter(a *account.Account) counter {
-	s := must(dealer.Open(a))
+	s := must(business.Open(a))
 	g.t.Cleanup(func() { s.Book.Close() })
 	return counter{s, g.t}
 }

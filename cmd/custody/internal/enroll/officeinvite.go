@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -155,7 +156,7 @@ func (o *Office) invite(ctx context.Context, r InviteRequest) ([]*Invited, error
 
 // cards returns the cards that follow the link: the association's own, and those of members that it introduces.
 func (o *Office) cards(r InviteRequest) (string, error) {
-	s, err := dealer.Open(o.account)
+	s, err := business.Open(o.account)
 	if err != nil {
 		return "", err
 	}

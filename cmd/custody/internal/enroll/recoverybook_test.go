@@ -12,15 +12,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 // backUpNote syncs a new note on a computer.
-func (g *guild) backUpNote(a *account.Account, subject string) *dealer.Service {
+func (g *guild) backUpNote(a *account.Account, subject string) *business.Service {
 	must(a.OpenKey())
-	s := must(dealer.Open(a))
+	s := must(business.Open(a))
 	g.t.Cleanup(func() { s.Book.Close() })
 	noError(g.t, s.Book.SetNote(book.Telephone, subject, "555-0100"))
 	noError(g.t, s.SyncBook(g.t.Context()))

@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -18,7 +19,7 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if own, _ := r.account.OwnParty(); own != r.Party || r.NewLedger {
 		return sheet, fault.New(fault.Invalid, "", "this sheet is not that of the business on this computer; print it on one of its own")
 	}
-	s, err := dealer.Open(r.account)
+	s, err := business.Open(r.account)
 	if err != nil {
 		return sheet, err
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -52,7 +53,7 @@ type shop struct {
 
 // computer is a settings folder, and the program if that is running.
 type computer struct {
-	*dealer.Service // nil unless it runs
+	*business.Service // nil unless it runs
 	*shop
 	name      string
 	home      string
@@ -162,7 +163,7 @@ func (c *computer) open() *computer {
 	noError(c.account.ChooseProfile())
 	c.key = must(c.account.OpenKey()).Private.Public().ID()
 	c.ctx, c.cancel = context.WithCancel(c.t.Context())
-	c.Service = must(dealer.Open(c.account))
+	c.Service = must(business.Open(c.account))
 	return c
 }
 

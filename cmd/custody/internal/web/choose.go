@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -16,7 +16,7 @@ func (h *host) newPage(a *account.Account) (*site.Server, error) {
 		return nil, err
 	}
 	isAssociation := association.ActsForOne(a)
-	service, err := dealer.Open(a)
+	service, err := business.Open(a)
 	if err != nil {
 		return nil, err
 	}

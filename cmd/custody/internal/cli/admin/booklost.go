@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -56,7 +57,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lost [ID...]",
 		Short: "List your entries that a recovery of the ledger lost, and record them again",
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, ids []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, ids []string) error {
 			if _, err := a.CopiedShop(); err != nil && !dealer.IsKeyLost(err) {
 				return err
 			}
@@ -125,7 +126,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 }
 
 // chooseLosses returns the named losses, or all, in the order in which to record them.
-func chooseLosses(s *dealer.Service, ids []string) ([]dealer.Loss, error) {
+func chooseLosses(s *business.Service, ids []string) ([]dealer.Loss, error) {
 	all, err := s.Losses()
 	if err != nil || len(ids) == 0 {
 		return all, err
@@ -152,7 +153,7 @@ func chooseLosses(s *dealer.Service, ids []string) ([]dealer.Loss, error) {
 	return chosen, nil
 }
 
-func recordAgain(a *cli.App, s *dealer.Service, l dealer.Loss, yes bool, report *lossReport) error {
+func recordAgain(a *cli.App, s *business.Service, l dealer.Loss, yes bool, report *lossReport) error {
 	done, err := s.Execute(a.Context(), dealer.Operation{
 		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.PlanAgain(a.Context(), l.Event)) },
 		Decide:       func(b *dealer.Batch) error { return confirmAgain(a, b.Plans[0], yes) },

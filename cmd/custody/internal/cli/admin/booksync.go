@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -58,7 +59,7 @@ func (s bookStatus) Text(w io.Writer) {
 	}
 }
 
-func printBookStatus(a *cli.App, s *dealer.Service) error {
+func printBookStatus(a *cli.App, s *business.Service) error {
 	status, err := s.BookStatus()
 	return a.Show(bookStatus(status), err)
 }
@@ -68,7 +69,7 @@ func bookStatusCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Say when the book was last backed up and synced",
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *dealer.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
 			if dismiss {
 				if err := s.Storage.DismissMissing(); err != nil {
 					return err
@@ -91,7 +92,7 @@ It is encrypted: only your computers and your recovery sheet open it.
 
 Other commands do the same by themselves, but for a few seconds at most. This one waits
 until all is done, which can take long after you have added many photos or a computer.`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
 			syncer := s.BookSyncer()
 			if syncer == nil {
 				return errors.New("this computer has no private book to sync")
@@ -118,7 +119,7 @@ until all is done, which can take long after you have added many photos or a com
 }
 
 // syncBook syncs completely. The second round sends what the ledger and the settling of stock numbers have added.
-func syncBook(a *cli.App, s *dealer.Service) error {
+func syncBook(a *cli.App, s *business.Service) error {
 	if err := s.BookSyncer().Sync(a.Context()); err != nil {
 		return err
 	}

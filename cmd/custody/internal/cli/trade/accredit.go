@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -25,7 +26,8 @@ It needs rules version 3, and replaces any earlier accreditation. The party and 
 association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			request.Party = party
-			return cli.PerformPlan(a, &action, (*dealer.Service).PlanAccreditation, request)
+			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Accreditation] { return s.PlanAccreditation }
+			return cli.PerformPlan(a, &action, planner, request)
 		}),
 	}
 	cmd.Flags().StringVar(&request.Name, "name", "", "the `name` on its documents")
@@ -58,7 +60,8 @@ func accreditRevokeCommand(a *cli.App) *cobra.Command {
 			if request.Party, err = a.PartyOf(args); err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, (*dealer.Service).PlanAccreditationEnd, request)
+			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.AccreditationEnd] { return s.PlanAccreditationEnd }
+			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
 	cmd.Flags().BoolVar(&request.ForCause, "for-cause", false, "association: its earlier documents are in doubt too")

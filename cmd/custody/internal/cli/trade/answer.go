@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -32,7 +33,7 @@ them only when you say --use-standing.`,
 		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
   custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
   custody answer "Example Castings" --use-standing`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) (err error) {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) (err error) {
 			typed := slices.ContainsFunc([]string{"source", "countries", "producer", "refiner", "refiner-id", "file", "invoice", "standing"}, cmd.Flags().Changed)
 			switch {
 			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && (run.check || a.DryRun):
@@ -41,7 +42,7 @@ them only when you say --use-standing.`,
 				ended, err := s.EndStanding(args[0], t.Material)
 				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
 			case use:
-				return run.perform(a, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanStanding(args[0]) })
+				return run.perform(a, func(s *business.Service) (*dealer.Answer, error) { return s.PlanStanding(args[0]) })
 			}
 			t.Supplier = args[0]
 			if t.Items, err = itemsNamed(a, args[1:]); err == nil && path != "" {
@@ -50,7 +51,7 @@ them only when you say --use-standing.`,
 			if err != nil {
 				return err
 			}
-			return run.perform(a, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanTypedAnswer(t) })
+			return run.perform(a, func(s *business.Service) (*dealer.Answer, error) { return s.PlanTypedAnswer(t) })
 		}),
 	}
 	f := cmd.Flags()

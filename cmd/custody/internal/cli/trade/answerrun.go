@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -20,7 +21,7 @@ type answerRun struct {
 	check, yes, skipErrors, rows bool
 }
 
-func (run answerRun) perform(a *cli.App, plan func(*dealer.Service) (*dealer.Answer, error)) error {
+func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*dealer.Answer, error)) error {
 	if s, err := a.Shop(); err == nil && run.check {
 		s.DryRun = true
 	}
@@ -68,7 +69,7 @@ type answerResult struct {
 	*dealer.Answer
 	Checked bool `json:"checked_only"`
 
-	shop        *dealer.Service
+	shop        *business.Service
 	rows, shown bool
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -33,7 +34,7 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 		Example: `  custody ask "Example Castings" --to sales@example.org
   custody ask --all --out requests`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 			if all == (len(args) > 0) || all && to != "" {
 				return cli.Usage(cmd, "name one supplier, with --to if you like, or else say --all")
 			}
@@ -58,7 +59,7 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 	return cli.Everyday(cmd)
 }
 
-func gapsToAsk(s *dealer.Service, supplier string, all bool) ([]*dealer.SupplierGaps, error) {
+func gapsToAsk(s *business.Service, supplier string, all bool) ([]*dealer.SupplierGaps, error) {
 	if !all {
 		g, err := s.GapsOf(supplier)
 		return []*dealer.SupplierGaps{g}, err
@@ -67,7 +68,7 @@ func gapsToAsk(s *dealer.Service, supplier string, all bool) ([]*dealer.Supplier
 	return slices.DeleteFunc(gaps, func(g *dealer.SupplierGaps) bool { return g.Supplier == "" }), err
 }
 
-func writeInquiry(s *dealer.Service, g *dealer.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
+func writeInquiry(s *business.Service, g *dealer.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
 	q, err := s.PlanInquiry(g, to)
 	if err == nil {
 		err = os.MkdirAll(folder, 0o700)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -64,7 +65,8 @@ that this kind of document allows.`,
 			if request.Line != 0 {
 				subject = fmt.Sprint("line ", request.Line, " of ", subject)
 			}
-			return cli.Perform(a, &action, item, (*dealer.Service).PlanDocument, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Document] { return s.PlanDocument }
+			return cli.Perform(a, &action, item, planner, request,
 				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
 		},
 	}

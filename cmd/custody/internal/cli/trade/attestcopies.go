@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -31,7 +32,7 @@ func copiesCommand(a *cli.App) *cobra.Command {
 You see each document as it was filed, and nothing of who filed it or has the goods.
 Fill in the column verdict of the --csv file, and give it to 'custody attest answer'.`,
 		Args: cobra.NoArgs,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) error {
 			copies, err := s.Copies(cmd.Context())
 			if !all {
 				copies = slices.DeleteFunc(copies, func(c dealer.FiledCopy) bool { return c.Answer != "" })
@@ -88,7 +89,7 @@ or on several stones is answered only by a row with sha256 or event.
 copy of the very file is then confirmed. A copy that is another file, or states more than your
 row has, is neither confirmed nor denied: it is listed for you to look at.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 			if len(args) == 0 && folder == "" {
 				return cli.Usage(cmd, "give a table of your records, or --files")
 			}
@@ -111,7 +112,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			}
 			action.Print = func(*dealer.Result) error { return nil }
 			for _, round := range dealer.AnswerRounds(r.Answered) {
-				plan := func(s *dealer.Service) ([]*dealer.Plan, error) { return s.PlanAnswers(cmd.Context(), round) }
+				plan := func(s *business.Service) ([]*dealer.Plan, error) { return s.PlanAnswers(cmd.Context(), round) }
 				if err := action.Commit(cmd.Context(), a, plan); err != nil {
 					return fmt.Errorf("not all answers are recorded; run this again for the rest: %w", err)
 				}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -33,8 +34,10 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 			if err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, func(s *dealer.Service, ctx context.Context, r dealer.Review) (*dealer.Plan, error) {
-				return s.PlanReview(ctx, target, r)
+			return cli.PerformPlan(a, &action, func(s *business.Service) cli.ItemlessPlanner[dealer.Review] {
+				return func(ctx context.Context, r dealer.Review) (*dealer.Plan, error) {
+					return s.PlanReview(ctx, target, r)
+				}
 			}, request)
 		},
 	}

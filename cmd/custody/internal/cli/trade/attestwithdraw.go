@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -24,7 +25,8 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanDocumentWithdrawal, request,
+			planner := func(s *business.Service) cli.Planner[dealer.DocumentWithdrawal] { return s.PlanDocumentWithdrawal }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"An attestation of item %s is taken back; whatever relied on it shows that.")
 		},
 	}

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
@@ -15,7 +16,8 @@ func Border(a *cli.App) *cobra.Command {
 		Use:   "border ITEM --from BW --to BE [--certificate EVENT]",
 		Short: "Say that an item crosses a border; rough diamonds with their Kimberley certificate",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanBorder, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Crossing] { return s.PlanBorder }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s crosses from "+request.From+" to "+request.To+".")
 		},
 	}

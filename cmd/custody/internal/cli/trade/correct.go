@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -30,7 +31,8 @@ number, and a part without one by its piece and --line.`,
 				return correctDown(a, cmd, &action, args, downgrade)
 			}
 			request.WithHolder = action.Draft != ""
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanCorrection, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Correction] { return s.PlanCorrection }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"What was registered of item %s is corrected.")
 		},
 	}
@@ -57,7 +59,7 @@ func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []str
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}
 	}
-	return action.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+	return action.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.PlanDowngrade(cmd.Context(), t, request)
 	})
 }

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -16,7 +17,8 @@ func Dispute(a *cli.App) *cobra.Command {
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanDispute, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Dispute] { return s.PlanDispute }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is disputed; it cannot be sold or altered until a ruling.")
 		},
 	}

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -23,7 +24,7 @@ count=, fineness= and nature=. --bill adds a part to a piece that was registered
 with --bill-incomplete, in the words of 'custody register'.`,
 		Example: `  custody fill-in R-1 --line "1 gold 18k 3.9g" --line "2 count=12 nature=natural"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.PlanDetails(cmd.Context(), t, request)
 			})
 		},

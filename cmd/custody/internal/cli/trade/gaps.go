@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -27,7 +28,7 @@ and imitation stones are left out.
 
 'custody ask' writes the requests to your suppliers.`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) (err error) {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) (err error) {
 			if r.Suppliers, err = s.Gaps(strings.Join(args, " ")); err != nil {
 				return err
 			}

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -17,7 +18,8 @@ func Hold(a *cli.App) *cobra.Command {
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION",
 		Short: "Association: stop an item, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanHold, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Hold] { return s.PlanHold }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is held.")
 		},
 	}
@@ -42,7 +44,8 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			request.Hold = hold
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanHoldRelease, request,
+			planner := func(s *business.Service) cli.Planner[dealer.HoldRelease] { return s.PlanHoldRelease }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"A hold on item %s is released.")
 		},
 	}

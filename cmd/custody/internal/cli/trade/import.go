@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -123,7 +124,7 @@ func (i *listImport) takeAnswer(returned *dealer.Returned) error {
 		return errors.New("this is a supplier's answer; leave out --supplier, --invoice, --date and --file, which are for stock lists")
 	}
 	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
-	return run.perform(i.app, func(s *dealer.Service) (*dealer.Answer, error) { return s.PlanReturned(returned) })
+	return run.perform(i.app, func(s *business.Service) (*dealer.Answer, error) { return s.PlanReturned(returned) })
 }
 
 // show prints a part of the report as soon as it is known. JSON is printed once, at the end.

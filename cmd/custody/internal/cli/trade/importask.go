@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -73,7 +74,7 @@ func questionText(q *stocklist.Question) string {
 }
 
 // decide settles doubts and updates by flags or questions, and has the dealer confirm what is signed.
-func (i *listImport) decide(ctx context.Context, s *dealer.Service) (err error) {
+func (i *listImport) decide(ctx context.Context, s *business.Service) (err error) {
 	plan := i.report.Plan
 	if err := i.decideDoubts(ctx); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
@@ -58,7 +59,7 @@ func (i *listImport) register(ctx context.Context) error {
 }
 
 // notePurchase gives the list's items the purchase of the flags, and proposes standing answers.
-func (i *listImport) notePurchase(ctx context.Context, s *dealer.Service, imported []importedItem) error {
+func (i *listImport) notePurchase(ctx context.Context, s *business.Service, imported []importedItem) error {
 	standing, err := s.StandingAnswers()
 	if len(standing)+len(imported) == 0 || err != nil {
 		return err
@@ -88,7 +89,7 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *dealer.Service, options dealer.ImportOptions) error {
+func (i *listImport) send(ctx context.Context, s *business.Service, options dealer.ImportOptions) error {
 	r := &i.report
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64

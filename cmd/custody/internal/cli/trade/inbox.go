@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -33,7 +34,7 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.
 
 An association sees requests to join, drafts to countersign, votes, problems of the nodes,
 and the disputes, unconfirmed findings and thefts that concern its members.`,
-		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *dealer.Service, _ []string) (err error) {
+		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
 				warnings, err := s.Warnings(cmd.Context())
@@ -77,7 +78,7 @@ type inbox struct {
 	Warnings   []string              `json:"warnings,omitempty"`
 	Unanswered []dealer.Unanswered   `json:"unanswered_requests,omitempty"`
 	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
-	shop       *dealer.Service
+	shop       *business.Service
 	ids        bool
 }
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -21,7 +21,7 @@ type officeInbox struct {
 	*office.Inbox
 }
 
-func showOfficeInbox(ctx context.Context, a *cli.App, s *dealer.Service, warnings []string) error {
+func showOfficeInbox(ctx context.Context, a *cli.App, s *business.Service, warnings []string) error {
 	in, err := office.New(&a.Account, s).Inbox(ctx)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -25,7 +26,8 @@ func Incident(a *cli.App) *cobra.Command {
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanIncident, kind,
+			planner := func(s *business.Service) cli.Planner[custodyv1.IncidentKind] { return s.PlanIncident }
+			return cli.Perform(a, &action, args[0], planner, kind,
 				"Item %s is reported "+words.Of(kind)+".")
 		},
 	}

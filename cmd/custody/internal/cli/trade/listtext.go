@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -59,14 +60,14 @@ type itemList struct {
 	Items  []listedItem  `json:"items"`
 	Totals dealer.Totals `json:"totals"`
 
-	shop     *dealer.Service
+	shop     *business.Service
 	lines    []*dealer.Line
 	title    string
 	ids      bool
 	scripted bool // in the layout that scripts know
 }
 
-func newItemList(a *cli.App, s *dealer.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
+func newItemList(a *cli.App, s *business.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
 	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party}
 	l.title = listTitles[by]
 	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
@@ -101,7 +102,7 @@ func (l *itemList) Text(w io.Writer) {
 	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))
 }
 
-func numberOf(s *dealer.Service, l *dealer.Line, ids bool) string {
+func numberOf(s *business.Service, l *dealer.Line, ids bool) string {
 	switch {
 	case ids:
 		return words.Join(" ", l.ID.String(), words.OneLine(l.Stock))

@@ -49,7 +49,7 @@ line and do not change the exit code.`,
 				return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: hints[unclear.Field]}
 			}
 			if err == nil && strict {
-				o.Strict(s)
+				o.Strict(s.Core)
 			}
 			if err != nil || a.DryRun {
 				return a.Show(ordersResult{o, true}, err)

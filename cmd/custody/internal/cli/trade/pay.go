@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -45,7 +46,9 @@ func Pay(a *cli.App) *cobra.Command {
 			}
 			change := confirmedPayment(a, yes)
 			if undo {
-				change = (*dealer.Service).RemovePayment
+				change = func(s *business.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
+					return s.RemovePayment(ctx, r)
+				}
 			}
 			return pay(a, requestID, args[0], dealer.PaymentRequest{Sale: sale, Payment: payment}, change)
 		},
@@ -59,11 +62,11 @@ func Pay(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-type paymentChange func(*dealer.Service, context.Context, dealer.PaymentRequest) (*dealer.Result, error)
+type paymentChange func(*business.Service, context.Context, dealer.PaymentRequest) (*dealer.Result, error)
 
 // confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
 func confirmedPayment(a *cli.App, yes bool) paymentChange {
-	return func(s *dealer.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
+	return func(s *business.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
 		result, err := s.Pay(ctx, r)
 		if fault.CodeOf(err) != dealer.PaymentMismatch {
 			return result, err

@@ -25,7 +25,7 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 	s, err := a.Shop()
 	if err == nil {
 		p.Names = a.Names()
-		err = p.AddBook(s)
+		err = p.AddBook(s.Core)
 	}
 	if err != nil {
 		a.Warn(fmt.Errorf("going on without your own numbers and names, and without your screening: %w", err))

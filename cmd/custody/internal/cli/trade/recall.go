@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
@@ -27,7 +28,8 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 					return err
 				}
 			}
-			return cli.PerformPlan(a, &action, (*dealer.Service).PlanRecall, request)
+			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Recall] { return s.PlanRecall }
+			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
 	cli.Parsed(cmd, &request.DocumentSHA256, fileOrHash, "document", "the document as a `file`, or its SHA-256")
@@ -60,7 +62,8 @@ func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
 		Short: short,
 		RunE: cli.On(ledger.ParseEventID, func(_ *cobra.Command, event ledger.EventID, _ []string) error {
 			request.Event = event
-			return cli.PerformPlan(a, &action, (*dealer.Service).PlanDismissal, request)
+			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Dismissal] { return s.PlanDismissal }
+			return cli.PerformPlan(a, &action, planner, request)
 		}),
 	}
 	cli.Parsed(cmd, &request.Item, a.Item, "item", "the `item` that the event is about, if any")

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -66,7 +67,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	flags.Prefer = []dealer.State{dealer.Waiting}
 	flags.Scripted = func(*dealer.Result) string { return "Item %s is received." }
 	var last *dealer.Plan
-	err = flags.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+	err = flags.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 		if flags.disclosure != "" {
 			content, err := keyfile.ReadText(flags.disclosure, dealer.DisclosureBytesMax)
 			if err != nil {

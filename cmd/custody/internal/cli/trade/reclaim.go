@@ -3,8 +3,9 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Reclaim is 'custody reclaim'.
@@ -19,7 +20,8 @@ func Reclaim(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanReclaim, found.ID,
+			planner := func(s *business.Service) cli.Planner[ledger.PartyID] { return s.PlanReclaim }
+			return cli.Perform(a, &action, args[0], planner, found.ID,
 				"Item %s is reclaimed.")
 		},
 	}

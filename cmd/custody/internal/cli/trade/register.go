@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -147,7 +148,7 @@ func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *r
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}
-	return flags.action.Commit(ctx, a, func(s *dealer.Service) ([]*dealer.Plan, error) {
+	return flags.action.Commit(ctx, a, func(s *business.Service) ([]*dealer.Plan, error) {
 		plan, err := s.PlanRegistration(ctx, r)
 		if err == nil && a.Discreet && a.Output != "json" {
 			explainDiscretion(a, plan)

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
@@ -24,7 +25,7 @@ Pieces that other shops sold cannot be taken in this way.`,
 			if request.HandBack {
 				action.Prefer = []dealer.State{dealer.InRepair}
 			}
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.PlanRepair(cmd.Context(), t, request)
 			})
 		},

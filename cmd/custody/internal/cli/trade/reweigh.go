@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -16,7 +17,8 @@ func Reweigh(a *cli.App) *cobra.Command {
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanReweigh, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Weighing] { return s.PlanReweigh }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is weighed again.")
 		},
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -27,7 +28,8 @@ laboratory must be accredited for grading or origin reports.`,
 			if (request.Dispute == nil) == (request.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanRuling, request,
+			planner := func(s *business.Service) cli.Planner[dealer.Ruling] { return s.PlanRuling }
+			return cli.Perform(a, &action, args[0], planner, request,
 				"The ruling on item %s is recorded ("+words.Of(request.Outcome)+").")
 		},
 	}

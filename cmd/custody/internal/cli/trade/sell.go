@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -83,7 +84,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		return cli.Usage(cmd, "--from-memo is about one item; sell the items one by one")
 	}
 	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
-		return f.CommitShipment(a, nil, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+		return f.CommitShipment(a, nil, func(s *business.Service) (*dealer.ShipmentPlan, error) {
 			item, err := s.ResolveItem(cmd.Context(), items[0], dealer.Borrowed)
 			if err != nil {
 				return nil, err
@@ -92,7 +93,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		})
 	}
 	f.TakesPart = f.Count > 0
-	return f.Run(cmd.Context(), a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+	return f.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
 }

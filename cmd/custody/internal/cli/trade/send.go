@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -84,7 +85,7 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	flags.Scripted = func(sent *dealer.Result) string {
 		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
-	return flags.Run(ctx, a, items, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) { return s.PlanOffer(ctx, t, terms) })
+	return flags.Run(ctx, a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) { return s.PlanOffer(ctx, t, terms) })
 }
 
 func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 )
@@ -25,7 +26,8 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 			if err != nil {
 				return err
 			}
-			return cli.Perform(a, &action, args[0], (*dealer.Service).PlanStakes, stakes,
+			planner := func(s *business.Service) cli.Planner[[]dealer.Stake] { return s.PlanStakes }
+			return cli.Perform(a, &action, args[0], planner, stakes,
 				"The owners of item %s are changed.")
 		},
 	}

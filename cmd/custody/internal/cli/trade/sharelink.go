@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -62,7 +63,7 @@ func (f *linkFlags) add(cmd *cobra.Command, days int) {
 }
 
 // open reads the flags, opens the shop, and says what a link reveals.
-func (f *linkFlags) open(a *cli.App) (*dealer.Service, dealer.LinkTerms, error) {
+func (f *linkFlags) open(a *cli.App) (*business.Service, dealer.LinkTerms, error) {
 	until, err := a.Deadline(f.until)
 	if err != nil {
 		return nil, dealer.LinkTerms{}, fmt.Errorf("--until: %w", err)

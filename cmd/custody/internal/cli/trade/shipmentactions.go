@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -47,7 +48,7 @@ and go only with --with. --dry-run shows what would go.`,
 			if len(args) == 0 && flags.list == "" {
 				return cli.Usage(cmd, "name the goods, or give a --list")
 			}
-			plan := func(s *dealer.Service) (*dealer.ShipmentPlan, error) { return flags.plan(a, s, args) }
+			plan := func(s *business.Service) (*dealer.ShipmentPlan, error) { return flags.plan(a, s, args) }
 			if !a.DryRun {
 				return flags.CommitShipment(a, func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
 			}
@@ -57,7 +58,7 @@ and go only with --with. --dry-run shows what would go.`,
 			if err != nil || preview.Duplicate {
 				return a.Show(preview, err)
 			}
-			p := done.Planned.Shipment
+			p := dealer.PlanOf(done.Planned)
 			return a.Print(shipmentPreview{shipmentView{p.Shipment, cli.Advised(p.Warnings)}, preview})
 		},
 	}
@@ -82,7 +83,7 @@ type shipmentPreview struct {
 
 func (r shipmentPreview) Text(w io.Writer) { r.shipmentView.Text(w) }
 
-func (flags *shipmentSendFlags) plan(a *cli.App, s *dealer.Service, args []string) (_ *dealer.ShipmentPlan, err error) {
+func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []string) (_ *dealer.ShipmentPlan, err error) {
 	r := flags.request
 	r.Kind = dealer.ShipmentKind(flags.kind)
 	if flags.to != "" {
@@ -121,7 +122,7 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *dealer.Service, args []strin
 	return s.PlanShipment(a.Context(), r)
 }
 
-func (flags *shipmentSendFlags) addParts(a *cli.App, s *dealer.Service, lines []dealer.LineRequest) error {
+func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines []dealer.LineRequest) error {
 	for _, text := range flags.parts {
 		name, part, _ := strings.Cut(text, "=")
 		item, err := s.ResolveItem(a.Context(), name, dealer.InStock, dealer.Borrowed)
@@ -136,7 +137,7 @@ func (flags *shipmentSendFlags) addParts(a *cli.App, s *dealer.Service, lines []
 	return nil
 }
 
-func (flags *shipmentSendFlags) ticks(s *dealer.Service, lines []dealer.LineRequest) (map[string]bool, error) {
+func (flags *shipmentSendFlags) ticks(s *business.Service, lines []dealer.LineRequest) (map[string]bool, error) {
 	ticks := map[string]bool{}
 	for i, name := range slices.Concat(flags.with, flags.without) {
 		files, err := s.LineFiles(lines)
@@ -217,7 +218,7 @@ func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*dealer
 	answer := &dealer.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-		return action.CommitShipment(a, shown, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+		return action.CommitShipment(a, shown, func(s *business.Service) (*dealer.ShipmentPlan, error) {
 			sh, err := s.FindShipment(args[0], awaitsAnswer)
 			if err != nil {
 				return nil, err
@@ -249,7 +250,7 @@ key is unlocked. Otherwise the holder settles once more, without naming lines.`,
 		Example: `  custody shipment settle MEMO-0001 --keep AL-101,AL-107 --return rest
   custody shipment settle MEMO-0001`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.CommitShipment(a, nil, func(s *dealer.Service) (*dealer.ShipmentPlan, error) {
+			return action.CommitShipment(a, nil, func(s *business.Service) (*dealer.ShipmentPlan, error) {
 				sh, err := s.FindShipment(args[0], func(sh *dealer.Shipment) bool { return !sh.Settled() })
 				if err != nil {
 					return nil, err
@@ -299,7 +300,7 @@ func shipmentCancelSale(a *cli.App) *cobra.Command {
 		Use:   "cancel-sale ITEM",
 		Short: "Cancel a sale of memo goods that still waits for the owner's invoice",
 		// It does not sync, which could complete the sale.
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 			item, err := s.ResolveItem(cmd.Context(), args[0], dealer.Borrowed, dealer.Waiting)
 			if err != nil {
 				return err

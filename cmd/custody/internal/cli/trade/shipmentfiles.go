@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
@@ -18,7 +19,7 @@ import (
 
 func shipmentPrint(a *cli.App) *cobra.Command {
 	var packingList bool
-	cmd := shipmentFileCommand(a, ".html", nil, func(s *dealer.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
+	cmd := shipmentFileCommand(a, ".html", nil, func(s *business.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
 		what := sh.Title()
 		if packingList {
 			what = "the packing list of " + what
@@ -33,7 +34,7 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 
 func shipmentExport(a *cli.App) *cobra.Command {
 	sent := func(sh *dealer.Shipment) bool { return !sh.Incoming }
-	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *dealer.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
+	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *business.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
 		return sh.Title(), s.ExportShipment(a.Context(), w, sh.ID)
 	})
 	cmd.Use = "export SHIPMENT"
@@ -45,11 +46,11 @@ in with 'custody shipment import'.`
 }
 
 // shipmentWriter writes a file about a shipment, and says what it wrote.
-type shipmentWriter func(*dealer.Service, io.Writer, *dealer.Shipment) (string, error)
+type shipmentWriter func(*business.Service, io.Writer, *dealer.Shipment) (string, error)
 
 func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment) bool, write shipmentWriter) *cobra.Command {
 	var path string
-	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
 		sh, err := s.FindShipment(args[0], prefer)
 		if err != nil {
 			return err
@@ -76,7 +77,7 @@ func shipmentImport(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "import FILE",
 		Short: "Take in the prices and documents of a shipment that came as a file",
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 			file, err := os.Open(args[0])
 			if err != nil {
 				return err
@@ -96,7 +97,7 @@ func shipmentImport(a *cli.App) *cobra.Command {
 }
 
 // shipmentItems returns the goods of a shipment that can be declared, and warns of the others.
-func shipmentItems(a *cli.App, s *dealer.Service, number string) ([]ledger.ItemID, error) {
+func shipmentItems(a *cli.App, s *business.Service, number string) ([]ledger.ItemID, error) {
 	sh, err := s.FindShipment(number, nil)
 	if err != nil {
 		return nil, err

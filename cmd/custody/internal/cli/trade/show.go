@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -117,7 +118,7 @@ type shownItem struct {
 	inherited  *book.Trade
 }
 
-func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) (*shownItem, error) {
+func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.ItemView) (*shownItem, error) {
 	line, duplicates, err := s.Look(ctx, view)
 	if err != nil {
 		return nil, err
@@ -137,7 +138,7 @@ func newShownItem(ctx context.Context, s *dealer.Service, view *custodyv1.ItemVi
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
-func (r *shownItem) followPiece(ctx context.Context, s *dealer.Service, view *custodyv1.ItemView) error {
+func (r *shownItem) followPiece(ctx context.Context, s *business.Service, view *custodyv1.ItemView) error {
 	for seen := map[string]bool{}; len(view.Within) > 0 && !seen[string(view.Within)]; {
 		seen[string(view.Within)] = true
 		piece, err := s.Client.GetItem(ctx, ledger.ItemID(view.Within), client.Linearizable)

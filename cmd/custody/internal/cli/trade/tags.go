@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -23,7 +24,7 @@ func tagsCommand(a *cli.App) *cobra.Command {
 every command and on the page. It is no link, and shows a stranger nothing.`,
 		Example: "  custody paper tags R-1 R-2 --paper roll --html tags.html",
 		Args:    cobra.ArbitraryArgs,
-		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *dealer.Service, args []string) error {
+		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
 			on, err := s.Stationery(paper)
 			if err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -26,7 +27,7 @@ or a --party, and where it is now.
 
 An association or auditor gets all of it. A dealer gets the goods that it has or had, up
 to its own sale, with the buyers to call from its private book.`,
-		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *dealer.Service, args []string) (err error) {
+		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *business.Service, args []string) (err error) {
 			if len(args) > 0 {
 				if from.Item, err = a.Item(args[0]); err != nil {
 					return err

@@ -3,6 +3,7 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,7 +17,7 @@ func Void(a *cli.App) *cobra.Command {
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *dealer.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.PlanVoid(cmd.Context(), t, reason)
 			})
 		},

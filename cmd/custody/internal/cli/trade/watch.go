@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -78,7 +79,7 @@ const inboxEvery = 2 * time.Second
 // watcher prints what concerns a party, from the entry next on.
 type watcher struct {
 	app      *cli.App
-	shop     *dealer.Service
+	shop     *business.Service
 	command  string
 	attempts uint // 0 for no limit
 	fresh    bool // ignore the saved position

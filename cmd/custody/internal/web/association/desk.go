@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -43,7 +43,7 @@ type visit struct {
 
 // Open returns the page of an association. It logs in if the account can ask for the passphrase.
 // With an association's key it needs no node.
-func Open(ctx context.Context, a *account.Account, shop *dealer.Service) (site.Page, error) {
+func Open(ctx context.Context, a *account.Account, shop *business.Service) (site.Page, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return nil, err

@@ -67,7 +67,7 @@ func (t *task) readList() (*dealer.Import, error) {
 	dealer.UseAccount(t.Ctx, file, t.Account)
 	return dealer.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
-	}.Read(t.Dealer)
+	}.Read(t.Dealer.Core)
 }
 
 // planImport asks what is open and, unless the list is refused, plans it.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -28,7 +29,7 @@ func (s *server) Topics() (map[string]site.Topic, error) {
 	return topics, err
 }
 
-func readTopics(shop *dealer.Service) (map[string]site.Topic, error) {
+func readTopics(shop *business.Service) (map[string]site.Topic, error) {
 	notices, err := shop.Inbox()
 	if err != nil {
 		return nil, err

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -44,7 +44,7 @@ type visit struct {
 }
 
 // Open returns the page of a shop. The page calls reopen when the ledger names its party as an association.
-func Open(ctx context.Context, a *account.Account, service *dealer.Service, reopen func(*site.Server)) (site.Page, error) {
+func Open(ctx context.Context, a *account.Account, service *business.Service, reopen func(*site.Server)) (site.Page, error) {
 	if _, err := a.KeyFile(); err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func Open(ctx context.Context, a *account.Account, service *dealer.Service, reop
 }
 
 // warmUp logs in and loads the stock, so that the first page is fast.
-func warmUp(ctx context.Context, s *dealer.Service) error {
+func warmUp(ctx context.Context, s *business.Service) error {
 	size, err := s.Storage.Synced()
 	if err != nil {
 		return err

@@ -237,7 +237,7 @@ func (t *task) commitShipment(plan shipmentPlanner) error {
 			unseen = warnings
 			return dealer.OfShipment(p, err)
 		},
-		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, unseen...) },
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, unseen...) },
 	})
 	t.Text = done.Text
 	t.Shipment = cmp.Or(done.Shipment, t.Values["shipment"])
@@ -348,7 +348,7 @@ func sellMemoGoods(t *task) error {
 	}
 	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
 		Plan:   func() (*dealer.Batch, error) { return dealer.OfShipment(t.Dealer.PlanMemoSale(t.Ctx, t.Line.ID, sale)) },
-		Decide: func(b *dealer.Batch) error { return t.confirm(b.Shipment.Question, b.Warnings...) },
+		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
 	})
 	t.Text = done.Text
 	return err

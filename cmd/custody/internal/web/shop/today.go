@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -72,7 +73,7 @@ func (v *visit) readDay() (d day, err error) {
 }
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
-func (d *day) groupShipments(shop *dealer.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
+func (d *day) groupShipments(shop *business.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
 	open, err := shop.OpenShipments(notices)
 	grouped := map[ledger.ItemID]bool{}
 	d.Single = map[ledger.ItemID]*dealer.Shipment{}

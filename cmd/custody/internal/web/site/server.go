@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 )
 
@@ -44,7 +44,7 @@ type Server struct {
 	Ctx        context.Context
 	Running    sync.WaitGroup
 	Account    *account.Account
-	Dealer     *dealer.Service
+	Dealer     *business.Service
 	Jobs       Jobs
 	Locks      atomic.Uint64 // counts how often the key was locked here
 	CannotSign error         // if Start sets it, AgreeToSign returns it
@@ -57,7 +57,7 @@ type Server struct {
 }
 
 // NewServer starts a page, and takes over the account and the service.
-func NewServer(ctx context.Context, g *Gate, a *account.Account, service *dealer.Service, p Page) *Server {
+func NewServer(ctx context.Context, g *Gate, a *account.Account, service *business.Service, p Page) *Server {
 	s := &Server{Page: p, Account: a, Dealer: service, gate: g, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
 	s.Ctx, s.stop = context.WithCancel(ctx)
 	p.Start(s)

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -22,7 +22,7 @@ type Task struct {
 
 	// Each task opens the key for itself, so that without an agent it is locked again afterwards.
 	Account *account.Account
-	Dealer  *dealer.Service
+	Dealer  *business.Service
 
 	server          *Server
 	fromPhone       bool
@@ -44,7 +44,7 @@ func (t *Task) Execute(run func() error) (err error) {
 	}
 	t.Account = t.server.Account.Fork(t.askPassphrase)
 	defer t.Account.Close()
-	if t.Dealer, err = dealer.Open(t.Account); err != nil {
+	if t.Dealer, err = business.Open(t.Account); err != nil {
 		return err
 	}
 	defer t.Dealer.Close()

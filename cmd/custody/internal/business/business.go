@@ -1,0 +1,45 @@
+// Package business joins the core, package dealer, with all features. It is the only place that does, so front ends
+// and tests get the same hooks.
+package business
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
+
+// Core names the embedded field of a Service.
+type Core = dealer.Service
+
+// Service is one business at work: the core, with a field for each feature.
+type Service struct {
+	*Core
+}
+
+// Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
+func Open(a *account.Account) (*Service, error) {
+	core, err := dealer.Open(a)
+	if err != nil {
+		return nil, err
+	}
+	return New(core), nil
+}
+
+// New adds the features to a core that has none yet.
+func New(core *dealer.Service) *Service {
+	s := &Service{Core: core}
+	core.Connect(dealer.Hooks{
+		CheckUnreserved: s.CheckNotSold,
+		MarkReserved:    s.MarkWaitingSales,
+		Enclose:         s.Manifests,
+		StoreEnclosure:  dealer.StoreManifest,
+		AfterRecord:     s.FillAccepted,
+		Post:            s.Post,
+		CopyEvent:       s.KeepShipped,
+		AfterMerge:      s.SettleLosses,
+		AfterSync:       s.Exchange,
+		AfterCopyWrites: s.KeepAgain,
+		Notices:         s.ShipmentNotices,
+		Warnings:        s.LossWarnings,
+	})
+	return s
+}

@@ -1,0 +1,54 @@
+package dealer
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+// Whole describes the action that an event is the first of.
+type Whole struct {
+	Shipment string         `json:"shipment,omitzero"` // empty for a new one
+	Text     string         `json:"text"`
+	Accepted []CodedWarning `json:"accepted,omitzero"`
+}
+
+// Action makes a batch one step for a person, such as sending a shipment: it has one question and one result, and is
+// recorded as one group. Its batch may have no plans, and then changes only the book. All functions must be set.
+type Action struct {
+	ID             string // becomes Outcome.Shipment; empty for a new one
+	Question, Text string
+	Source         any         // the feature's own plan
+	Notes          []book.Note // written with the events, or alone
+
+	// Recheck runs after the decision, which may have taken long.
+	Recheck func() error
+	// Store runs in the transaction of the notes, if there are no plans.
+	Store func(*book.Tx)
+	// Finish runs once the plans are recorded, and returns a text to add to the outcome, or "".
+	Finish func(context.Context) string
+}
+
+// commitAction carries out an approved action. It then posts what the other side needs; if that fails, Sync retries.
+func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Outcome, error) {
+	a := b.Action
+	if len(b.Plans) == 0 {
+		if err := s.WriteNotesAnd(a.Notes, a.Store); err != nil {
+			return Outcome{}, err
+		}
+		s.hooks.Post(ctx)
+		return Outcome{Shipment: a.ID, Text: a.Text, Concerns: b.Concerns, Warnings: coded(b.Warnings)}, nil
+	}
+	first := *b.Plans[0]
+	first.change.Notes = slices.Concat(first.change.Notes, a.Notes)
+	first.Whole = &Whole{Shipment: a.ID, Text: a.Text, Accepted: coded(b.Warnings)}
+	results, err := s.commitPlans(ctx, op, slices.Concat([]*Plan{&first}, b.Plans[1:]))
+	if err != nil {
+		return Outcome{}, err
+	}
+	outcome := outcomeOf(results)
+	outcome.Text = words.Join(" ", outcome.Text, a.Finish(ctx))
+	return outcome, nil
+}

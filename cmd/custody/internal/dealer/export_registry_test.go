@@ -1,0 +1,5 @@
+package dealer
+
+func (s *Service) CanVoid(f *Fetched) bool {
+	return s.canVoid(f)
+}

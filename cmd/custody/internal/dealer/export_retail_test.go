@@ -1,0 +1,7 @@
+package dealer
+
+var AmountCells = amountCells
+
+var Flags = flags
+
+var SaleToPay = saleToPay

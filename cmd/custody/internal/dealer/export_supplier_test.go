@@ -1,0 +1,7 @@
+package dealer
+
+func (s *Service) Materials() ([]*Material, error) {
+	return s.materials()
+}
+
+const AnswerBatch = answerBatch

@@ -1,0 +1,17 @@
+package dealer
+
+import "github.com/custodyledger/custodyledger/ledger"
+
+func (s *Service) ForgetShelf() { s.shelf = shelf{} }
+
+func (s *Service) DisputeNotes() (map[ledger.EventID]disputeNote, error) {
+	return s.disputeNotes()
+}
+
+var IsFailure = isFailure
+
+const SheetNews = sheetNews
+
+var IsSheetOutdated = sheetOutdated
+
+var SummarizeRecord = summarizeRecord

@@ -1,0 +1,53 @@
+package dealer
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Outwork says who has goods outside the ledger, and until when. The book stores it as JSON, by item.
+type Outwork struct {
+	With string    `json:"with"`
+	Due  time.Time `json:"due,omitzero"`
+}
+
+const outworkNote book.Kind = "outwork"
+
+// Note returns the note that stores it.
+func (o Outwork) Note(item ledger.ItemID) book.Note {
+	return book.Note{Kind: outworkNote, Subject: item.String(), Value: book.JSONText(o)}
+}
+
+// addOutwork names the non-member who has a line's goods, and sets their due date.
+func (n Namer) addOutwork(l *Line) (with string) {
+	var o Outwork
+	if found, _ := n.Book.DecodeNote(outworkNote, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
+		return "a non-member"
+	}
+	if !o.Due.IsZero() {
+		l.Due, l.Late = o.Due, o.Due.Before(n.At)
+	}
+	return words.OneLine(o.With)
+}
+
+// Codes about repairs.
+const (
+	BecomesStock fault.Code = "becomes-stock"  // a warning; it has the value "item"
+	ItemInRepair fault.Code = "item-in-repair" // it has the value "item"
+	RepairOut    fault.Code = "repair-out"     // a member works on it
+)
+
+// SoldToCustomer reports whether an item belongs to a non-member who bought it from the business.
+func (s *Service) SoldToCustomer(v *custodyv1.ItemView) bool {
+	return s.IsMe(v.GetTitle().GetManagingOwner().GetOutside().GetReleasedBy())
+}
+
+// repairs reports whether the business has taken in a customer's item, and not yet handed it back.
+func (s *Service) repairs(v *custodyv1.ItemView) bool {
+	return s.SoldToCustomer(v) && len(v.GetCustody().GetParty()) > 0
+}

@@ -1,0 +1,104 @@
+package dealer
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// PurchaseRecord is one item that was bought.
+type PurchaseRecord struct {
+	Day      string `json:"day"`
+	Supplier string `json:"supplier,omitempty"`
+	Party    string `json:"party,omitempty"` // of a member
+	Item     string `json:"item"`
+	Goods    string `json:"goods"`
+	Cost     string `json:"cost,omitempty"`
+	Invoice  string `json:"invoice,omitempty"`
+	Event    string `json:"event"`
+}
+
+// Purchases lists purchases, oldest first. It asks no node.
+func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
+	records, _, err := s.LatestPurchases(q, math.MaxInt)
+	slices.Reverse(records)
+	return records, err
+}
+
+// LatestPurchases returns up to limit of Purchases, the latest first, and the number of earlier ones.
+// That number includes any whose registration was taken back.
+func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
+	if err := q.check(); err != nil {
+		return nil, 0, err
+	}
+	all, err := s.AllPurchases()
+	slices.SortStableFunc(all, func(a, b *book.Trade) int { return a.At.Compare(b.At) })
+	n, records := s.Namer(), []PurchaseRecord{}
+	for _, cached := range slices.Backward(all) {
+		t := *cached
+		if t.WithMember() {
+			t.Name = n.PartyName(t.Partner)
+		}
+		if q != (SalesQuery{}) && (!q.names(t) || !q.covers(t)) {
+			continue
+		}
+		if len(records) == limit {
+			earlier++
+			continue
+		}
+		if line, err := s.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+			continue
+		}
+		t.Price = s.TotalPrice(t)
+		r := newSale(s, t)
+		records = append(records, PurchaseRecord{
+			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
+		})
+	}
+	return records, earlier, err
+}
+
+// CostRequest sets the cost and invoice of a purchase. An empty value changes nothing.
+type CostRequest struct {
+	Item     ledger.ItemID
+	Purchase ledger.EventID // zero for the item's latest
+	Cost     money.Price
+	Invoice  string
+}
+
+// SetCost completes or corrects a purchase in the book. Nothing is signed or sent.
+func (s *Service) SetCost(r CostRequest) error {
+	if r.Cost.IsZero() && r.Invoice == "" {
+		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
+	}
+	all, err := s.Book.TradesOf(r.Item, book.AllTrades)
+	if err != nil {
+		return err
+	}
+	if r.Cost.Is(money.PerCarat, money.PerGram) {
+		line, err := s.Item(r.Item)
+		if err != nil {
+			return err
+		}
+		partSold := slices.ContainsFunc(all, func(t book.Trade) bool { return t.Part > 0 })
+		if partSold || line.Goods.GetCount() > 1 || line.Micrograms == 0 {
+			return fault.New(fault.Invalid, "cost", "your book does not keep the weight that you bought: expected the total cost")
+		}
+		r.Cost = r.Cost.For(line.View.GetMatter().GetCount(), line.Micrograms)
+	}
+	for _, t := range slices.Backward(all) {
+		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
+			return s.Book.Update(func(tx *book.Tx) error {
+				tx.CorrectTrade(t.Event, r.Cost, r.Invoice)
+				return nil
+			})
+		}
+	}
+	return fault.New(fault.Invalid, "", "your private book has no purchase of %s; keep its cost in a note", s.ItemName(r.Item))
+}

@@ -1,0 +1,43 @@
+package dealer_test
+
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+)
+
+func TestPriceOfEachIsMultiplied(t *testing.T) {
+	t.Parallel()
+	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	s := m.Open(m.Dealer())
+	chains := s.Do(s.PlanGoods("form=piece count=5", "silver 925 10g form=part count=5"))
+	price := Must(money.Parse("677USD each"))
+	for count, want := range map[uint32]string{0: "3385 USD", 1: "677 USD", 2: "1354 USD"} {
+		if got := Must(s.PlanSale(ctx, chains, dealer.Sale{Price: price, Count: count})).Change().Trade.Price.String(); got != want {
+			t.Errorf("%d at %s: sold for %s, want %s", count, price, got, want)
+		}
+	}
+	for _, text := range []string{" each", "5 USD each each", "5 USD/ct each"} {
+		if got, err := money.Parse(text); err == nil {
+			t.Errorf("money.Parse(%q) = %q, want an error", text, got)
+		}
+	}
+}
+
+func TestFreeTextIsNotZero(t *testing.T) {
+	text := book.Trade{Partner: ledger.PartyID{1}, Price: money.Stored("12k as agreed")}
+	paid := book.Trade{Partner: text.Partner, Price: money.New(100, "EUR")}
+	paid.Payments = []book.Payment{{Amount: paid.Price}}
+	WantEqual(t, "the open sale", Must(dealer.SaleToPay([]book.Trade{text, paid})).Price, text.Price)
+	cell, _ := dealer.AmountCells("4 500 net")
+	WantEqual(t, "exported", cell, "4 500 net")
+	for _, country := range []string{"BE", "US"} {
+		WantEqual(t, "flags in "+country, len(dealer.Flags([]book.Trade{text, paid}, country)), 1)
+		WantEqual(t, "flags without it", len(dealer.Flags([]book.Trade{paid}, country)), 0)
+	}
+}
