@@ -24,6 +24,7 @@ var clientLayers = [][]string{
 	{"enroll"},
 	{"businesstest"},
 	{"business"},
+	{"intake"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -5,6 +5,7 @@ package business
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 )
 
 // Core names the embedded field of a Service.
@@ -13,6 +14,8 @@ type Core = dealer.Service
 // Service is one business at work: the core, with a field for each feature.
 type Service struct {
 	*Core
+
+	Intake *intake.Service
 }
 
 // Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
@@ -27,6 +30,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Intake = intake.New(core)
 	core.Connect(dealer.Hooks{
 		CheckUnreserved: s.CheckNotSold,
 		MarkReserved:    s.MarkWaitingSales,

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -73,13 +74,13 @@ func (c *computer) importList() {
 func (c *computer) importRows(rows []string) {
 	c.open().log("import %q", rows)
 	file := must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+strings.Join(rows, "")), nil))
-	list := must(dealer.ReadImport(c.Book, dealer.ImportRequest{File: file, Attended: true}))
+	list := must(intake.ReadImport(c.Book, intake.ImportRequest{File: file, Attended: true}))
 	for q := must(list.Question()); q != nil; q = must(list.Question()) {
 		noError(list.Answer(q.Question, q.Choices[0]))
 	}
-	noError(c.PlanImport(c.ctx, list, dealer.ImportOptions{}))
+	noError(c.Intake.PlanImport(c.ctx, list, intake.ImportOptions{}))
 	c.request(func() {
-		result := must(c.CommitImport(c.ctx, list, dealer.ImportOptions{}))
+		result := must(c.Intake.CommitImport(c.ctx, list, intake.ImportOptions{}))
 		require(result.Registered == len(rows), "an import of %d rows gives %+v", len(rows), result)
 	})
 }

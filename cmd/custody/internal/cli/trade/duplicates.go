@@ -4,12 +4,12 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 )
 
 // claimsOf returns the claims that were found, after a warning if there may be more.
-func claimsOf(a *cli.App, check dealer.NumberCheck) []format.Claim {
+func claimsOf(a *cli.App, check intake.NumberCheck) []format.Claim {
 	if check.Incomplete {
 		fmt.Fprintln(a.Err, "Not all report numbers were compared with those of other goods; 'custody inbox' shows any that are contested.")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -81,7 +82,7 @@ func columnNames() string {
 
 // listImport is one run of the command.
 type listImport struct {
-	*dealer.Import
+	*intake.Import
 	app    *cli.App
 	flags  *importFlags
 	asks   bool // a person is there to answer
@@ -147,15 +148,15 @@ func (i *listImport) showPlan() {
 	}
 }
 
-func (i *listImport) request(ctx context.Context, path string, content []byte, answers stocklist.Answers) (r dealer.ImportRequest, err error) {
+func (i *listImport) request(ctx context.Context, path string, content []byte, answers stocklist.Answers) (r intake.ImportRequest, err error) {
 	f := i.flags
-	r = dealer.ImportRequest{
+	r = intake.ImportRequest{
 		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),
 	}
 	if r.File, err = stocklist.Open(path, content, answers); err != nil {
 		return r, err
 	}
-	dealer.UseAccount(ctx, r.File, &i.app.Account)
+	intake.UseAccount(ctx, r.File, &i.app.Account)
 	f.splitIgnored(answers, r.File.Headers)
 	return r, nil
 }
@@ -167,7 +168,7 @@ func (i *listImport) read(ctx context.Context, path string, content []byte, answ
 		return err
 	}
 	var closeBook func() error
-	if i.Import, closeBook, err = dealer.OpenImport(&i.app.Account, request); err != nil {
+	if i.Import, closeBook, err = intake.OpenImport(&i.app.Account, request); err != nil {
 		return err
 	}
 	defer closeBook()
@@ -196,10 +197,10 @@ func (i *listImport) refusal() error {
 	}
 	p := i.List.Preview
 	reasons := []string{""}
-	if fault.CodeOf(err) == dealer.ListHasErrors {
+	if fault.CodeOf(err) == intake.ListHasErrors {
 		reasons[0] = ". Correct them, or send the others with --on-bad-line skip"
 	}
-	if fault.CodeOf(err) == dealer.ListUnconfirmed {
+	if fault.CodeOf(err) == intake.ListUnconfirmed {
 		reasons[0] = ". Read the groups above, and if they are right say --confirm-materials"
 	}
 	if len(p.Bad) > 0 {

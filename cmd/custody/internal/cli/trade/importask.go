@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -19,7 +19,7 @@ import (
 
 func (i *listImport) askQuestions(ctx context.Context) (err error) {
 	for {
-		var q *dealer.ImportQuestion
+		var q *intake.ImportQuestion
 		if i.asks {
 			q, err = i.Question()
 		}
@@ -36,7 +36,7 @@ func (i *listImport) askQuestions(ctx context.Context) (err error) {
 	}
 }
 
-func (i *listImport) ask(ctx context.Context, q *dealer.ImportQuestion) error {
+func (i *listImport) ask(ctx context.Context, q *intake.ImportQuestion) error {
 	if q.Rejected != "" {
 		fmt.Fprintf(i.app.Err, "%q was not understood.\n", q.Rejected)
 	}
@@ -92,9 +92,9 @@ func (i *listImport) decide(ctx context.Context, s *business.Service) (err error
 	}
 	if plan.ToRegister() > 0 {
 		i.show(i.report.writeAssumptions)
-		thefts := dealer.NumberCheck{Incomplete: true}
+		thefts := intake.NumberCheck{Incomplete: true}
 		if i.asks {
-			thefts = s.CheckThefts(ctx, i.Import)
+			thefts = s.Intake.CheckThefts(ctx, i.Import)
 		}
 		warnOfClaims(i.app, i.report.File, thefts.Claims)
 		if thefts.Incomplete {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -27,7 +27,7 @@ type importReport struct {
 	*stocklist.Preview
 	Answers    stocklist.Answers  `json:"answers"`
 	Remembered []string           `json:"remembered,omitempty"` // keys of answers
-	Rows       []dealer.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
+	Rows       []intake.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
 	*importer.Plan
 	Checked bool `json:"only_checked,omitempty"`
 	importer.Result
@@ -50,7 +50,7 @@ const (
 	examplesShown = 3
 )
 
-func newImportReport(i *dealer.Import, complete bool) importReport {
+func newImportReport(i *intake.Import, complete bool) importReport {
 	r := importReport{
 		File: i.File.Name, SHA256: hex.EncodeToString(i.File.SHA256[:]), Preview: i.List.Preview,
 		Answers: i.Answers, Remembered: i.Remembered, complete: complete, asks: i.Attended,
@@ -77,7 +77,7 @@ func remedyText(r *stocklist.Remedy) string {
 	return "; " + r.When + ", say " + flagFor(&stocklist.Question{Key: r.Key, Header: r.Header}, r.Value)
 }
 
-func rowText(row dealer.ImportRow) string {
+func rowText(row intake.ImportRow) string {
 	return row.Place.String() + ": " + words.Join(", ", words.OneLine(row.Stock+" "+row.Stone()), row.Details(), row.Price)
 }
 

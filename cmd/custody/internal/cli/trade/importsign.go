@@ -14,8 +14,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -37,15 +37,15 @@ func (i *listImport) register(ctx context.Context) error {
 	r.BookPath = s.Storage.Path()
 	r.Journal = r.BookPath
 	r.Openings = cmp.Or(i.flags.openings, r.BookPath)
-	if r.Migrated, err = s.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
+	if r.Migrated, err = s.Intake.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
 		return err
 	}
-	options := dealer.ImportOptions{
+	options := intake.ImportOptions{
 		OpeningsFile: cli.OpeningsFile(i.flags.openings),
 		OnWait:       func() { i.say("Another import is running; waiting for it to end.") },
 	}
 	defer i.Close()
-	if err := s.PlanImport(ctx, i.Import, options); err != nil {
+	if err := s.Intake.PlanImport(ctx, i.Import, options); err != nil {
 		return err
 	}
 	if i.BookOnly {
@@ -89,7 +89,7 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *business.Service, options dealer.ImportOptions) error {
+func (i *listImport) send(ctx context.Context, s *business.Service, options intake.ImportOptions) error {
 	r := &i.report
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64
@@ -101,7 +101,7 @@ func (i *listImport) send(ctx context.Context, s *business.Service, options deal
 			items = append(items, importedItem{row.Line, strings.Clone(row.Stock), item})
 		}
 	}
-	result, err := s.CommitImport(ctx, i.Import, options)
+	result, err := s.Intake.CommitImport(ctx, i.Import, options)
 	bar.Done()
 	if result.Refused == nil { // it did not start
 		return err

@@ -140,7 +140,7 @@ func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *r
 		if len(r.Goods.OutsideIds) == 0 {
 			return
 		}
-		w.ClaimedElsewhere = claimsOf(a, s.CheckNumbers(ctx, map[ledger.ItemID]int{done.Item: 0}))
+		w.ClaimedElsewhere = claimsOf(a, s.Intake.CheckNumbers(ctx, map[ledger.ItemID]int{done.Item: 0}))
 		// The day's questions may have been used up before signing.
 		untold := slices.ContainsFunc(w.ClaimedElsewhere, func(c format.Claim) bool { return c.Stolen }) &&
 			!slices.ContainsFunc(done.Duplicates, func(d dealer.Duplicate) bool { return d.Stolen })

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -20,7 +21,7 @@ import (
 
 // importResult is what became of a list.
 type importResult struct {
-	dealer.ImportResult
+	intake.ImportResult
 	Refusals site.Excerpt[string]
 }
 
@@ -55,7 +56,7 @@ func importList(t *task) error {
 	return t.commitImport(i)
 }
 
-func (t *task) readList() (*dealer.Import, error) {
+func (t *task) readList() (*intake.Import, error) {
 	answers := stocklist.Answers{}
 	if how := t.Values["acquired"]; how != "" {
 		answers[stocklist.KeyAcquired] = how
@@ -64,14 +65,14 @@ func (t *task) readList() (*dealer.Import, error) {
 	if err != nil {
 		return nil, err
 	}
-	dealer.UseAccount(t.Ctx, file, t.Account)
-	return dealer.ImportRequest{
+	intake.UseAccount(t.Ctx, file, t.Account)
+	return intake.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
-	}.Read(t.Dealer.Core)
+	}.Read(t.Dealer.Intake)
 }
 
 // planImport asks what is open and, unless the list is refused, plans it.
-func (t *task) planImport(i *dealer.Import) error {
+func (t *task) planImport(i *intake.Import) error {
 	for {
 		q, err := i.Question()
 		if err != nil {
@@ -87,13 +88,13 @@ func (t *task) planImport(i *dealer.Import) error {
 	if i.Refusal() != nil {
 		return nil
 	}
-	if err := t.Dealer.PlanImport(t.Ctx, i, dealer.ImportOptions{}); err != nil {
+	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, intake.ImportOptions{}); err != nil {
 		return err
 	}
 	return t.askDoubts(i.Plan)
 }
 
-func (t *task) askQuestion(i *dealer.Import, q *dealer.ImportQuestion) error {
+func (t *task) askQuestion(i *intake.Import, q *intake.ImportQuestion) error {
 	p := prompt{Question: q.Question}
 	if q.Rejected != "" {
 		p.Error = fmt.Sprintf("%q was not understood.", q.Rejected)
@@ -127,10 +128,10 @@ func (t *task) askDoubts(plan *importer.Plan) (err error) {
 }
 
 // reviewImport shows the preview. Unless that is confirmed, the import must be planned again.
-func (t *task) reviewImport(i *dealer.Import) (confirmed bool, err error) {
+func (t *task) reviewImport(i *intake.Import) (confirmed bool, err error) {
 	preview := newImportPreview(i)
 	if preview.ToRegister > 0 {
-		preview.Thefts = t.Dealer.CheckThefts(t.Ctx, i)
+		preview.Thefts = t.Dealer.Intake.CheckThefts(t.Ctx, i)
 	}
 	answer, err := t.ask(t.Ctx, prompt{Preview: preview})
 	if n, err := strconv.Atoi(answer.Get("remedy")); err == nil && n >= 0 && n < len(preview.Remedies) {
@@ -149,8 +150,8 @@ func (t *task) reviewImport(i *dealer.Import) (confirmed bool, err error) {
 	return false, cmp.Or(err, site.ErrDeclined)
 }
 
-func (t *task) commitImport(i *dealer.Import) error {
-	result, err := t.Dealer.CommitImport(t.Ctx, i, dealer.ImportOptions{})
+func (t *task) commitImport(i *intake.Import) error {
+	result, err := t.Dealer.Intake.CommitImport(t.Ctx, i, intake.ImportOptions{})
 	if err != nil && result.Registered+result.Unconfirmed == 0 && !errors.Is(err, client.ErrOutcomeUnknown) {
 		return err
 	}

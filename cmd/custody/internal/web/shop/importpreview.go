@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -22,7 +23,7 @@ type importPreview struct {
 	*stocklist.Preview
 	File                string
 	Good                int
-	Rows, MoreRows      []dealer.ImportRow
+	Rows, MoreRows      []intake.ImportRow
 	Private             []string // headers of the columns that stay off the ledger
 	Remembered, Dropped []string
 	Problems            site.Excerpt[*stocklist.Problem]
@@ -36,10 +37,10 @@ type importPreview struct {
 	Changes               site.Excerpt[importer.Change]
 	Gone, Left            site.Excerpt[importer.Entry]
 	Updates               map[importer.Update]string // the question for each that is offered
-	Thefts                dealer.NumberCheck
+	Thefts                intake.NumberCheck
 }
 
-func newImportPreview(i *dealer.Import) *importPreview {
+func newImportPreview(i *intake.Import) *importPreview {
 	p := &importPreview{Preview: i.List.Preview, File: i.File.Name, Dropped: i.Dropped}
 	p.Good = p.Lines - p.BadCount
 	p.Problems = site.FirstOf(p.Bad, listedMax)
@@ -75,7 +76,7 @@ func (p *importPreview) offer(r *stocklist.Remedy) {
 	}
 }
 
-func (p *importPreview) addPlan(i *dealer.Import) {
+func (p *importPreview) addPlan(i *intake.Import) {
 	p.ToRegister = i.Plan.ToRegister()
 	p.Unchanged = i.Plan.Unchanged
 	p.BookOnly = i.BookOnly

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -103,9 +104,9 @@ var NextSteps = map[fault.Code]string{
 	dealer.NoLists:          "Load one under Screening.",
 	dealer.NoMatch:          "The list has changed. Look under Screening again.",
 
-	dealer.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
-	dealer.ListHasErrors:   "Correct the file and choose it again.",
-	dealer.ListUnclear:     "Choose the file again, and answer what is asked.",
+	intake.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
+	intake.ListHasErrors:   "Correct the file and choose it again.",
+	intake.ListUnclear:     "Choose the file again, and answer what is asked.",
 	dealer.StockChanged:    "Choose the file again to see what is left to do.",
 }
 

@@ -1,4 +1,4 @@
-package dealer
+package intake
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -45,7 +46,7 @@ func (s *Service) CheckThefts(ctx context.Context, i *Import) (check NumberCheck
 	defer cancel()
 	for _, row := range rows {
 		for _, id := range row.Register.OutsideIds {
-			found, err := s.Client.FindClaim(ctx, id, client.Linearizable)
+			found, err := s.core.Client.FindClaim(ctx, id, client.Linearizable)
 			if err != nil {
 				check.Incomplete = true
 				return check
@@ -66,8 +67,8 @@ func (s *Service) CheckNumbers(ctx context.Context, lines map[ledger.ItemID]int)
 	if len(lines) > claimsItemsMax {
 		return NumberCheck{Incomplete: true}
 	}
-	c := s.Client
-	party := s.Book.Party
+	c := s.core.Client
+	party := s.core.Book.Party
 	ctx, cancel := context.WithTimeout(ctx, claimsTimeout)
 	defer cancel()
 	var claims []format.Claim
@@ -109,7 +110,7 @@ func newClaim(id *custodyv1.OutsideId, line int) format.Claim {
 func contested(ctx context.Context, c *client.Client, party ledger.PartyID, lines map[ledger.ItemID]int) (found []*custodyv1.ItemView) {
 	if len(lines) <= 1 {
 		for item := range lines {
-			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && IsContested(response.Item) {
+			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && dealer.IsContested(response.Item) {
 				found = append(found, response.Item)
 			}
 		}
@@ -119,7 +120,7 @@ func contested(ctx context.Context, c *client.Client, party ledger.PartyID, line
 		if err != nil {
 			break
 		}
-		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && IsContested(view) {
+		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && dealer.IsContested(view) {
 			found = append(found, view)
 		}
 	}

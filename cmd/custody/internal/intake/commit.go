@@ -1,4 +1,4 @@
-package dealer
+package intake
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -56,50 +57,50 @@ func (i *Import) Close() {
 	}
 }
 
-func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (Signer, error) {
+func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (dealer.Signer, error) {
 	if err := i.Refusal(); err != nil {
-		return Signer{}, err
+		return dealer.Signer{}, err
 	}
-	signer, err := s.Signer() // before the lock: it may wait for a person
+	signer, err := s.core.Signer() // before the lock: it may wait for a person
 	switch {
 	case err != nil || i.unlock != nil:
 		return signer, err
 	case signer.Secret == nil:
-		return signer, fault.New(NoSecret, "", "your key has no secret to hide stock numbers with")
-	case s.Book.Absent():
-		return signer, s.Book.Update(func(*book.Tx) error { return nil }) // says why
+		return signer, fault.New(dealer.NoSecret, "", "your key has no secret to hide stock numbers with")
+	case s.core.Book.Absent():
+		return signer, s.core.Book.Update(func(*book.Tx) error { return nil }) // says why
 	}
 	if o.OnWait == nil {
 		o.OnWait = func() {}
 	}
-	unlock, err := s.Book.LockImports(ctx, o.OnWait)
+	unlock, err := s.core.Book.LockImports(ctx, o.OnWait)
 	if err == nil {
-		i.book = s.Book
+		i.book = s.core.Book
 		i.unlock = unlock
 	}
 	return signer, err
 }
 
-func (s *Service) compareImport(ctx context.Context, i *Import, signer Signer) error {
+func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if err := s.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+	if err := s.core.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
-	fresh, err := importer.Refresh(ctx, s.Client, s.Book, i.List)
+	fresh, err := importer.Refresh(ctx, s.core.Client, s.core.Book, i.List)
 	if err != nil {
 		return err
 	}
 	i.BookOnly = !fresh
-	if i.bookVersion, err = s.Book.Version(); err != nil {
+	if i.bookVersion, err = s.core.Book.Version(); err != nil {
 		return err
 	}
-	i.Plan, err = importer.Compare(i.List, s.Book, signer.Secret)
+	i.Plan, err = importer.Compare(i.List, s.core.Book, signer.Secret)
 	return err
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.
-func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer Signer) error {
-	if version, err := s.Book.Version(); err != nil || version == i.bookVersion || !i.Attended {
+func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer dealer.Signer) error {
+	if version, err := s.core.Book.Version(); err != nil || version == i.bookVersion || !i.Attended {
 		return err
 	}
 	shown := i.Plan
@@ -107,7 +108,7 @@ func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer Signer)
 		return err
 	}
 	if !i.Plan.Adopt(shown) {
-		return fault.New(StockChanged, "", "your stock has changed since this list was compared with it, so nothing was signed")
+		return fault.New(dealer.StockChanged, "", "your stock has changed since this list was compared with it, so nothing was signed")
 	}
 	return nil
 }
@@ -123,7 +124,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		return r, err
 	}
 	if i.Plan.New > 0 {
-		if err := s.CheckKey(ledger.ScopeRegister); err != nil {
+		if err := s.core.CheckKey(ledger.ScopeRegister); err != nil {
 			return r, err
 		}
 	}
@@ -131,12 +132,12 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		return r, err
 	}
 	numbered := map[ledger.ItemID]int{}
-	run := importer.Importer{Client: s.Client, Author: signer.Author, Book: s.Book, OpeningsFile: o.OpeningsFile}
+	run := importer.Importer{Client: s.core.Client, Author: signer.Author, Book: s.core.Book, OpeningsFile: o.OpeningsFile}
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
 		step.Add(1)
-		s.NoteWrite()
+		s.core.NoteWrite()
 		if o.OnRow != nil {
 			o.OnRow(row, item)
 		}
@@ -146,7 +147,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	r.Result, err = run.Run(ctx, i.Plan)
 	if err == nil && r.Updated[importer.Correct]+r.Updated[importer.Reweigh] > 0 {
-		err = s.Book.Refresh(ctx, s.Client) // for the next Compare
+		err = s.core.Book.Refresh(ctx, s.core.Client) // for the next Compare
 	}
 	r.NumberCheck = s.CheckNumbers(ctx, numbered)
 	return r, err
@@ -155,7 +156,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 // MigrateImports copies into the book what earlier versions kept for a list and for others in its folder,
 // and returns the files that are no longer needed. Empty journal and openings mean those beside the list.
 func (s *Service) MigrateImports(list, journal, openings string) ([]string, error) {
-	migrated, err := s.Book.MigrateImport(cmp.Or(journal, list+".journal"), cmp.Or(openings, list+".openings"))
+	migrated, err := s.core.Book.MigrateImport(cmp.Or(journal, list+".journal"), cmp.Or(openings, list+".openings"))
 	if err != nil && (journal != "" || !errors.Is(err, book.ErrForeignJournal)) {
 		return nil, err
 	}
@@ -163,7 +164,7 @@ func (s *Service) MigrateImports(list, journal, openings string) ([]string, erro
 	beside, _ := os.ReadDir(filepath.Dir(list))
 	for _, file := range beside {
 		if list, ok := strings.CutSuffix(filepath.Join(filepath.Dir(list), file.Name()), ".journal"); ok && file.Type().IsRegular() {
-			if taken, err := s.Book.MigrateImport(list+".journal", list+".openings"); err == nil {
+			if taken, err := s.core.Book.MigrateImport(list+".journal", list+".openings"); err == nil {
 				migrated = append(migrated, taken...)
 			}
 		}

@@ -1,4 +1,4 @@
-package dealer_test
+package intake_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -14,16 +15,16 @@ import (
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
-func previewed(s *Shop, t *testing.T, rows string) *dealer.Import {
+func previewed(s *Shop, t *testing.T, rows string) *intake.Import {
 	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
-	i := Must(dealer.ReadImport(s.Book, dealer.ImportRequest{File: file, Attended: true}))
+	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
 	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
 		if i.Answer(q.Question, "99") == nil {
 			t.Errorf("%s: accepted an answer that is no choice", q.Text)
 		}
 		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	return Must(i, s.PlanImport(t.Context(), i, dealer.ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
+	return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
 }
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
@@ -33,15 +34,15 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
 	same := previewed(s, t, oval)
 	other := previewed(s, t, "B-1,Round,2.01,H,Canada\n")
-	for _, i := range []*dealer.Import{previewed(s, t, oval), other} {
+	for _, i := range []*intake.Import{previewed(s, t, oval), other} {
 		if row := i.Rows(1)[0]; row.Goods["origin"] == "" {
 			t.Errorf("no origin in %v", row)
 		}
-		if r, err := s.CommitImport(t.Context(), i, dealer.ImportOptions{}); r.Registered != 1 {
+		if r, err := s.Intake.CommitImport(t.Context(), i, intake.ImportOptions{}); r.Registered != 1 {
 			t.Fatalf("registered %d: %v", r.Registered, err)
 		}
 	}
-	if _, err := s.CommitImport(t.Context(), same, dealer.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
+	if _, err := s.Intake.CommitImport(t.Context(), same, intake.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
 		t.Errorf("outdated preview: %v", err)
 	}
 }
@@ -52,7 +53,7 @@ func TestImportCountsItsProgress(t *testing.T) {
 	var m meter.Meter
 	var counts []int
 	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
-	Must(s.CommitImport(m.Attach(t.Context()), i, dealer.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, intake.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
 		counts = append(counts, m.Read().Done, m.Read().Total)
 	}}))
 	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {

@@ -1,0 +1,14 @@
+// Package intake imports stock lists: the preview, its questions, and the registration of new rows.
+package intake
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+
+// Service imports stock lists.
+type Service struct {
+	core *dealer.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service) *Service {
+	return &Service{core: core}
+}
