@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 )
 
 // Core names the embedded field of a Service.
@@ -15,7 +16,8 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
-	Intake *intake.Service
+	Stocktake *stocktake.Service
+	Intake    *intake.Service
 }
 
 // Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
@@ -30,6 +32,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Stocktake = stocktake.New(core)
 	s.Intake = intake.New(core)
 	core.Connect(dealer.Hooks{
 		CheckUnreserved: s.CheckNotSold,

@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -24,14 +24,14 @@ func StockTake(a *cli.App) *cobra.Command {
 			Short:   "Note how much of a lot or parcel is there",
 			Example: "  custody stock-take count MEL 188\n  custody stock-take count GOLD 41.5g",
 			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
-				return printScans(a, s, 1, s.CountLot(args[0], args[1]))
+				return printScans(a, s, 1, s.Stocktake.CountLot(args[0], args[1]))
 			}),
 		}),
 		cli.Everyday(&cobra.Command{
 			Use:   "undo CODE",
 			Short: "Remove a wrong scan",
 			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
-				return printScans(a, s, 0, s.UndoScan(args[0]))
+				return printScans(a, s, 0, s.Stocktake.UndoScan(args[0]))
 			}),
 		}),
 		stockTakeResultCommand(a),
@@ -39,7 +39,7 @@ func StockTake(a *cli.App) *cobra.Command {
 			Use:   "clear",
 			Short: "Delete all scans, to start a new count",
 			RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
-				return printScans(a, s, 0, s.ClearStockTake())
+				return printScans(a, s, 0, s.Stocktake.ClearStockTake())
 			}),
 		}),
 	)
@@ -56,7 +56,7 @@ input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a
 		Example: "  custody stock-take scan\n  custody stock-take scan < scanner.txt",
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
 			if len(args) > 0 {
-				added, err := s.AddScans(args...)
+				added, err := s.Stocktake.AddScans(args...)
 				return printScans(a, s, added, err)
 			}
 			return printScans(a, s, 0, readScans(a, s))
@@ -70,14 +70,14 @@ func readScans(a *cli.App, s *business.Service) error {
 		if err != nil {
 			return err
 		}
-		added, err := s.AddScans(codes...)
+		added, err := s.Stocktake.AddScans(codes...)
 		if err != nil {
 			return err
 		}
 		if a.Output == "json" {
 			continue
 		}
-		seen, err := s.Sightings(added)
+		seen, err := s.Stocktake.Sightings(added)
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ type scanLine struct {
 	Tally      string `json:"tally,omitempty"`
 }
 
-func scanLineOf(one dealer.Sighting) scanLine {
+func scanLineOf(one stocktake.Sighting) scanLine {
 	l := scanLine{Title: one.Title(), Unexpected: one.Surprise(), Tally: one.Tally()}
 	if one.Line != nil {
 		l.Item = one.Line.ID.String()
@@ -117,7 +117,7 @@ func printScans(a *cli.App, s *business.Service, latest int, changeErr error) er
 	if changeErr != nil {
 		return changeErr
 	}
-	seen, err := s.Sightings(latest)
+	seen, err := s.Stocktake.Sightings(latest)
 	if err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func stockTakeResultCommand(a *cli.App) *cobra.Command {
 		Use:   "result",
 		Short: "List what is missing or unexpected",
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
-			result, err := s.StockTake()
+			result, err := s.Stocktake.Result()
 			if err != nil {
 				return err
 			}
@@ -172,7 +172,7 @@ func stockTakeResultCommand(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-type stockTakeResult struct{ *dealer.StockTake }
+type stockTakeResult struct{ *stocktake.StockTake }
 
 func (r stockTakeResult) Text(w io.Writer) {
 	for _, list := range r.Lists() {

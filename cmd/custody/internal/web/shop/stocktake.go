@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
@@ -22,7 +22,7 @@ const (
 type scanPage struct {
 	Began   time.Time
 	Count   int
-	Latest  []dealer.Sighting
+	Latest  []stocktake.Sighting
 	Problem string // with what was just entered
 }
 
@@ -30,7 +30,7 @@ func (v *visit) readScans() (p scanPage, err error) {
 	var beganErr, countErr error
 	p.Began, beganErr = v.Dealer.Records.StockTakeBegan()
 	p.Count, countErr = v.Dealer.Records.ScansCount()
-	p.Latest, err = v.Dealer.Sightings(latestScansMax)
+	p.Latest, err = v.Dealer.Stocktake.Sightings(latestScansMax)
 	return p, cmp.Or(beganErr, countErr, err)
 }
 
@@ -58,17 +58,17 @@ func (v *visit) changeStockTake() error {
 	var err error
 	switch action := form.Get("do"); {
 	case action == "undo":
-		err = v.Dealer.UndoScan(form.Get("code"))
+		err = v.Dealer.Stocktake.UndoScan(form.Get("code"))
 	case action == "count":
-		err = v.Dealer.CountLot(form.Get("code"), form.Get("count"))
+		err = v.Dealer.Stocktake.CountLot(form.Get("code"), form.Get("count"))
 	case action == "clear" && v.Phone:
 		err = fault.New(fault.Invalid, "", "a phone cannot delete the count; do it on the computer")
 	case action == "clear":
-		err = v.Dealer.ClearStockTake()
+		err = v.Dealer.Stocktake.ClearStockTake()
 	case len(form["code"]) > scansPerRequestMax:
 		return fault.New(fault.Invalid, "", "expected at most %d codes at once", scansPerRequestMax)
 	default:
-		_, err = v.Dealer.AddScans(form["code"]...)
+		_, err = v.Dealer.Stocktake.AddScans(form["code"]...)
 	}
 	switch {
 	case form.Has("fragment"):
@@ -85,13 +85,13 @@ func (v *visit) changeStockTake() error {
 
 // countedList is a list of the result, as far as the page shows it.
 type countedList struct {
-	dealer.CountedList
-	site.Excerpt[dealer.CountedLine]
+	stocktake.CountedList
+	site.Excerpt[stocktake.CountedLine]
 }
 
 func (v *visit) showStockTakeResult() error {
 	v.Sync(site.PagePatience)
-	result, err := v.Dealer.StockTake()
+	result, err := v.Dealer.Stocktake.Result()
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package dealer
+package stocktake
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -18,9 +19,9 @@ import (
 // Sighting is a scan of the stock-take, with the goods that it stands for now.
 type Sighting struct {
 	book.Scan
-	Line    *Line  // nil if the code names no item, or several
-	Unknown string // why Line is nil
-	IsHere  bool   // the goods belong on the shelves now
+	Line    *dealer.Line // nil if the code names no item, or several
+	Unknown string       // why Line is nil
+	IsHere  bool         // the goods belong on the shelves now
 }
 
 // Title names the goods, or else repeats the code.
@@ -82,29 +83,29 @@ func (s Sighting) Tally() string {
 }
 
 // whyAway says where goods are that do not belong on the shelves.
-func whyAway(l *Line) string {
-	if l.State == Borrowed {
+func whyAway(l *dealer.Line) string {
+	if l.State == dealer.Borrowed {
 		return "sold to a customer; " + l.Status
 	}
 	return l.Status
 }
 
 // belongsHere reports whether the shop should have the goods on its shelves, whoever owns them.
-func (s *Service) belongsHere(l *Line) bool {
+func (s *Service) belongsHere(l *dealer.Line) bool {
 	switch l.State {
-	case InStock, InRepair:
+	case dealer.InStock, dealer.InRepair:
 		return true
-	case Borrowed, Waiting:
-		return s.Holds(l.View) && fault.CodeOf(s.CheckNotSold(l.ID)) != SoldAlready
+	case dealer.Borrowed, dealer.Waiting:
+		return s.core.Holds(l.View) && fault.CodeOf(s.core.CheckNotSold(l.ID)) != dealer.SoldAlready
 	}
 	return false
 }
 
 // linesHere returns what should be on the shelves. The lines are shared and may be brief.
-func (s *Service) linesHere() ([]*Line, error) {
-	busy, busyErr := s.Lines(book.In(book.Busy))
-	shelf, err := s.ShelfLines()
-	lines := slices.DeleteFunc(busy, func(l *Line) bool { return !s.belongsHere(l) })
+func (s *Service) linesHere() ([]*dealer.Line, error) {
+	busy, busyErr := s.core.Lines(book.In(book.Busy))
+	shelf, err := s.core.ShelfLines()
+	lines := slices.DeleteFunc(busy, func(l *dealer.Line) bool { return !s.belongsHere(l) })
 	return append(lines, shelf...), cmp.Or(busyErr, err)
 }
 
@@ -118,7 +119,7 @@ func (s *Service) AddScans(codes ...string) (int, error) {
 			continue
 		}
 		code = strings.ToValidUTF8(code[:min(len(code), tag.TextBytesMax)], "")
-		switch l, err := s.Scanned(code); {
+		switch l, err := s.core.Scanned(code); {
 		case err == nil:
 			scans = append(scans, book.Scan{Code: l.ID.String(), Expected: s.belongsHere(l)})
 		case fault.CodeOf(err) == "":
@@ -136,13 +137,13 @@ func (s *Service) AddScans(codes ...string) (int, error) {
 
 // CountLot notes how much of a lot or parcel was found: a number such as 12, a weight such as 5g, or 0.24ct/12.
 func (s *Service) CountLot(code, quantity string) error {
-	l, err := s.Scanned(code)
+	l, err := s.core.Scanned(code)
 	if err != nil {
 		return err
 	}
 	var counted book.Quantity
 	if quantity = strings.TrimSpace(quantity); quantity != "0" {
-		part, err := ParseTake(quantity)
+		part, err := dealer.ParseTake(quantity)
 		if err != nil {
 			return fault.At("count", err)
 		}
@@ -167,7 +168,7 @@ func (s *Service) CountLot(code, quantity string) error {
 }
 
 func (s *Service) saveScans(scans []book.Scan) error {
-	began, err := s.Book.StockTakeBegan()
+	began, err := s.core.Book.StockTakeBegan()
 	if err != nil || len(scans) == 0 {
 		return err
 	}
@@ -181,8 +182,8 @@ func (s *Service) saveScans(scans []book.Scan) error {
 			expected = append(expected, l.ID)
 		}
 	}
-	now := s.Now()
-	return s.Book.Update(func(t *book.Tx) error {
+	now := s.core.Now()
+	return s.core.Book.Update(func(t *book.Tx) error {
 		t.BeginStockTake(now, expected)
 		for _, scan := range scans {
 			t.AddScan(scan)
@@ -197,14 +198,14 @@ func (s *Service) UndoScan(code string) error {
 	if err != nil {
 		return err
 	}
-	meant, _ := s.Scanned(code) // else only the same text is removed
+	meant, _ := s.core.Scanned(code) // else only the same text is removed
 	seen = slices.DeleteFunc(seen, func(one Sighting) bool {
 		return one.Code != words.OneLine(code) && (meant == nil || one.Line == nil || one.Line.ID != meant.ID)
 	})
 	if len(seen) == 0 {
 		return fault.New(fault.Invalid, "code", "%.60q is not among the scans", code)
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for _, one := range seen {
 			t.RemoveScan(one.Code)
 		}
@@ -214,7 +215,7 @@ func (s *Service) UndoScan(code string) error {
 
 // ClearStockTake deletes all scans. The next one begins a new stock-take.
 func (s *Service) ClearStockTake() error {
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		t.ClearStockTake()
 		return nil
 	})
@@ -222,7 +223,7 @@ func (s *Service) ClearStockTake() error {
 
 // Sightings returns up to limit scans, the latest first; a negative limit is none.
 func (s *Service) Sightings(limit int) ([]Sighting, error) {
-	scans, err := s.Book.Scans(limit)
+	scans, err := s.core.Book.Scans(limit)
 	if err != nil {
 		return nil, err
 	}
@@ -232,11 +233,11 @@ func (s *Service) Sightings(limit int) ([]Sighting, error) {
 			ids = append(ids, id)
 		}
 	}
-	lines, err := s.Lines(book.WithID(ids...))
+	lines, err := s.core.Lines(book.WithID(ids...))
 	if err != nil {
 		return nil, err
 	}
-	byCode := make(map[string]*Line, len(lines))
+	byCode := make(map[string]*dealer.Line, len(lines))
 	for _, l := range lines {
 		byCode[l.ID.String()] = l
 	}
@@ -250,20 +251,20 @@ func (s *Service) Sightings(limit int) ([]Sighting, error) {
 }
 
 // sighting follows a scanned item to its successor. Without an item it tries the code again: it may be registered by now.
-func (s *Service) sighting(scan book.Scan, l *Line) (_ Sighting, err error) {
+func (s *Service) sighting(scan book.Scan, l *dealer.Line) (_ Sighting, err error) {
 	if l == nil {
-		switch l, err = s.Scanned(scan.Code); {
-		case fault.CodeOf(err) == UnknownItem:
-			return Sighting{Scan: scan, Unknown: "unknown code" + TypoHint(scan.Code)}, nil
+		switch l, err = s.core.Scanned(scan.Code); {
+		case fault.CodeOf(err) == dealer.UnknownItem:
+			return Sighting{Scan: scan, Unknown: "unknown code" + dealer.TypoHint(scan.Code)}, nil
 		case fault.CodeOf(err) != "":
 			return Sighting{Scan: scan, Unknown: err.Error()}, nil
 		case err != nil:
 			return Sighting{}, err
 		}
 	}
-	now, err := s.CurrentRows([]*book.Row{&l.Row})
+	now, err := s.core.CurrentRows([]*book.Row{&l.Row})
 	if len(now) == 1 && now[0].ID != l.ID {
-		l = s.LinesOf(now)[0]
+		l = s.core.LinesOf(now)[0]
 	}
 	return Sighting{Scan: scan, Line: l, IsHere: s.belongsHere(l)}, err
 }

@@ -1,4 +1,4 @@
-package dealer_test
+package stocktake_test
 
 import (
 	"fmt"
@@ -99,12 +99,12 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	Must(0, s.SetLabel(borrowed.Item, dealer.Label{Stock: "BORROWED"}))
 	s.Do(s.PlanIncident(ctx, items["LOST"], Must(dealer.ParseIncident("lost"))))
 
-	Must(s.Fresh().AddScans("here", tag.Code(items["HERE"].Item), "SOLD", "SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
-	Must(0, s.UndoScan(tag.Code(items["MISSING"].Item)))
-	Must(0, s.CountLot("EXACT", "200"))
-	Must(0, s.CountLot("SHORT", "0"))
-	Must(s.AddScans("SHORT"))
-	if s.CountLot("SEEN", tag.Code(borrowed.Item)) == nil {
+	Must(s.Fresh().Stocktake.AddScans("here", tag.Code(items["HERE"].Item), "SOLD", "SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
+	Must(0, s.Stocktake.UndoScan(tag.Code(items["MISSING"].Item)))
+	Must(0, s.Stocktake.CountLot("EXACT", "200"))
+	Must(0, s.Stocktake.CountLot("SHORT", "0"))
+	Must(s.Stocktake.AddScans("SHORT"))
+	if s.Stocktake.CountLot("SEEN", tag.Code(borrowed.Item)) == nil {
 		t.Error("a scan passes for a count")
 	}
 	sell("SOLD-AFTER")
@@ -115,7 +115,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 
 	s = m.Restart(s).Fresh()
 	got := ""
-	for _, list := range Must(s.StockTake()).Lists() {
+	for _, list := range Must(s.Stocktake.Result()).Lists() {
 		got += "\n" + list.Name + ":"
 		for _, l := range list.Lines {
 			got += fmt.Sprint(" ", l.Label)
@@ -132,9 +132,9 @@ found: EXACT HERE`
 	if got != want {
 		t.Errorf("got%s\nwant%s", got, want)
 	}
-	Must(0, s.ClearStockTake())
-	Must(s.AddScans("HERE"))
-	if next := Must(s.StockTake()); len(next.Found) != 1 || len(next.Left)+len(next.Arrived)+len(next.Unexpected) > 0 {
+	Must(0, s.Stocktake.ClearStockTake())
+	Must(s.Stocktake.AddScans("HERE"))
+	if next := Must(s.Stocktake.Result()); len(next.Found) != 1 || len(next.Left)+len(next.Arrived)+len(next.Unexpected) > 0 {
 		t.Errorf("the next count has %+v", next)
 	}
 }

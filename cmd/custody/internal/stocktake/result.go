@@ -1,4 +1,4 @@
-package dealer
+package stocktake
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -15,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
-// StockTake compares the scans with the book as it is now. Each item or unknown code is in one list.
+// Result compares the scans with the book as it is now. Each item or unknown code is in one list.
 type StockTake struct {
 	Began      time.Time     `json:"began,omitzero"` // zero before the first scan
 	Missing    []CountedLine `json:"missing"`
@@ -27,7 +28,7 @@ type StockTake struct {
 	Found      []CountedLine `json:"found"`
 }
 
-// CountedLine is a line of a StockTake.
+// CountedLine is a line of a Result.
 type CountedLine struct {
 	Item     string `json:"item,omitempty"` // empty for an unknown code
 	Label    string `json:"label"`
@@ -37,7 +38,7 @@ type CountedLine struct {
 	Reported bool   `json:"reported,omitempty"` // as lost or stolen
 }
 
-// CountedList is one list of a StockTake.
+// CountedList is one list of a Result.
 type CountedList struct {
 	Name, Title string
 	Lines       []CountedLine
@@ -52,9 +53,9 @@ func (t *StockTake) Lists() []CountedList {
 	}
 }
 
-// StockTake returns the result of the scans so far.
-func (s *Service) StockTake() (*StockTake, error) {
-	began, beganErr := s.Book.StockTakeBegan()
+// Result returns the result of the scans so far.
+func (s *Service) Result() (*StockTake, error) {
+	began, beganErr := s.core.Book.StockTakeBegan()
 	here, hereErr := s.linesHere()
 	seen, seenErr := s.Sightings(-1)
 	if err := cmp.Or(beganErr, hereErr, seenErr); err != nil {
@@ -66,8 +67,8 @@ func (s *Service) StockTake() (*StockTake, error) {
 	}
 	none := []CountedLine{}
 	t := &StockTake{began, none, none, none, none, none, none, none}
-	add := func(list *[]CountedLine, l *Line, remark string) {
-		*list = append(*list, CountedLine{l.ID.String(), s.RowLabel(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
+	add := func(list *[]CountedLine, l *dealer.Line, remark string) {
+		*list = append(*list, CountedLine{l.ID.String(), s.core.RowLabel(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
 	}
 	scanned := map[ledger.ItemID]Sighting{}
 	for _, one := range slices.Backward(seen) {
@@ -80,7 +81,7 @@ func (s *Service) StockTake() (*StockTake, error) {
 		}
 		scanned[one.Line.ID] = one
 	}
-	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return ByNumber(a.Line, b.Line) }) {
+	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return dealer.ByNumber(a.Line, b.Line) }) {
 		switch remark := words.Join("; ", remarkOn(one.Line), one.Tally()); {
 		case one.Surprise() != "":
 			add(&t.Unexpected, one.Line, one.Surprise())
@@ -109,16 +110,16 @@ func (s *Service) StockTake() (*StockTake, error) {
 }
 
 // remarkOn returns how goods stand, unless they are simply in stock.
-func remarkOn(l *Line) string {
-	if l.State == InStock && len(l.Problems()) == 0 {
+func remarkOn(l *dealer.Line) string {
+	if l.State == dealer.InStock && len(l.Problems()) == 0 {
 		return ""
 	}
 	return l.Standing()
 }
 
 // sinceStart returns today's ids of what was expected when the stock-take began, and those of them that have left.
-func (s *Service) sinceStart(here []*Line) (atStart map[ledger.ItemID]bool, left []*Line, err error) {
-	ids, err := s.Book.ExpectedAtStart()
+func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]bool, left []*dealer.Line, err error) {
+	ids, err := s.core.Book.ExpectedAtStart()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -130,17 +131,17 @@ func (s *Service) sinceStart(here []*Line) (atStart map[ledger.ItemID]bool, left
 	for _, l := range here {
 		delete(changed, l.ID)
 	}
-	rows, err := s.Book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
+	rows, err := s.core.Book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
 	if err == nil {
-		rows, err = s.CurrentRows(rows)
+		rows, err = s.core.CurrentRows(rows)
 	}
-	for _, l := range s.LinesOf(rows) {
+	for _, l := range s.core.LinesOf(rows) {
 		if atStart[l.ID] = true; !s.belongsHere(l) {
 			left = append(left, l)
 		}
 	}
-	slices.SortFunc(left, ByNumber)
-	return atStart, slices.CompactFunc(left, func(a, b *Line) bool { return a.ID == b.ID }), err
+	slices.SortFunc(left, dealer.ByNumber)
+	return atStart, slices.CompactFunc(left, func(a, b *dealer.Line) bool { return a.ID == b.ID }), err
 }
 
 // Table returns all lists as a workbook, or else as CSV in the format of the shop's spreadsheet.
