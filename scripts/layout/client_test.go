@@ -24,7 +24,7 @@ var clientLayers = [][]string{
 	{"enroll"},
 	{"businesstest"},
 	{"business"},
-	{"intake", "stocktake"},
+	{"intake", "stocktake", "till"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 )
 
 // Core names the embedded field of a Service.
@@ -16,6 +17,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Till      *till.Service
 	Stocktake *stocktake.Service
 	Intake    *intake.Service
 }
@@ -32,6 +34,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Till = till.New(core)
 	s.Stocktake = stocktake.New(core)
 	s.Intake = intake.New(core)
 	core.Connect(dealer.Hooks{

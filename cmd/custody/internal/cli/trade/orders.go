@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -43,19 +43,19 @@ line and do not change the exit code.`,
 			if err != nil {
 				return err
 			}
-			o, err := s.PlanOrders(cmd.Context(), content, options)
+			o, err := s.Till.PlanOrders(cmd.Context(), content, options)
 			if unclear, ok := errors.AsType[*fault.Error](err); ok && unclear.Code == fault.Missing {
 				hints := map[string]string{"dates": "Say --dates day-first or --dates month-first.", "currency": "Say --currency and its code."}
 				return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: hints[unclear.Field]}
 			}
 			if err == nil && strict {
-				o.Strict(s.Core)
+				o.Strict(s.Till)
 			}
 			if err != nil || a.DryRun {
 				return a.Show(ordersResult{o, true}, err)
 			}
 			if o.ToSign() == 0 || yes {
-				err = s.CommitOrders(cmd.Context(), o)
+				err = s.Till.CommitOrders(cmd.Context(), o)
 				return cmp.Or(a.Print(ordersResult{o, true}), err)
 			}
 			if err := a.Print(ordersResult{o, true}); err != nil {
@@ -64,7 +64,7 @@ line and do not change the exit code.`,
 			if err := a.Confirm("Sign " + telling.Count(o.ToSign(), "line") + "? The ledger keeps this for good."); err != nil {
 				return err
 			}
-			err = s.CommitOrders(cmd.Context(), o)
+			err = s.Till.CommitOrders(cmd.Context(), o)
 			return cmp.Or(a.Print(ordersResult{o, false}), err)
 		},
 	}
@@ -89,13 +89,13 @@ func readExport(path string) ([]byte, error) {
 }
 
 type ordersResult struct {
-	*dealer.Orders
+	*till.Orders
 	all bool // also the lines that need nobody
 }
 
 // Text writes the new lines, then those that need a person.
 func (r ordersResult) Text(w io.Writer) {
-	write := func(lines []*dealer.OrderLine) {
+	write := func(lines []*till.OrderLine) {
 		for _, l := range lines {
 			fmt.Fprintf(w, "  %s: %s\n", words.Join(", ", fmt.Sprint("row ", l.Row), l.Order, l.Day, l.What(), l.Details()), words.OneLine(l.Status()))
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -42,10 +43,10 @@ type ordersView struct {
 	Summary    string
 	Notes      []string
 	ToSign     int
-	New, Check []dealer.OrderLine
+	New, Check []till.OrderLine
 }
 
-func newOrdersView(o *dealer.Orders) *ordersView {
+func newOrdersView(o *till.Orders) *ordersView {
 	v := &ordersView{Summary: o.Summary(), Notes: o.Notes, ToSign: o.ToSign()}
 	for _, l := range o.Select(false) {
 		v.New = append(v.New, *l)
@@ -64,7 +65,7 @@ func importOrders(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	o, err := t.Dealer.PlanOrders(t.Ctx, t.Upload, options)
+	o, err := t.Dealer.Till.PlanOrders(t.Ctx, t.Upload, options)
 	if err != nil {
 		return err
 	}
@@ -73,8 +74,8 @@ func importOrders(t *task) error {
 			return cmp.Or(err, site.ErrDeclined)
 		}
 	}
-	err = t.Dealer.CommitOrders(t.Ctx, o)
-	begun := o.Count(dealer.OrderSold, dealer.OrderTakenBack, dealer.OrderPaid) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
+	err = t.Dealer.Till.CommitOrders(t.Ctx, o)
+	begun := o.Count(till.OrderSold, till.OrderTakenBack, till.OrderPaid) > 0 || errors.Is(err, client.ErrOutcomeUnknown)
 	if err != nil && !begun {
 		return err
 	}

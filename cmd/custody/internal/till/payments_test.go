@@ -1,4 +1,4 @@
-package dealer_test
+package till_test
 
 import (
 	"fmt"
@@ -7,8 +7,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 )
 
 func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
@@ -38,7 +38,7 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 	} {
 		sku := fmt.Sprint("L", i)
 		item := s.Stone(sku).Item
-		plan := func(export string) *dealer.Orders {
+		plan := func(export string) *till.Orders {
 			fields := strings.Fields(export)
 			file := "Receipt Number,Line Type,Status,Sku,Quantity,Subtotal,Date,Paid,Details\n" +
 				fmt.Sprintf("%s,Sale,%s,,1,12000,2020-03-01,,\n%[1]s,Sale Line,,%[1]s,1,12000,2020-03-01,,\n", sku, fields[0])
@@ -47,12 +47,12 @@ func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
 			}
 			return planOrders(s, file)
 		}
-		Must(0, s.CommitOrders(t.Context(), plan(c.first)))
+		Must(0, s.Till.CommitOrders(t.Context(), plan(c.first)))
 		second := plan(c.second)
 		stale := plan(c.second)
-		Must(0, s.CommitOrders(t.Context(), second))
-		for _, again := range []*dealer.Orders{stale, plan(c.first), plan(c.second)} {
-			Must(0, s.CommitOrders(t.Context(), again))
+		Must(0, s.Till.CommitOrders(t.Context(), second))
+		for _, again := range []*till.Orders{stale, plan(c.first), plan(c.second)} {
+			Must(0, s.Till.CommitOrders(t.Context(), again))
 		}
 		booked := money.Sum{}
 		for _, sale := range Must(s.Book.TradesOf(item, book.Sales)) {

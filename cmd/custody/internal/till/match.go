@@ -1,4 +1,4 @@
-package dealer
+package till
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -112,7 +113,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
 	}
-	notes, err := s.Book.Notes(importedOrder)
+	notes, err := s.core.Book.Notes(importedOrder)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		}
 		m.records[r.SKU] = append(m.records[r.SKU], r)
 	}
-	installments, err := book.JSONNotes[installment](s.Book, seenInstallment)
+	installments, err := book.JSONNotes[installment](s.core.Book, seenInstallment)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +144,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		}
 	}
 	m.ahead = maps.Clone(m.listed)
-	trades, err := s.Book.Trades(book.CustomerSales)
+	trades, err := s.core.Book.Trades(book.CustomerSales)
 	if err != nil {
 		return nil, err
 	}
@@ -151,11 +152,11 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		m.trades[t.Item] = append(m.trades[t.Item], t)
 		m.returned[orderKey(t.Invoice)] = m.returned[orderKey(t.Invoice)] || !t.TakenBack.IsZero()
 	}
-	splits, err := s.Book.Splits()
+	splits, err := s.core.Book.Splits()
 	if err != nil {
 		return nil, err
 	}
-	return m, s.Book.Items(func(i book.Item) error {
+	return m, s.core.Book.Items(func(i book.Item) error {
 		if m.trades[i.ID] == nil {
 			return nil
 		}
@@ -175,11 +176,11 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	m.skus[sku] = st
 	sold := slices.Clone(m.soldAs[sku])
 	for i, r := range st.records {
-		_, encoded, err := m.Book.Results(r.id())
+		_, encoded, err := m.core.Book.Results(r.id())
 		if err != nil {
 			return nil, err
 		}
-		var results []*Result
+		var results []*dealer.Result
 		if json.Unmarshal(encoded, &results) == nil && len(results) > 0 { // a reversal has none
 			st.records[i].item = results[0].Item
 			sold = append(sold, results[0].Item)
@@ -189,8 +190,8 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	if len(sold) > 0 {
 		selection = selection.Or(book.WithID(sold...))
 	}
-	lines, err := m.Lines(selection)
-	slices.SortFunc(lines, ByNumber)
+	lines, err := m.core.Lines(selection)
+	slices.SortFunc(lines, dealer.ByNumber)
 	for _, l := range lines {
 		if l.Stock != sku && !slices.Contains(sold, l.ID) {
 			if !st.known {
@@ -207,7 +208,7 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 }
 
 // add takes in an item that has the SKU as its number, or was sold under it.
-func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
+func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade) {
 	matter := l.View.GetMatter()
 	count, pieces := uint32(1), matter.GetForm() == custodyv1.Form_FORM_PIECE
 	if pieces {
@@ -221,7 +222,7 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 			})
 		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: NameKey(t.Name), day: format.ISODay(t.At), count: count,
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: dealer.NameKey(t.Name), day: format.ISODay(t.At), count: count,
 			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
@@ -231,8 +232,8 @@ func (st *skuState) add(sku string, l *Line, trades []book.Trade) {
 	}
 	switch {
 	case l.Stock != sku && (!pieces || partSuffix.ReplaceAllString(l.Stock, "") != sku): // it has a new number
-	case l.State == Gone:
-	case l.State != InStock:
+	case l.State == dealer.Gone:
+	case l.State != dealer.InStock:
 		st.absent = "it is " + l.Status
 	case !pieces && (matter.GetCount() > 1 || matter.GetForm() == custodyv1.Form_FORM_BULK):
 		st.absent = "it is a parcel, and the file does not say what was taken out"
@@ -336,7 +337,7 @@ func (st *skuState) matchSale(l *OrderLine) {
 	reversed, _ := st.imported(orderfile.Reversed, l)
 	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
 	mayBeThis := func(s *orderSale) bool {
-		customer := NameKey(l.from.Customer)
+		customer := dealer.NameKey(l.from.Customer)
 		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
 			(customer == "" || s.customer == "" || s.customer == customer)
 	}
@@ -384,7 +385,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 			if l.Quantity > singlesMax {
 				count = min(left, l.Quantity-before)
 			}
-			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
+			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: dealer.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
 			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
 			steps = append(steps, orderStep{record, lot, sale})
 			left, before = left-count, before+count
@@ -397,7 +398,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Return, l)
 	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
-	if customer := NameKey(l.from.Customer); sales == nil {
+	if customer := dealer.NameKey(l.from.Customer); sales == nil {
 		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
 		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
 			sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer == "" || s.customer == "" })

@@ -1,4 +1,4 @@
-package dealer_test
+package till_test
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -23,15 +24,15 @@ const (
 		"Lineitem fulfillment status,Cancelled at,Refunded Amount\n"
 )
 
-func planOrders(s *Shop, file string) *dealer.Orders {
-	return Must(s.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))), orderfile.Options{}))
+func planOrders(s *Shop, file string) *till.Orders {
+	return Must(s.Till.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))), orderfile.Options{}))
 }
 
 // wantOrders imports a file and checks the outcome of each line.
-func wantOrders(s *Shop, t *testing.T, file, want string) *dealer.Orders {
+func wantOrders(s *Shop, t *testing.T, file, want string) *till.Orders {
 	t.Helper()
 	o := planOrders(s, file)
-	Must(0, s.CommitOrders(t.Context(), o))
+	Must(0, s.Till.CommitOrders(t.Context(), o))
 	var got, statuses []string
 	for _, l := range o.Lines {
 		got, statuses = append(got, l.SKU+" "+string(l.Outcome)), append(statuses, l.Status())
@@ -140,10 +141,10 @@ func TestInterruptedOrdersGoOn(t *testing.T) {
 	s.Lots(t)
 	const file = tillHeader + "1,DAY,C,3,33.34,card,\n"
 	first, stale := planOrders(s, file), planOrders(s, file)
-	s.KillAfter(t, "stored", func() { _ = s.CommitOrders(t.Context(), first) })
+	s.KillAfter(t, "stored", func() { _ = s.Till.CommitOrders(t.Context(), first) })
 	s = m.Restart(s)
 	wantOrders(s, t, file, "C sold")
-	Must(0, s.CommitOrders(t.Context(), stale))
+	Must(0, s.Till.CommitOrders(t.Context(), stale))
 	WantEqual(t, "stock", shelfText(s), "C×7 M×500")
 	WantEqual(t, "total", fmt.Sprint(Must(s.Sales(dealer.SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
 }

@@ -1,4 +1,4 @@
-package dealer
+package till
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -54,26 +55,26 @@ type Orders struct {
 
 // OrderLine is one SKU of one order.
 type OrderLine struct {
-	Row        int           `json:"row"`
-	Order      string        `json:"order"`
-	Day        string        `json:"day"`
-	SKU        string        `json:"sku"`
-	Quantity   uint32        `json:"quantity"`
-	Price      string        `json:"price,omitempty"` // of the whole quantity
-	FileStatus string        `json:"status,omitempty"`
-	Country    string        `json:"country,omitempty"` // of delivery
-	Outcome    OrderOutcome  `json:"outcome"`
-	Reason     string        `json:"reason,omitempty"`
-	Check      string        `json:"check,omitempty"`   // for a person, though the line is recorded
-	Items      []string      `json:"items,omitempty"`   // that this import sold or took back
-	Concerns   []ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
-	Code       fault.Code    `json:"code,omitempty"`    // why its plan was refused
+	Row        int                  `json:"row"`
+	Order      string               `json:"order"`
+	Day        string               `json:"day"`
+	SKU        string               `json:"sku"`
+	Quantity   uint32               `json:"quantity"`
+	Price      string               `json:"price,omitempty"` // of the whole quantity
+	FileStatus string               `json:"status,omitempty"`
+	Country    string               `json:"country,omitempty"` // of delivery
+	Outcome    OrderOutcome         `json:"outcome"`
+	Reason     string               `json:"reason,omitempty"`
+	Check      string               `json:"check,omitempty"`   // for a person, though the line is recorded
+	Items      []string             `json:"items,omitempty"`   // that this import sold or took back
+	Concerns   []dealer.ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
+	Code       fault.Code           `json:"code,omitempty"`    // why its plan was refused
 
 	strict   bool
 	told     summary.Concerns // in Check
 	from     orderfile.Line
 	steps    []orderStep
-	payments []PaymentRequest
+	payments []dealer.PaymentRequest
 }
 
 // NeedsPerson reports whether somebody has to look at the line.
@@ -106,16 +107,16 @@ func (l *OrderLine) set(outcome OrderOutcome, reason string, args ...any) {
 }
 
 func (l *OrderLine) refuse(s *Service, err error) {
-	l.set(OrderUnclear, "%s", s.Named(err.Error()))
+	l.set(OrderUnclear, "%s", s.core.Named(err.Error()))
 	l.Code = fault.CodeOf(err)
 }
 
-// Strict leaves out the sales that Service.Strict refuses, now or when they are signed, and the later lines of their SKUs.
+// Strict leaves out the sales that dealer.Service.Strict refuses, now or when they are signed, and the later lines of their SKUs.
 func (o *Orders) Strict(s *Service) {
 	refused := map[string]bool{}
 	for _, l := range o.Lines {
 		l.strict = true
-		switch err := s.Strict(l.Concerns); {
+		switch err := s.core.Strict(l.Concerns); {
 		case len(l.steps) == 0:
 		case err != nil:
 			refused[l.SKU] = true
@@ -164,15 +165,15 @@ func (o *Orders) Summary() string {
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
 func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
-	options.Country = s.OwnCountry()
+	options.Country = s.core.OwnCountry()
 	file, err := orderfile.Read(content, options)
 	if err != nil {
 		return nil, err
 	}
 	o := &Orders{Source: file.Source, Columns: file.Columns, Lines: []*OrderLine{}}
 	o.Notes = append(file.Columns.Sentences(), file.Assumptions...)
-	if s.SyncBook(ctx) != nil {
-		if err := s.Sync(ctx); err != nil {
+	if s.core.SyncBook(ctx) != nil {
+		if err := s.core.Sync(ctx); err != nil {
 			return nil, err
 		}
 		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
@@ -204,15 +205,15 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 // CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
 // lines of its SKU. After an error, importing the file again goes on with the rest.
 func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
-	if s.DryRun {
+	if s.core.DryRun {
 		return nil
 	}
-	if err := s.WriteNotes(o.notes...); err != nil {
+	if err := s.core.WriteNotes(o.notes...); err != nil {
 		return err
 	}
-	defer s.BackUp(ctx)
+	defer s.core.BackUp(ctx)
 	if o.ToSign() > 0 {
-		if _, err := s.Signer(); err != nil {
+		if _, err := s.core.Signer(); err != nil {
 			return err
 		}
 	}
@@ -241,7 +242,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			}
 			l.Items = append(l.Items, result.Item.String())
 			for _, text := range result.Notes {
-				if strings.Contains(text, Form8300) {
+				if strings.Contains(text, dealer.Form8300) {
 					reminder = text
 				}
 			}
@@ -267,10 +268,10 @@ type orderStep struct {
 	sale   *orderSale
 }
 
-func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*Result, error) {
-	done, err := s.Execute(ctx, l.operation(ctx, s, step))
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*dealer.Result, error) {
+	done, err := s.core.Execute(ctx, l.operation(ctx, s, step))
 	if err == nil {
-		err = s.SyncLedger(ctx) // the next part's number depends on it
+		err = s.core.SyncLedger(ctx) // the next part's number depends on it
 	}
 	if err != nil {
 		return nil, err
@@ -283,8 +284,8 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item with the old number
 		step.lot.item = ledger.ItemID{}
-		rest, err := s.Lines(book.WithStock(step.lot.stock))
-		if at := slices.IndexFunc(rest, func(l *Line) bool { return l.State == InStock && l.Stock == step.lot.stock }); at >= 0 {
+		rest, err := s.core.Lines(book.WithStock(step.lot.stock))
+		if at := slices.IndexFunc(rest, func(l *dealer.Line) bool { return l.State == dealer.InStock && l.Stock == step.lot.stock }); at >= 0 {
 			step.lot.item = rest[at].ID
 		}
 		return done.Results[0], err
@@ -293,28 +294,28 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 }
 
 // operation returns that of one step. It has a request id, because another import may have run since the preview.
-func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) Operation {
+func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) dealer.Operation {
 	id := step.record.id()
-	return Operation{
-		Key: RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
-		Plan:   func() (*Batch, error) { return One(l.plan(ctx, s, step)) },
+	return dealer.Operation{
+		Key: dealer.RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
+		Plan:   func() (*dealer.Batch, error) { return dealer.One(l.plan(ctx, s, step)) },
 		Decide: l.decide,
 	}
 }
 
 // preview returns the plan of a step, or the reason for which Execute would not sign it.
-func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*Plan, error) {
+func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*dealer.Plan, error) {
 	op := l.operation(ctx, s, step)
 	b, err := op.Plan()
 	if err != nil {
 		return nil, err
 	}
-	return b.Plans[0], op.Approve(s, b)
+	return b.Plans[0], op.Approve(s.core, b)
 }
 
-func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Plan, err error) {
+func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *dealer.Plan, err error) {
 	if step.record.Kind == orderfile.Return {
-		p, err = s.PlanTakeBack(ctx, Target{Item: step.sale.item}, TakingIn{Exactly: true})
+		p, err = s.core.PlanTakeBack(ctx, dealer.Target{Item: step.sale.item}, dealer.TakingIn{Exactly: true})
 		if err == nil {
 			p.Concerns = nil // Strict refuses only sales; the warnings stay
 		}
@@ -325,16 +326,16 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *Pl
 		return nil, err
 	}
 	if p.Concerns != nil {
-		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c ItemConcern) bool { return c.Item == p.Item.String() })...)
+		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
 	p.Change().Notes = append(p.Change().Notes, step.record.note())
 	return p, nil
 }
 
 // decide fails where a sale at the counter would ask a question.
-func (l *OrderLine) decide(b *Batch) error {
+func (l *OrderLine) decide(b *dealer.Batch) error {
 	for _, w := range b.Warnings {
-		if !w.Routine && w.Code != PaymentMismatch { // payments include tax
+		if !w.Routine && w.Code != dealer.PaymentMismatch { // payments include tax
 			return w.Err()
 		}
 	}
@@ -356,7 +357,7 @@ var refusals = map[summary.Code]ledger.Reason{
 }
 
 // blocked returns the refusal to expect for a sale or return.
-func blocked(p *Plan) error {
+func blocked(p *dealer.Plan) error {
 	_, sells := p.Body().(*custodyv1.Release)
 	view := proto.CloneOf(p.Line.View)
 	if view != nil {
@@ -369,16 +370,16 @@ func blocked(p *Plan) error {
 			text += "; if it has turned up, report it found and import the file again"
 		}
 		if reason := refusals[c.Code]; missing || sells && reason != "" {
-			return NewRefusal(&client.Refused{Reason: reason, Message: text}, ItemBlocked, p.Line.Title()+" is "+text)
+			return dealer.NewRefusal(&client.Refused{Reason: reason, Message: text}, dealer.ItemBlocked, p.Line.Title()+" is "+text)
 		}
 	}
 	return nil
 }
 
-func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*Plan, error) {
-	sale := Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country}
+func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*dealer.Plan, error) {
+	sale := dealer.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country}
 	var err error
-	if sale.Day, err = ParseDay(from.Day); err != nil {
+	if sale.Day, err = dealer.ParseDay(from.Day); err != nil {
 		return nil, fault.At("date", err)
 	}
 	if step.lot.several {
@@ -391,26 +392,26 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		}
 		sale.Price = money.New(part(from.Cents), from.Currency)
 		for _, p := range from.Payments {
-			at, err := ParseDay(p.Day)
-			if err != nil || p.Day > format.ISODay(s.Now()) {
+			at, err := dealer.ParseDay(p.Day)
+			if err != nil || p.Day > format.ISODay(s.core.Now()) {
 				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
 			}
 			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
 		}
 	}
-	p, err := s.PlanSale(ctx, Target{Item: step.lot.item}, sale)
+	p, err := s.core.PlanSale(ctx, dealer.Target{Item: step.lot.item}, sale)
 	if err != nil || p.Fetched() == nil {
 		return p, err
 	}
 	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
-	sales, err := s.Book.TradesOf(p.Item, book.CustomerSales)
+	sales, err := s.core.Book.TradesOf(p.Item, book.CustomerSales)
 	for _, e := range p.Fetched().History {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
 		})
-		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) && e.Event.Party == s.Book.Party && on >= from.Day && !explained {
-			return nil, fault.New(SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
+		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) && e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
+			return nil, fault.New(dealer.SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
 		}
 	}
 	return p, err

@@ -1,4 +1,4 @@
-package dealer
+package till
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -219,7 +220,7 @@ func (m *orderMatcher) areNew(l *OrderLine, missing, booked tenders) bool {
 	paid := l.tenders()
 	seen := m.installments[orderSKU{orderKey(l.Order), l.SKU}]
 	for t := range missing {
-		if t.Day <= l.Day || t.Day > format.ISODay(m.Now()) {
+		if t.Day <= l.Day || t.Day > format.ISODay(m.core.Now()) {
 			return false
 		}
 		for b, cents := range booked {
@@ -234,9 +235,9 @@ func (m *orderMatcher) areNew(l *OrderLine, missing, booked tenders) bool {
 
 // planPayments spreads payments over a line's sales. It plans none if a sale or a payment was changed by hand.
 func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orderSale) error {
-	var requests []PaymentRequest
+	var requests []dealer.PaymentRequest
 	for _, t := range missing.sorted() {
-		at, err := ParseDay(t.Day)
+		at, err := dealer.ParseDay(t.Day)
 		if err != nil {
 			return err
 		}
@@ -244,17 +245,17 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 		pieces := uint64(l.Quantity)
 		for _, sale := range sales {
 			id := fmt.Sprintf("payment-%x", sha256.Sum256(fmt.Appendln(nil, sale.event, t.Day, t.Means)))
-			_, earlier, err := m.Book.Results(id)
+			_, earlier, err := m.core.Book.Results(id)
 			if err != nil || len(earlier) > 0 || !sale.imported || sale.back != "" {
 				return err
 			}
 			cents := money.Prorate(left, uint64(sale.count), pieces)
 			left -= cents
 			pieces -= uint64(sale.count)
-			requests = append(requests, PaymentRequest{
-				Item: sale.item, Sale: sale.event.String(), Key: RequestKey{ID: id, Digest: id},
+			requests = append(requests, dealer.PaymentRequest{
+				Item: sale.item, Sale: sale.event.String(), Key: dealer.RequestKey{ID: id, Digest: id},
 				Payment:  book.Payment{At: at, Means: t.Means, Amount: money.New(cents, l.from.Currency)},
-				Accepted: []fault.Code{PaymentMismatch}, // payments include tax
+				Accepted: []fault.Code{dealer.PaymentMismatch}, // payments include tax
 			})
 		}
 	}
@@ -266,17 +267,17 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 func (l *OrderLine) commitPayments(ctx context.Context, s *Service) error {
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
-		_, err := s.ChangePayments(ctx, r, func(r PaymentRequest, sales []book.Trade) (*Result, error) {
+		_, err := s.core.ChangePayments(ctx, r, func(r dealer.PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
-			reminders[format.ISODay(r.At)] = cmp.Or(s.CashReminder(paid), reminders[format.ISODay(r.At)])
-			return s.AddPayment(r, sales)
+			reminders[format.ISODay(r.At)] = cmp.Or(s.core.CashReminder(paid), reminders[format.ISODay(r.At)])
+			return s.core.AddPayment(r, sales)
 		})
 		if err != nil && !concernsOneLine(err) {
 			return err
 		}
 		if err != nil {
-			l.set(OrderUnclear, "the payment of %s: %s", l.Reason, s.Named(err.Error()))
+			l.set(OrderUnclear, "the payment of %s: %s", l.Reason, s.core.Named(err.Error()))
 			return nil
 		}
 	}
