@@ -24,7 +24,7 @@ var clientLayers = [][]string{
 	{"enroll"},
 	{"businesstest"},
 	{"business"},
-	{"intake", "stocktake", "till"},
+	{"intake", "stocktake", "till", "oversight"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 )
@@ -17,6 +18,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Oversight *oversight.Service
 	Till      *till.Service
 	Stocktake *stocktake.Service
 	Intake    *intake.Service
@@ -34,6 +36,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Oversight = oversight.New(core)
 	s.Till = till.New(core)
 	s.Stocktake = stocktake.New(core)
 	s.Intake = intake.New(core)

@@ -9,6 +9,7 @@ import (
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -25,7 +26,7 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 		item := vendor.Stone("Z-" + word)
 		vendor.Do(vendor.PlanOffer(ctx, item, dealer.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
 		shop.Fresh().Do(shop.PlanReceipt(ctx, item, dealer.Receipt{}))
-		plan := Must(vendor.Fresh().PlanDispute(ctx, item, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
+		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		dispute := Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event
 		if text := vendor.Attention() + shop.Attention(); strings.Contains(text, word) {
 			t.Errorf("before the ruling: %s", text)
@@ -52,7 +53,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(dealer.SaleShipment, shop, lines...))
 	single, shipped, clean, lot := lines[0].Item, lines[1].Item, lines[2].Item, lines[3].Item
 	for _, item := range []ledger.ItemID{single, shipped, lot} {
-		plan := Must(vendor.Fresh().PlanDispute(ctx, dealer.Target{Item: item}, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
+		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		m.Rule(item, Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	}
 	warned := func(step string, warnings []dealer.Warning, want int) {
@@ -91,7 +92,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(dealer.SaleShipment, shop, lines...))
 	dispute := func(by *Shop, item ledger.ItemID, event []byte) ledger.EventID {
 		m.Backend.Advance(time.Minute)
-		plan := Must(by.Fresh().PlanDispute(ctx, dealer.Target{Item: item}, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event}))
+		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event}))
 		return Must(by.Commit(ctx, "", plan))[0].Receipt.Event
 	}
 	settled, appealed := lines[0].Item, lines[1].Item
@@ -101,7 +102,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	WantEqual(t, "rulings", strings.Count(shop.Attention(), "upheld a dispute"), 2)
 
 	again := dispute(vendor, settled, nil)
-	vendor.Do(vendor.PlanRuling(ctx, dealer.Target{Item: settled}, dealer.Ruling{Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}))
+	vendor.Do(vendor.Oversight.PlanRuling(ctx, dealer.Target{Item: settled}, oversight.Ruling{Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}))
 	ruling := Must(shop.DisputeNotes())[first].Ruling
 	m.Rule(appealed, dispute(shop, appealed, ruling), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	text := shop.Attention()

@@ -6,6 +6,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -16,7 +17,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	s, lab := m.Open(m.Dealer()), m.Open(m.Dealer())
 	first, second := m.Open(m.Association(0)), m.Open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
-	first.Jointly(Must(first.PlanAccreditation(ctx, dealer.Accreditation{
+	first.Jointly(Must(first.Oversight.PlanAccreditation(ctx, oversight.Accreditation{
 		Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party,
 	})), lab, second)
 	want := func(known declaration.Knowledge, toAsk int) {

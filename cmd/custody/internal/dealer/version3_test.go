@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -75,8 +76,8 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	s.Do(s.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
-	accreditation := dealer.Accreditation{Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party}
-	first.Jointly(Must(first.PlanAccreditation(ctx, accreditation)), lab, second)
+	accreditation := oversight.Accreditation{Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party}
+	first.Jointly(Must(first.Oversight.PlanAccreditation(ctx, accreditation)), lab, second)
 
 	denial := dealer.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}
 	if _, err := lab.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != dealer.NoSuchFiling {
@@ -86,14 +87,14 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	p := Must(lab.PlanReview(ctx, ruby, denial))
 	WantWarnings(t, p, dealer.PublicWord, dealer.OtherIssuer)
 	lab.Do(p, nil)
-	second.Do(second.PlanAccreditationEnd(ctx, dealer.AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
+	second.Do(second.Oversight.PlanAccreditationEnd(ctx, oversight.AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
 	if _, err := lab.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
 		t.Errorf("after the revocation: %v", err)
 	}
 
-	recall := dealer.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: second.Book.Party}
-	event := first.Jointly(Must(first.PlanRecall(ctx, recall)), second)
-	first.Jointly(Must(first.PlanDismissal(ctx, dealer.Dismissal{Event: event, Second: second.Book.Party})), second)
+	recall := oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: second.Book.Party}
+	event := first.Jointly(Must(first.Oversight.PlanRecall(ctx, recall)), second)
+	first.Jointly(Must(first.Oversight.PlanDismissal(ctx, oversight.Dismissal{Event: event, Second: second.Book.Party})), second)
 	history := Must(lab.Fetch(ctx, ruby.Item, nil, 0)).History
 	if _, lifted := history[len(history)-1].Event.Body.(*custodyv1.Dismiss); !lifted {
 		t.Error("whoever is offered the stone does not see that the recall was lifted")
@@ -119,5 +120,5 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	check(s.PlanReview(ctx, ruby, dealer.Review{}))
 	check(s.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
 	check(s.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
-	check(s.PlanRecall(ctx, dealer.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT}))
+	check(s.Oversight.PlanRecall(ctx, oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT}))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -132,7 +133,7 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 		}
 	}
 	if v := found.Item; v != nil {
-		c.Item, c.Goods = ledger.ItemID(v.Item), dealer.GoodsText(v)
+		c.Item, c.Goods = ledger.ItemID(v.Item), oversight.GoodsText(v)
 		c.Owner, c.Holder = holderOf(v.GetTitle().GetManagingOwner(), name), holderOf(v.Custody, name)
 		for _, id := range slices.Concat(v.GetRegistration().GetOutsideIds(), v.GetOutput().GetOutsideIds()) {
 			c.Numbers = append(c.Numbers, words.OneLine(words.Join(" ", id.Issuer, id.Number)))

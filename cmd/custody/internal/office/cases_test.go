@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -81,12 +82,12 @@ func (d *desks) post(p *dealer.Plan, err error) *dealer.Posting {
 }
 
 func (d *desks) planRecall(producer string) (*dealer.Plan, error) {
-	recall := dealer.Recall{Producer: producer, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: d.second.Association()}
-	return d.first.Dealer.PlanRecall(d.t.Context(), recall)
+	recall := oversight.Recall{Producer: producer, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: d.second.Association()}
+	return d.first.Dealer.Oversight.PlanRecall(d.t.Context(), recall)
 }
 
 func (d *desks) planAccreditation(lab *office.Service) (*dealer.Plan, error) {
-	return d.first.Dealer.PlanAccreditation(d.t.Context(), dealer.Accreditation{
+	return d.first.Dealer.Oversight.PlanAccreditation(d.t.Context(), oversight.Accreditation{
 		Party: lab.Association(), Name: "Example Lab", Second: d.second.Association(),
 		Kinds: []custodyv1.DocumentKind{custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT},
 	})
@@ -178,7 +179,7 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	if _, err := d.second.History(ctx, item.Item); !errors.Is(err, client.ErrRefused) {
 		t.Errorf("history before the dispute: %v", err)
 	}
-	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanDispute(ctx, item, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
+	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
 	own, others := valueOf(d.first.Inbox(ctx)).Disputes, valueOf(d.second.Inbox(ctx)).Disputes
 	if len(own) != 1 || own[0].Item != item.Item || own[0].Owner.ID != owner.Party() || len(others) > 0 {
 		t.Fatalf("disputes in the inboxes: %+v and %+v", own, others)
@@ -189,13 +190,13 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	if history := valueOf(d.second.History(ctx, item.Item)); len(history) != 2 {
 		t.Errorf("history: %+v", history)
 	}
-	upheld := dealer.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
-	id := d.post(d.first.Dealer.PlanRuling(ctx, item, upheld)).Draft.ID
-	settled := dealer.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
-	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanRuling(ctx, item, settled))))
+	upheld := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
+	id := d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID
+	settled := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
+	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanRuling(ctx, item, settled))))
 	d.wantInbox(d.first, dealer.DraftStale)
 	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, id))
-	d.wantCode(dealer.DraftRefused)(d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.first.Dealer.PlanRuling(ctx, item, upheld))))
+	d.wantCode(dealer.DraftRefused)(d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld))))
 	if open := d.cases(office.Disputes); len(open) > 0 {
 		t.Errorf("open disputes: %+v", open)
 	}
@@ -208,14 +209,14 @@ func TestAppealIsListedAsOne(t *testing.T) {
 	d.Record(registration)
 	shop, item := d.open(owner), dealer.Target{Item: client.RegisteredItem(registration)}
 	dispute := func(event ledger.EventID, wantAppeal bool) (ruling ledger.EventID) {
-		request := dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
-		valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.PlanDispute(ctx, item, request))))
+		request := oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
+		valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, request))))
 		open := d.cases(office.Disputes)
 		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
 			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
 		}
-		upheld := dealer.Ruling{Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
-		return valueOf(d.second.Countersign(ctx, d.post(d.first.Dealer.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
+		upheld := oversight.Ruling{Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
+		return valueOf(d.second.Countersign(ctx, d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
 	}
 	dispute(dispute(registration.ID(), false), true)
 }
@@ -228,13 +229,13 @@ func TestHoldsAndRecallsAreListedUntilTheyEnd(t *testing.T) {
 	decide := func(p *dealer.Plan, err error) ledger.EventID {
 		return valueOf(d.second.Countersign(ctx, d.post(p, err).Draft.ID)).Recorded.Receipt.Event
 	}
-	hold := decide(d.first.Dealer.PlanHold(ctx, item, dealer.Hold{Authority: custodyv1.HoldAuthority_HOLD_AUTHORITY_COURT, OrderSHA256: make([]byte, 32), Second: second}))
+	hold := decide(d.first.Dealer.Oversight.PlanHold(ctx, item, oversight.Hold{Authority: custodyv1.HoldAuthority_HOLD_AUTHORITY_COURT, OrderSHA256: make([]byte, 32), Second: second}))
 	lifted, kept := decide(d.planRecall("Lifted Mining")), decide(d.planRecall("Kept Mining"))
 	if holds, recalls := d.cases(office.Holds), d.cases(office.Recalls); len(holds) != 1 || holds[0].Event != hold || len(recalls) != 2 {
 		t.Fatalf("holds %+v, recalls %+v", holds, recalls)
 	}
-	decide(d.first.Dealer.PlanHoldRelease(ctx, item, dealer.HoldRelease{Hold: hold, Second: second}))
-	decide(d.first.Dealer.PlanDismissal(ctx, dealer.Dismissal{Event: lifted, Second: second}))
+	decide(d.first.Dealer.Oversight.PlanHoldRelease(ctx, item, oversight.HoldRelease{Hold: hold, Second: second}))
+	decide(d.first.Dealer.Oversight.PlanDismissal(ctx, oversight.Dismissal{Event: lifted, Second: second}))
 	if holds, recalls := d.cases(office.Holds), d.cases(office.Recalls); len(holds) > 0 || len(recalls) != 1 || recalls[0].Event != kept {
 		t.Errorf("holds %+v, recalls %+v", holds, recalls)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -37,7 +38,7 @@ func (c *computer) forgeReport(t dealer.Target) {
 }
 
 func (c *computer) loseDispute(t dealer.Target) {
-	opened := c.commit(c.PlanDispute(c.ctx, t, dealer.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
+	opened := c.commit(c.Oversight.PlanDispute(c.ctx, t, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
 	clerk := c.host.clerk()
 	defer clerk.Close()
 	session := must(clerk.Session())

@@ -7,8 +7,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,7 +16,7 @@ import (
 
 // Accredit is 'custody accredit'.
 func Accredit(a *cli.App) *cobra.Command {
-	var request dealer.Accreditation
+	var request oversight.Accreditation
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION`,
@@ -26,7 +26,9 @@ It needs rules version 3, and replaces any earlier accreditation. The party and 
 association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			request.Party = party
-			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Accreditation] { return s.PlanAccreditation }
+			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Accreditation] {
+				return s.Oversight.PlanAccreditation
+			}
 			return cli.PerformPlan(a, &action, planner, request)
 		}),
 	}
@@ -51,7 +53,7 @@ func documentKinds(text string) (kinds []custodyv1.DocumentKind, err error) {
 }
 
 func accreditRevokeCommand(a *cli.App) *cobra.Command {
-	var request dealer.AccreditationEnd
+	var request oversight.AccreditationEnd
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "revoke [PARTY] [--for-cause]",
@@ -60,7 +62,9 @@ func accreditRevokeCommand(a *cli.App) *cobra.Command {
 			if request.Party, err = a.PartyOf(args); err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.AccreditationEnd] { return s.PlanAccreditationEnd }
+			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.AccreditationEnd] {
+				return s.Oversight.PlanAccreditationEnd
+			}
 			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}

@@ -5,19 +5,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 )
 
 // Dispute is 'custody dispute'.
 func Dispute(a *cli.App) *cobra.Command {
-	var request dealer.Dispute
+	var request oversight.Dispute
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[dealer.Dispute] { return s.PlanDispute }
+			planner := func(s *business.Service) cli.Planner[oversight.Dispute] { return s.Oversight.PlanDispute }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is disputed; it cannot be sold or altered until a ruling.")
 		},

@@ -5,20 +5,20 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Hold is 'custody hold'.
 func Hold(a *cli.App) *cobra.Command {
-	var request dealer.Hold
+	var request oversight.Hold
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION",
 		Short: "Association: stop an item, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[dealer.Hold] { return s.PlanHold }
+			planner := func(s *business.Service) cli.Planner[oversight.Hold] { return s.Oversight.PlanHold }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is held.")
 		},
@@ -33,7 +33,7 @@ func Hold(a *cli.App) *cobra.Command {
 }
 
 func holdReleaseCommand(a *cli.App) *cobra.Command {
-	var request dealer.HoldRelease
+	var request oversight.HoldRelease
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "release ITEM EVENT --second ASSOCIATION",
@@ -44,7 +44,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			request.Hold = hold
-			planner := func(s *business.Service) cli.Planner[dealer.HoldRelease] { return s.PlanHoldRelease }
+			planner := func(s *business.Service) cli.Planner[oversight.HoldRelease] { return s.Oversight.PlanHoldRelease }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"A hold on item %s is released.")
 		},

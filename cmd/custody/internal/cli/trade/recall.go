@@ -8,14 +8,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Recall is 'custody recall'.
 func Recall(a *cli.App) *cobra.Command {
-	var request dealer.Recall
+	var request oversight.Recall
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "recall [ITEM] --ground origin --second ASSOCIATION",
@@ -28,7 +28,7 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 					return err
 				}
 			}
-			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Recall] { return s.PlanRecall }
+			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Recall] { return s.Oversight.PlanRecall }
 			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
@@ -55,14 +55,14 @@ func Dismiss(a *cli.App) *cobra.Command {
 }
 
 func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
-	var request dealer.Dismissal
+	var request oversight.Dismissal
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   verb + " EVENT [--item ITEM] --second ASSOCIATION",
 		Short: short,
 		RunE: cli.On(ledger.ParseEventID, func(_ *cobra.Command, event ledger.EventID, _ []string) error {
 			request.Event = event
-			planner := func(s *business.Service) cli.ItemlessPlanner[dealer.Dismissal] { return s.PlanDismissal }
+			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Dismissal] { return s.Oversight.PlanDismissal }
 			return cli.PerformPlan(a, &action, planner, request)
 		}),
 	}

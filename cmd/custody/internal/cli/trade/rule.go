@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -15,7 +15,7 @@ import (
 
 // Rule is 'custody rule'.
 func Rule(a *cli.App) *cobra.Command {
-	var request dealer.Ruling
+	var request oversight.Ruling
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "rule ITEM --dispute EVENT --outcome upheld --second ASSOCIATION",
@@ -28,7 +28,7 @@ laboratory must be accredited for grading or origin reports.`,
 			if (request.Dispute == nil) == (request.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
-			planner := func(s *business.Service) cli.Planner[dealer.Ruling] { return s.PlanRuling }
+			planner := func(s *business.Service) cli.Planner[oversight.Ruling] { return s.Oversight.PlanRuling }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"The ruling on item %s is recorded ("+words.Of(request.Outcome)+").")
 		},

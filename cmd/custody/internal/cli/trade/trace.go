@@ -10,7 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -35,7 +35,7 @@ to its own sale, with the buyers to call from its private book.`,
 			}
 			copy(from.Document[:], document)
 			r := traceResult{ids: a.IDs}
-			r.Items, err = s.Trace(cmd.Context(), from)
+			r.Items, err = s.Oversight.Trace(cmd.Context(), from)
 			return a.Show(r, err)
 		}),
 		Args: cobra.MaximumNArgs(1),
@@ -47,7 +47,7 @@ to its own sale, with the buyers to call from its private book.`,
 }
 
 type traceResult struct {
-	Items []dealer.Traced `json:"items"`
+	Items []oversight.Traced `json:"items"`
 	ids   bool
 }
 
@@ -57,7 +57,7 @@ func (r traceResult) Text(w io.Writer) {
 		return
 	}
 	var customers, members []string
-	seen := map[dealer.Buyer]bool{}
+	seen := map[oversight.Buyer]bool{}
 	for _, t := range r.Items {
 		if r.ids && !strings.HasPrefix(t.Title, t.Item) {
 			t.Title = t.Item + " " + t.Title

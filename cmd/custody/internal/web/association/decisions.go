@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -171,7 +172,7 @@ func (t *task) aboutMember(party ledger.PartyID) (r site.Review) {
 func suspendMember(t *task) error {
 	party := site.Parsed(t, "party", ledger.ParsePartyID)
 	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
-		return t.Dealer.PlanSuspension(t.Ctx, dealer.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
+		return t.Dealer.Oversight.PlanSuspension(t.Ctx, oversight.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
 	})
 }
 
@@ -190,7 +191,7 @@ func sponsorMember(t *task) error {
 		return err
 	}
 	name := words.OneLine(t.Values["name"])
-	plan := dealer.PlanSponsorship(party, name)
+	plan := oversight.PlanSponsorship(party, name)
 	plan.Warnings = enroll.RoleWarnings(found.Party.GetRole())
 	var r site.Review
 	r.Facts.Add("Role", words.Of(found.Party.GetRole()))
@@ -207,7 +208,7 @@ func accreditMember(t *task) error {
 	if err != nil {
 		return fault.At("member", err)
 	}
-	a := dealer.Accreditation{Party: party, Name: t.Values["name"]}
+	a := oversight.Accreditation{Party: party, Name: t.Values["name"]}
 	for word := range strings.FieldsSeq(t.Values["kinds"]) {
 		kind, err := words.Parse[custodyv1.DocumentKind](word)
 		if err != nil {
@@ -217,14 +218,14 @@ func accreditMember(t *task) error {
 	}
 	return t.decide(backToAccreditations, t.aboutMember(party), func(second ledger.PartyID) (*dealer.Plan, error) {
 		a.Second = second
-		return t.Dealer.PlanAccreditation(t.Ctx, a)
+		return t.Dealer.Oversight.PlanAccreditation(t.Ctx, a)
 	})
 }
 
 func revokeAccreditation(t *task) error {
-	end := dealer.AccreditationEnd{Party: site.Parsed(t, "party", ledger.ParsePartyID), ForCause: t.Values["cause"] == "true"}
+	end := oversight.AccreditationEnd{Party: site.Parsed(t, "party", ledger.ParsePartyID), ForCause: t.Values["cause"] == "true"}
 	return t.decide(backToAccreditations, t.aboutMember(end.Party), func(ledger.PartyID) (*dealer.Plan, error) {
-		return t.Dealer.PlanAccreditationEnd(t.Ctx, end)
+		return t.Dealer.Oversight.PlanAccreditationEnd(t.Ctx, end)
 	})
 }
 
@@ -288,7 +289,7 @@ func ruleOnDispute(t *task) error {
 	if err != nil {
 		return err
 	}
-	ruling := dealer.Ruling{Dispute: c.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED}
+	ruling := oversight.Ruling{Dispute: c.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED}
 	if t.Values["outcome"] == upheld {
 		ruling.Outcome = custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
 	}
@@ -297,7 +298,7 @@ func ruleOnDispute(t *task) error {
 	addCase(&r, c)
 	return t.decide(backToCases, r, func(second ledger.PartyID) (*dealer.Plan, error) {
 		ruling.Second = second
-		return t.Dealer.PlanRuling(t.Ctx, dealer.Target{Item: c.Item}, ruling)
+		return t.Dealer.Oversight.PlanRuling(t.Ctx, dealer.Target{Item: c.Item}, ruling)
 	})
 }
 
@@ -311,13 +312,13 @@ func liftCase(kind office.CaseKind, back site.BackLink) func(*task) error {
 		r := site.Review{Lead: "End the warning of this " + c.Kind + "?"}
 		addCase(&r, c)
 		return t.decide(back, r, func(second ledger.PartyID) (*dealer.Plan, error) {
-			return t.Dealer.PlanDismissal(t.Ctx, dealer.Dismissal{Event: c.Event, Second: second})
+			return t.Dealer.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: c.Event, Second: second})
 		})
 	}
 }
 
 func recallGoods(t *task) (err error) {
-	recall := dealer.Recall{Producer: t.Values["producer"], Ground: chosen[custodyv1.RecallGround](t, "ground")}
+	recall := oversight.Recall{Producer: t.Values["producer"], Ground: chosen[custodyv1.RecallGround](t, "ground")}
 	var r site.Review
 	if goods := t.Values["goods"]; goods != "" {
 		if recall.Item, err = t.Dealer.ResolveItem(t.Ctx, goods); err != nil {
@@ -332,6 +333,6 @@ func recallGoods(t *task) (err error) {
 	}
 	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*dealer.Plan, error) {
 		recall.Second = second
-		return t.Dealer.PlanRecall(t.Ctx, recall)
+		return t.Dealer.Oversight.PlanRecall(t.Ctx, recall)
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -122,7 +123,7 @@ type tracePage struct {
 	Kinds      []string
 	Kind, From string
 	Problem    site.Problem
-	Found      site.Excerpt[dealer.Traced]
+	Found      site.Excerpt[oversight.Traced]
 	Count      int
 }
 
@@ -146,7 +147,7 @@ func (v *visit) showTrace() error {
 	return v.Render("office-trace", "Trace goods", p)
 }
 
-func (v *visit) trace(kind, text string) (_ []dealer.Traced, err error) {
+func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 	var from client.TraceFrom
 	switch kind {
 	case fromGoods:
@@ -169,5 +170,5 @@ func (v *visit) trace(kind, text string) (_ []dealer.Traced, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.Dealer.Trace(v.R.Context(), from)
+	return v.Dealer.Oversight.Trace(v.R.Context(), from)
 }

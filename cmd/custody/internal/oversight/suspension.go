@@ -1,8 +1,9 @@
-package dealer
+package oversight
 
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,20 +21,20 @@ type Suspension struct {
 }
 
 // PlanSuspension plans a suspension. It blocks the party only if no other association sponsors it.
-func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*Plan, error) {
+func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*dealer.Plan, error) {
 	if r.Reason == 0 {
 		return nil, fault.New(fault.Missing, "reason", "say why the member is suspended")
 	}
 	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
-	p := NewPlan(body)
-	p.SayOf("Suspend", "Suspended", s.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
-	p.Warn(Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
+	p := dealer.NewPlan(body)
+	p.SayOf("Suspend", "Suspended", s.core.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
+	p.Warn(dealer.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }
 
 // PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
-func PlanSponsorship(party ledger.PartyID, name string) *Plan {
-	p := NewPlan(&custodyv1.PartySponsor{Party: party[:]})
+func PlanSponsorship(party ledger.PartyID, name string) *dealer.Plan {
+	p := dealer.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
 	p.SayOf("Sponsor", "Sponsored", name)
 	return p
 }

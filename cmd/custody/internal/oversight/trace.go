@@ -1,4 +1,4 @@
-package dealer
+package oversight
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -57,7 +58,7 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	if len(slices.DeleteFunc(named, func(is bool) bool { return !is })) != 1 {
 		return nil, fault.New(fault.Invalid, "", "a trace begins at an item, a document, a producer or a party; name exactly one")
 	}
-	found, err := s.Client.Trace(ctx, from)
+	found, err := s.core.Client.Trace(ctx, from)
 	if err != nil {
 		return nil, err
 	}
@@ -65,19 +66,19 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	for _, t := range found {
 		ids = append(ids, wire.ItemID(t.Item.Item), wire.ItemID(t.Piece))
 	}
-	lines, err := s.Lines(book.WithID(ids...))
-	own := map[ledger.ItemID]*Line{}
+	lines, err := s.core.Lines(book.WithID(ids...))
+	own := map[ledger.ItemID]*dealer.Line{}
 	for _, l := range lines {
 		own[l.ID] = l
 	}
-	n, all := s.Namer(), make([]Traced, len(found))
+	n, all := s.core.Namer(), make([]Traced, len(found))
 	for i, t := range found {
 		all[i] = s.traced(n, t, own)
 	}
 	return all, err
 }
 
-func (s *Service) traced(n Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*Line) Traced {
+func (s *Service) traced(n dealer.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*dealer.Line) Traced {
 	id := wire.ItemID(t.Item.Item)
 	r := Traced{
 		Item: id.String(), State: words.Of(t.State), BehindMelt: t.BehindMelt,
@@ -92,13 +93,13 @@ func (s *Service) traced(n Namer, t *custodyv1.TracedItem, own map[ledger.ItemID
 	r.Where = s.whereTraced(n, t)
 	whole := own[id]
 	if len(t.Piece) > 0 {
-		r.Where = "set in " + s.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
+		r.Where = "set in " + s.core.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
 		whole = own[wire.ItemID(t.Piece)]
 	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
 	}
-	if whole != nil && whole.State == Gone {
+	if whole != nil && whole.State == dealer.Gone {
 		r.Buyer = s.buyerOf(whole)
 	}
 	return r
@@ -119,12 +120,12 @@ func idText(id []byte) string {
 	return wire.PartyID(id).String()
 }
 
-func (s *Service) whereTraced(n Namer, t *custodyv1.TracedItem) string {
+func (s *Service) whereTraced(n dealer.Namer, t *custodyv1.TracedItem) string {
 	name := func(party []byte) string {
 		switch {
 		case len(party) == 0:
 			return "a non-member"
-		case s.IsMe(party):
+		case s.core.IsMe(party):
 			return "you"
 		}
 		return n.PartyName(wire.PartyID(party))
@@ -150,8 +151,8 @@ func (s *Service) whereTraced(n Namer, t *custodyv1.TracedItem) string {
 }
 
 // buyerOf returns the last sale of a whole item, or nil if the book has none that still holds.
-func (s *Service) buyerOf(l *Line) *Buyer {
-	sales, _ := s.TradesOf(l.ID, book.Sales) // the trace holds without the name
+func (s *Service) buyerOf(l *dealer.Line) *Buyer {
+	sales, _ := s.core.TradesOf(l.ID, book.Sales) // the trace holds without the name
 	for _, sale := range slices.Backward(sales) {
 		if sale.TakenBack.IsZero() && sale.Part == 0 {
 			return &Buyer{

@@ -1,9 +1,10 @@
-package dealer
+package oversight
 
 import (
 	"context"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -24,7 +25,7 @@ type Recall struct {
 }
 
 // PlanRecall plans a recall.
-func (s *Service) PlanRecall(ctx context.Context, r Recall) (*Plan, error) {
+func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error) {
 	body := &custodyv1.Recall{Item: optionalItem(r.Item), DocumentSha256: r.DocumentSHA256, Producer: words.OneLine(r.Producer), Ground: r.Ground}
 	switch {
 	case min(len(body.Item), 1)+min(len(body.DocumentSha256), 1)+min(len(body.Producer), 1) != 1:
@@ -41,7 +42,7 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*Plan, error) {
 	p.Item = r.Item
 	p.SayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
 	s.noteReach(ctx, p, r)
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	return p, nil
 }
 
@@ -49,18 +50,18 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*Plan, error) {
 const RecallReach fault.Code = "recall-reach"
 
 // noteReach says how many items a recall concerns now, if a node can tell.
-func (s *Service) noteReach(ctx context.Context, p *Plan, r Recall) {
+func (s *Service) noteReach(ctx context.Context, p *dealer.Plan, r Recall) {
 	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
 	copy(from.Document[:], r.DocumentSHA256)
-	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
 	defer cancel()
-	switch traced, err := s.Client.Trace(ctx, from); {
+	switch traced, err := s.core.Client.Trace(ctx, from); {
 	case err != nil:
 	case len(traced) == 0:
-		p.Warn(Warning{Code: RecallReach, Routine: true,
+		p.Warn(dealer.Warning{Code: RecallReach, Routine: true,
 			Message: "No goods on the ledger rest on this now. Check the spelling or the file: the recall would reach only later goods."})
 	default:
-		p.Warn(Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
+		p.Warn(dealer.Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
 	}
 }
 
@@ -75,18 +76,18 @@ type Dismissal struct {
 const ItemNotChecked fault.Code = "item-not-checked"
 
 // PlanDismissal plans a dismissal. If the node shows the event, its item need not be given.
-func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error) {
+func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*dealer.Plan, error) {
 	p, err := s.newJointPlan(ctx, "lifting a recall or warning", d.Second)
 	if err != nil {
 		return nil, err
 	}
-	event, err := s.RecordedEvent(ctx, d.Event)
+	event, err := s.core.RecordedEvent(ctx, d.Event)
 	if err != nil {
 		return nil, err
 	}
 	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
 	case !known && d.Item == (ledger.ItemID{}):
-		p.Warn(Warning{Code: ItemNotChecked, Field: "item", Routine: true,
+		p.Warn(dealer.Warning{Code: ItemNotChecked, Field: "item", Routine: true,
 			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
 	case !known || slices.Contains(about, d.Item):
 	case d.Item != (ledger.ItemID{}):
@@ -96,8 +97,8 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*Plan, error)
 	}
 	p.SetBody(&custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.CosignWith(d.Second)})
 	p.Item = d.Item
-	p.SayOf("Lift", "Lifted", DismissedText(d.Event, event))
-	p.Warn(ForGood)
+	p.SayOf("Lift", "Lifted", dealer.DismissedText(d.Event, event))
+	p.Warn(dealer.ForGood)
 	return p, nil
 }
 
@@ -107,9 +108,9 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 	if event != nil {
 		return event.Touches(), true
 	}
-	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
 	defer cancel()
-	notices, _ := s.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
+	notices, _ := s.core.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
 	for _, n := range notices {
 		for _, cause := range n.Causes {
 			if cause.Event != id {

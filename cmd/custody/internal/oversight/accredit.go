@@ -1,4 +1,4 @@
-package dealer
+package oversight
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -24,7 +25,7 @@ type Accreditation struct {
 }
 
 // PlanAccreditation plans an accreditation, which replaces any earlier one. It always needs a draft.
-func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*Plan, error) {
+func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*dealer.Plan, error) {
 	body := &custodyv1.Accredit{Party: a.Party[:], Name: words.OneLine(a.Name)}
 	var kinds []string
 	for _, kind := range slices.Compact(slices.Sorted(slices.Values(a.Kinds))) {
@@ -47,8 +48,8 @@ func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*Plan
 	body.Second = p.CosignWith(a.Second)
 	p.Cosign(ledger.ScopeAdminister, a.Party)
 	p.SetBody(body)
-	p.SayOf("Accredit", "Accredited", fmt.Sprintf("%s as %q for: %s", s.PartyName(a.Party), body.Name, strings.Join(kinds, ", ")))
-	p.Warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
+	p.SayOf("Accredit", "Accredited", fmt.Sprintf("%s as %q for: %s", s.core.PartyName(a.Party), body.Name, strings.Join(kinds, ", ")))
+	p.Warn(dealer.Warning{Code: dealer.PublicWord, Routine: true, Message: fmt.Sprintf(
 		"This publishes the name %q beside the party's id, for good. Every association can then tell its trade by name.", body.Name)})
 	return p, nil
 }
@@ -60,41 +61,41 @@ type AccreditationEnd struct {
 }
 
 // PlanAccreditationEnd plans a revocation, by the party itself or by an association that accredited it.
-func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) (*Plan, error) {
-	if err := s.NeedRules(ctx, ledger.RulesVersion3, "an accreditation"); err != nil {
+func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) (*dealer.Plan, error) {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "an accreditation"); err != nil {
 		return nil, err
 	}
-	p := NewPlan(&custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause})
-	what := "the accreditation of " + s.PartyName(e.Party)
-	if s.IsMe(e.Party[:]) {
+	p := dealer.NewPlan(&custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause})
+	what := "the accreditation of " + s.core.PartyName(e.Party)
+	if s.core.IsMe(e.Party[:]) {
 		what = "your accreditation"
 	}
 	if e.ForCause {
 		what += " for cause, which puts its earlier documents in doubt"
 	}
 	p.SayOf("Revoke", "Revoked", what)
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	return p, nil
 }
 
 // newJointPlan starts a plan that two associations sign, or one if the ledger has no other.
-func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.PartyID) (*Plan, error) {
-	if err := s.NeedRules(ctx, ledger.RulesVersion3, what); err != nil {
+func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.PartyID) (*dealer.Plan, error) {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, what); err != nil {
 		return nil, err
 	}
-	members, err := s.Client.RecentMembers(ctx)
+	members, err := s.core.Client.RecentMembers(ctx)
 	if err != nil {
 		return nil, err
 	}
 	isOther := func(n ledger.PolicyNode) bool { return n.Association != members.InForce.Nodes[0].Association }
-	switch _, isAssociation := members.Association(s.Book.Party.String()); {
+	switch _, isAssociation := members.Association(s.core.Book.Party.String()); {
 	case !isAssociation:
 		what += " is for associations to sign. Call yours."
-		return nil, NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
-	case second == s.Book.Party:
+		return nil, dealer.NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
+	case second == s.core.Book.Party:
 		return nil, fault.New(fault.Invalid, "second", "that is your own association; name another one")
 	case second == ledger.PartyID{} && slices.ContainsFunc(members.InForce.Nodes, isOther):
 		return nil, fault.New(fault.Missing, "second", "two associations decide this; name the one that countersigns")
 	}
-	return NewPlan(nil), nil
+	return dealer.NewPlan(nil), nil
 }

@@ -1,8 +1,9 @@
-package dealer
+package oversight
 
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,8 +17,8 @@ type Dispute struct {
 }
 
 // PlanDispute plans a dispute.
-func (s *Service) PlanDispute(ctx context.Context, t Target, d Dispute) (*Plan, error) {
-	p, err := s.StartPlanAbout(ctx, t)
+func (s *Service) PlanDispute(ctx context.Context, t dealer.Target, d Dispute) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -35,8 +36,8 @@ type Ruling struct {
 }
 
 // PlanRuling plans a ruling.
-func (s *Service) PlanRuling(ctx context.Context, t Target, r Ruling) (*Plan, error) {
-	p, err := s.StartPlanAbout(ctx, t)
+func (s *Service) PlanRuling(ctx context.Context, t dealer.Target, r Ruling) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -55,8 +56,8 @@ type Hold struct {
 }
 
 // PlanHold plans a hold.
-func (s *Service) PlanHold(ctx context.Context, t Target, h Hold) (*Plan, error) {
-	p, err := s.StartPlanAbout(ctx, t)
+func (s *Service) PlanHold(ctx context.Context, t dealer.Target, h Hold) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -72,8 +73,8 @@ type HoldRelease struct {
 }
 
 // PlanHoldRelease plans the end of a hold.
-func (s *Service) PlanHoldRelease(ctx context.Context, t Target, r HoldRelease) (*Plan, error) {
-	p, err := s.StartPlanAbout(ctx, t)
+func (s *Service) PlanHoldRelease(ctx context.Context, t dealer.Target, r HoldRelease) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
