@@ -24,7 +24,7 @@ var clientLayers = [][]string{
 	{"enroll"},
 	{"businesstest"},
 	{"business"},
-	{"intake", "stocktake", "till", "oversight"},
+	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 )
@@ -18,6 +19,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Papers    *papers.Service
 	Oversight *oversight.Service
 	Till      *till.Service
 	Stocktake *stocktake.Service
@@ -36,6 +38,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Papers = papers.New(core)
 	s.Oversight = oversight.New(core)
 	s.Till = till.New(core)
 	s.Stocktake = stocktake.New(core)

@@ -5,14 +5,15 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 )
 
 var printAdvice = advice{
-	dealer.NoSite:        "; say which one answers your links with --site",
+	papers.NoSite:        "; say which one answers your links with --site",
 	dealer.NoLetterhead:  "; set them with 'custody business --name NAME --address ADDRESS'",
-	dealer.UnusablePhoto: "; give a JPEG or PNG with 'custody label --photo'",
-	dealer.LabelCount:    "; name the items, or choose them with --search",
+	papers.UnusablePhoto: "; give a JPEG or PNG with 'custody label --photo'",
+	papers.LabelCount:    "; name the items, or choose them with --search",
 
 	dealer.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
 	declaration.Ended:       "; leave it out, or declare what was made of it",

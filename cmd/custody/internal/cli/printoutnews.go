@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 )
 
 // AddNews adds a node's news to a printout, or warns that it cannot.
-func (a *App) AddNews(ctx context.Context, p *dealer.Printout) {
+func (a *App) AddNews(ctx context.Context, p *papers.Printout) {
 	s, err := a.Shop()
 	if err == nil {
 		err = p.AddNews(ctx, s.Client)

@@ -7,6 +7,7 @@ import (
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,19 +33,19 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	last := rings[count-1]
 	shop.AcceptAll(maker.Ship(dealer.SaleShipment, shop, dealer.LineRequest{Item: last}))
 
-	d := Must(shop.Fresh().Declare(ctx, dealer.DeclareRequest{}))
+	d := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{}))
 	WantEqual(t, "declared and omitted", fmt.Sprint(d.Counts.Items, len(d.Omitted)), "1 0")
 	record := Must(proof.FetchRecord(ctx, shop.Client, last))
 	if _, advised := record.Graph.Item(parcel).Advisories(); !advised {
 		t.Error("the buyer gets no advisories of the parcel")
 	}
 	shop.Do(shop.PlanSale(ctx, dealer.Target{Item: last}, dealer.Sale{Customer: "A Customer"}))
-	terms := dealer.LinkTerms{Site: "https://ledger.example.org", Until: time.Now().AddDate(1, 0, 0)}
-	if c, _, err := shop.Fresh().Certificate(ctx, dealer.CertificateRequest{Item: last, LinkTerms: terms}); err != nil || len(c.Warnings) > 0 {
+	terms := papers.LinkTerms{Site: "https://ledger.example.org", Until: time.Now().AddDate(1, 0, 0)}
+	if c, _, err := shop.Fresh().Papers.Certificate(ctx, papers.CertificateRequest{Item: last, LinkTerms: terms}); err != nil || len(c.Warnings) > 0 {
 		t.Errorf("the certificate: %+v, %v", c, err)
 	}
 
-	d = Must(maker.Fresh().Declare(ctx, dealer.DeclareRequest{}))
+	d = Must(maker.Fresh().Papers.Declare(ctx, papers.DeclareRequest{}))
 	if d.Counts.Items != count || d.Bundles() > count/4 {
 		t.Errorf("the maker declares %d items in %d bundles", d.Counts.Items, d.Bundles())
 	}

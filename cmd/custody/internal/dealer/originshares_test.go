@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -23,7 +24,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	want := func(known declaration.Knowledge, toAsk int) {
 		t.Helper()
 		shares := Must(s.Fresh().OriginShares())
-		declared := Must(s.Declare(ctx, dealer.DeclareRequest{})).Totals[0]
+		declared := Must(s.Papers.Declare(ctx, papers.DeclareRequest{})).Totals[0]
 		if len(shares.Materials) != 1 {
 			t.Fatalf("materials: %v", shares.Materials)
 		}

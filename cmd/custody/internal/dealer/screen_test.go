@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -61,7 +62,7 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	items := []ledger.ItemID{shop.Stone("A-1").Item, lent, shop.Stone("A-2").Item, foreign, shop.Stone("A-3").Item}
 	voided := shop.Do(shop.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item
 
-	d := Must(shop.Fresh().Declare(ctx, dealer.DeclareRequest{Items: append(items, voided)}))
+	d := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: append(items, voided)}))
 	WantEqual(t, "declared", d.Counts.Items, 3)
 	reasons := map[string]ledger.Reason{}
 	for _, o := range d.Omitted {
@@ -78,7 +79,7 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 			t.Errorf("%s does not name what it leaves out", name)
 		}
 	}
-	if _, err := shop.Declare(ctx, dealer.DeclareRequest{Items: []ledger.ItemID{lent}}); fault.CodeOf(err) != proof.OwnersProve {
+	if _, err := shop.Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{lent}}); fault.CodeOf(err) != proof.OwnersProve {
 		t.Errorf("a declaration of nothing: %v", err)
 	}
 

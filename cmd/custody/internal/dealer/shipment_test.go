@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -80,7 +81,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	WantEqual(t, "undelivered", seller.SyncedShipment(id).Undelivered, "")
 	WantEqual(t, "next number", Must(seller.NextShipmentNumber(dealer.SaleShipment)), "INV-0002")
 	items, leftOut, err := seller.ShipmentItems(id)
-	Must(seller.Declare(ctx, dealer.DeclareRequest{Items: Must(items, err)}))
+	Must(seller.Papers.Declare(ctx, papers.DeclareRequest{Items: Must(items, err)}))
 	WantEqual(t, "declared, left out", fmt.Sprint(len(items), leftOut), "2 [M-1]")
 	var page strings.Builder
 	Must(0, buyer.PrintShipment(&page, id, false))

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -198,7 +199,7 @@ func (c *computer) outgrowSeen() {
 func (c *computer) checkDeclaration() {
 	c.outgrowSeen()
 	owned := c.onLedger(client.ItemQuery{Owner: &c.party})
-	d, err := c.Declare(c.ctx, dealer.DeclareRequest{})
+	d, err := c.Papers.Declare(c.ctx, papers.DeclareRequest{})
 	if len(owned) == 0 && fault.CodeOf(err) == dealer.NothingToDeclare {
 		return
 	}

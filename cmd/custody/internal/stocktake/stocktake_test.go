@@ -8,6 +8,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -57,8 +58,8 @@ func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	terms := dealer.LinkTerms{Until: s.Now().AddDate(1, 0, 0), Site: "guild-a.example.org"}
-	labels, _, err := s.Fresh().Labels(t.Context(), dealer.LabelsRequest{LinkTerms: terms})
+	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0), Site: "guild-a.example.org"}
+	labels, _, err := s.Fresh().Papers.Labels(t.Context(), papers.LabelsRequest{LinkTerms: terms})
 	link := strings.ToUpper(Must(labels, err)[0].Link)
 	for _, keys := range [][2]string{{"", ""}, {"YZ/:", "ZY-Ö"}, {"1234567890AQWZM/:.", `&é"'(-è_çàQAZW?!M:`}, {"1234567890AQWZM/", `&é"'(§è!çàQAZW?=`}} {
 		typed := strings.Map(func(r rune) rune {

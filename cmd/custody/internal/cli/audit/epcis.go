@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger/epcis"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -94,7 +94,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		if err != nil {
 			return err
 		}
-		p := dealer.NewPrintout(nil, g)
+		p := papers.NewPrintout(nil, g)
 		if flags.bundle == "" {
 			a.AddNews(cmd.Context(), p)
 		}

@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -33,12 +33,12 @@ piece such as "ring", come from 'custody label'.
 			if err != nil {
 				return err
 			}
-			c, warnings, err := s.Certificate(cmd.Context(), dealer.CertificateRequest{Item: item, Buyer: buyer, LinkTerms: terms})
+			c, warnings, err := s.Papers.Certificate(cmd.Context(), papers.CertificateRequest{Item: item, Buyer: buyer, LinkTerms: terms})
 			a.Advise(warnings)
 			if err != nil {
 				return err
 			}
-			private, err := s.PrivateConcerns(cmd.Context(), dealer.PrivateQuery{Items: []ledger.ItemID{item}})
+			private, err := s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{Items: []ledger.ItemID{item}})
 			warnOf(a, private)
 			if err != nil || html == "" { // without a page, the result may itself go to the buyer
 				return a.Show(c, err)
@@ -46,7 +46,7 @@ piece such as "ring", come from 'custody label'.
 			return a.Show(certificateResult{c, private}, keyfile.StreamNew(html, 0o644, c.HTML))
 		},
 	}
-	flags.add(cmd, dealer.CertificateDays)
+	flags.add(cmd, papers.CertificateDays)
 	cmd.Flags().StringVar(&html, "html", "", "`file` for the page; it must not exist yet")
 	cmd.Flags().StringVar(&buyer, "to", "", "the buyer's `name`, if it is to be on the certificate")
 	cli.FlagAliases(cmd, "to", "buyer", "customer")
@@ -55,5 +55,5 @@ piece such as "ring", come from 'custody label'.
 
 type certificateResult struct {
 	*certificate.Certificate
-	Private []dealer.Unprinted `json:"private_concerns,omitempty"`
+	Private []papers.Unprinted `json:"private_concerns,omitempty"`
 }

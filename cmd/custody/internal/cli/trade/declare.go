@@ -14,13 +14,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Declare is 'custody declare'.
 func Declare(a *cli.App) *cobra.Command {
-	var r dealer.DeclareRequest
+	var r papers.DeclareRequest
 	var all bool
 	var list, folder, shipment string
 	cmd := &cobra.Command{
@@ -59,7 +60,7 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			if err != nil {
 				return err
 			}
-			d, err := s.Declare(cmd.Context(), r)
+			d, err := s.Papers.Declare(cmd.Context(), r)
 			if err != nil {
 				return err
 			}

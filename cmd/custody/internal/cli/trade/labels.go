@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -34,7 +34,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 			if err != nil {
 				return err
 			}
-			on, err := s.Stationery(paper)
+			on, err := s.Papers.Stationery(paper)
 			if err != nil {
 				return err
 			}
@@ -42,7 +42,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 			if err != nil {
 				return err
 			}
-			labels, concerns, err := s.Labels(cmd.Context(), dealer.LabelsRequest{Items: items, Search: search, LinkTerms: terms})
+			labels, concerns, err := s.Papers.Labels(cmd.Context(), papers.LabelsRequest{Items: items, Search: search, LinkTerms: terms})
 			if err != nil {
 				return err
 			}
@@ -53,7 +53,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 			return a.Print(labelsResult{labels, concerns})
 		},
 	}
-	flags.add(cmd, dealer.LabelDays)
+	flags.add(cmd, papers.LabelDays)
 	cmd.Flags().StringVar(&html, "html", "", "`file` for the page; it must not exist yet")
 	cmd.Flags().StringVar(&search, "search", "", "only stock that has all these `words`")
 	cmd.Flags().StringVar(&paper, "paper", "", "`sheet`: a4 or letter; default: that of your country")
@@ -63,7 +63,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 
 type labelsResult struct {
 	Labels   []certificate.Label `json:"labels"`
-	Concerns []dealer.Unprinted  `json:"concerns"`
+	Concerns []papers.Unprinted  `json:"concerns"`
 }
 
 func (r labelsResult) Text(w io.Writer) {

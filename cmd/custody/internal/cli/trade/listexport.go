@@ -28,7 +28,7 @@ func checkExport(a *cli.App, workbook bool, path string) error {
 // exportList writes lines, oldest first, to a new file or to standard output.
 func exportList(a *cli.App, s *business.Service, of ledger.PartyID, lines []*dealer.Line, workbook bool, path string) error {
 	slices.SortStableFunc(lines, func(a, b *dealer.Line) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
-	table, err := s.Export(of, a.Names(), lines, workbook)
+	table, err := s.Papers.Export(of, a.Names(), lines, workbook)
 	if err != nil {
 		return err
 	}

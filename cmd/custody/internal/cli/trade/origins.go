@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -48,12 +48,12 @@ On a product page that is everybody, and a link cannot be taken back: see --no-l
 	cmd.Flags().StringVar(&f.out, "out", "", "new `file` that ends in .csv, .xlsx or .json; default: print")
 	cmd.Flags().StringVar(&f.shopify, "shopify", "", "Shopify's product export, a CSV `file`")
 	cmd.Flags().BoolVar(&f.NoLinks, "no-links", false, "give the sentences only")
-	f.links.add(cmd, dealer.LabelDays)
+	f.links.add(cmd, papers.LabelDays)
 	return cli.KeepsIDs(cmd)
 }
 
 type originsFlags struct {
-	dealer.OriginListRequest
+	papers.OriginListRequest
 	links            linkFlags
 	out, as, shopify string
 }
@@ -76,7 +76,7 @@ func (f *originsFlags) run(a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	list, err := s.OriginList(a.Context(), f.OriginListRequest)
+	list, err := s.Papers.OriginList(a.Context(), f.OriginListRequest)
 	if err != nil {
 		return err
 	}
@@ -90,14 +90,14 @@ func (f *originsFlags) run(a *cli.App) error {
 	if f.out == "" {
 		return a.Print(originsResult{list})
 	}
-	file, err := s.OriginFile(list, f.OriginListRequest, f.as, products)
+	file, err := s.Papers.OriginFile(list, f.OriginListRequest, f.as, products)
 	if err == nil {
 		_, err = a.Out.Write(file)
 	}
 	return err
 }
 
-type originsResult struct{ *dealer.OriginList }
+type originsResult struct{ *papers.OriginList }
 
 // Text writes each SKU with its sentence and link.
 func (r originsResult) Text(w io.Writer) {

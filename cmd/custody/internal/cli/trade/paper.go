@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -67,7 +68,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 }
 
 // receiver reads --to. What is not an id, a card or the whole name of a partner is a customer's name.
-func receiver(a *cli.App, to string) (d dealer.FormRequest, err error) {
+func receiver(a *cli.App, to string) (d papers.FormRequest, err error) {
 	_, notID := cli.ParseParty(to)
 	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Contacts())), func(name string) bool { return strings.EqualFold(name, to) })
 	if notID == nil || isPartner || dealer.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
@@ -81,10 +82,10 @@ func receiver(a *cli.App, to string) (d dealer.FormRequest, err error) {
 // formResult has private concerns only if a page was written. Otherwise it may itself go to the buyer.
 type formResult struct {
 	*paper.Document
-	Private []dealer.Unprinted `json:"private_concerns,omitempty"`
+	Private []papers.Unprinted `json:"private_concerns,omitempty"`
 }
 
-func printForm(a *cli.App, p *dealer.Printout, private []dealer.Unprinted, form dealer.FormRequest, html string) error {
+func printForm(a *cli.App, p *papers.Printout, private []papers.Unprinted, form papers.FormRequest, html string) error {
 	document, err := p.Form(form)
 	if err != nil {
 		return err

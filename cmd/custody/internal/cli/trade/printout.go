@@ -6,15 +6,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 )
 
 // printoutOf adds the private book if there is one: an auditor prints from a bundle alone. Unless the goods are
 // from a file, it adds a node's news. It warns of private concerns, and returns them.
-func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*dealer.Printout, []dealer.Unprinted) {
-	p := dealer.NewPrintout(bundle, g)
+func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Graph) (*papers.Printout, []papers.Unprinted) {
+	p := papers.NewPrintout(bundle, g)
 	offline := cmd.Flags().Changed("bundle")
 	if !offline {
 		a.AddNews(cmd.Context(), p)
@@ -25,7 +25,7 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 	s, err := a.Shop()
 	if err == nil {
 		p.Names = a.Names()
-		err = p.AddBook(s.Core)
+		err = p.AddBook(s.Papers)
 	}
 	if err != nil {
 		a.Warn(fmt.Errorf("going on without your own numbers and names, and without your screening: %w", err))
@@ -35,7 +35,7 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 	for i, item := range g.Subjects {
 		ids[i] = item.ID
 	}
-	private, err := s.PrivateConcerns(cmd.Context(), dealer.PrivateQuery{Items: ids, Offline: offline})
+	private, err := s.Papers.PrivateConcerns(cmd.Context(), papers.PrivateQuery{Items: ids, Offline: offline})
 	if err != nil {
 		a.Warn(fmt.Errorf("your screening and your suppliers could not be checked: %w", err))
 	}
@@ -43,7 +43,7 @@ func printoutOf(a *cli.App, cmd *cobra.Command, bundle []byte, g *provenance.Gra
 	return p, private
 }
 
-func warnOf(a *cli.App, concerns []dealer.Unprinted) {
+func warnOf(a *cli.App, concerns []papers.Unprinted) {
 	for _, c := range concerns {
 		fmt.Fprintln(a.Err, c)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 )
 
 // ShareLink is 'custody share-link'.
@@ -36,13 +36,13 @@ pieces sold to customers before then still work. A key revoked as compromised en
 			if err != nil {
 				return err
 			}
-			link, err := s.ShareLink(cmd.Context(), item, terms)
+			link, err := s.Papers.ShareLink(cmd.Context(), item, terms)
 			a.Advise(link.Warnings)
 			warnOf(a, link.Concerns)
 			return a.Show(linkResult{link.URL, item.String(), terms.Until.UnixMilli(), link.Concerns}, err)
 		},
 	}
-	flags.add(cmd, dealer.ShareLinkDays)
+	flags.add(cmd, papers.ShareLinkDays)
 	return cli.KeepsIDs(cmd)
 }
 
@@ -50,7 +50,7 @@ type linkResult struct {
 	Link     string             `json:"link"`
 	Item     string             `json:"item"`
 	Expires  int64              `json:"expires_ms"`
-	Concerns []dealer.Unprinted `json:"concerns"`
+	Concerns []papers.Unprinted `json:"concerns"`
 }
 
 func (r linkResult) Text(w io.Writer) { fmt.Fprintln(w, r.Link) }
@@ -63,14 +63,14 @@ func (f *linkFlags) add(cmd *cobra.Command, days int) {
 }
 
 // open reads the flags, opens the shop, and says what a link reveals.
-func (f *linkFlags) open(a *cli.App) (*business.Service, dealer.LinkTerms, error) {
+func (f *linkFlags) open(a *cli.App) (*business.Service, papers.LinkTerms, error) {
 	until, err := a.Deadline(f.until)
 	if err != nil {
-		return nil, dealer.LinkTerms{}, fmt.Errorf("--until: %w", err)
+		return nil, papers.LinkTerms{}, fmt.Errorf("--until: %w", err)
 	}
 	s, err := a.OwnShop()
 	if err == nil {
 		fmt.Fprintln(a.Err, strings.ReplaceAll(format.LinkReveals, "\n", " "))
 	}
-	return s, dealer.LinkTerms{Until: until, Site: f.site}, err
+	return s, papers.LinkTerms{Until: until, Site: f.site}, err
 }

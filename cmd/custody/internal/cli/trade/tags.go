@@ -8,14 +8,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func tagsCommand(a *cli.App) *cobra.Command {
-	var r dealer.TagsRequest
+	var r papers.TagsRequest
 	var html, paper string
 	cmd := &cobra.Command{
 		Use:   "tags [ITEM...] --html FILE",
@@ -25,14 +25,14 @@ every command and on the page. It is no link, and shows a stranger nothing.`,
 		Example: "  custody paper tags R-1 R-2 --paper roll --html tags.html",
 		Args:    cobra.ArbitraryArgs,
 		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
-			on, err := s.Stationery(paper)
+			on, err := s.Papers.Stationery(paper)
 			if err != nil {
 				return err
 			}
 			if r.Items, err = cli.ParseItems(a, args); err != nil {
 				return err
 			}
-			tags, err := s.Tags(r)
+			tags, err := s.Papers.Tags(r)
 			if err != nil {
 				return err
 			}

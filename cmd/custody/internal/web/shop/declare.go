@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -56,7 +56,7 @@ func (v *visit) showDeclaration() error {
 	if err := v.R.ParseMultipartForm(site.UploadBytesMax); err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return fault.New(declaration.TooLarge, "item", "the choice of goods cannot be read: %w", err)
 	}
-	r := dealer.DeclareRequest{NameSuppliers: v.R.FormValue("suppliers") != ""}
+	r := papers.DeclareRequest{NameSuppliers: v.R.FormValue("suppliers") != ""}
 	for _, text := range v.R.Form["item"] {
 		id, err := ledger.ParseItemID(text)
 		if err != nil {
@@ -69,7 +69,7 @@ func (v *visit) showDeclaration() error {
 		if err := v.Dealer.Sync(ctx); err != nil {
 			return nil, err
 		}
-		d, err := v.Dealer.Declare(ctx, r)
+		d, err := v.Dealer.Papers.Declare(ctx, r)
 		if err != nil {
 			return nil, err
 		}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -43,7 +44,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 		f.Values = map[string]string{"price": f.Line.Price.String(), "stock": f.Line.Stock, "name": f.Line.Name}
 	}
 	if f.Name == "share" {
-		f.Values["until"] = v.Dealer.Now().AddDate(0, 0, dealer.ShareLinkDays).Format(time.DateOnly)
+		f.Values["until"] = v.Dealer.Now().AddDate(0, 0, papers.ShareLinkDays).Format(time.DateOnly)
 	}
 	return f, f.suggest(v.Dealer.Data)
 }

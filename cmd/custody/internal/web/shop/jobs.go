@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,7 +21,7 @@ type work struct {
 
 // outcome is what a job ends with, beside its site.Outcome.
 type outcome struct {
-	Unprinted  []dealer.Unprinted
+	Unprinted  []papers.Unprinted
 	Link       string
 	Paper      []byte
 	Bundle     []byte // proves Paper

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -87,7 +88,7 @@ func importOrders(t *task) error {
 }
 
 func exportOrigins(t *task) (err error) {
-	r := dealer.OriginListRequest{Search: t.Values["search"], NoLinks: t.Values["links"] == "false", LinkTerms: t.linkFor(dealer.LabelDays)}
+	r := papers.OriginListRequest{Search: t.Values["search"], NoLinks: t.Values["links"] == "false", LinkTerms: t.linkFor(papers.LabelDays)}
 	if until := site.Parsed(t, "until", dealer.ParseDue); t.Invalid != nil {
 		return t.Invalid
 	} else if !until.IsZero() {
@@ -104,11 +105,11 @@ func exportOrigins(t *task) (err error) {
 		}
 		as = "csv"
 	}
-	list, err := t.Dealer.OriginList(t.Ctx, r)
+	list, err := t.Dealer.Papers.OriginList(t.Ctx, r)
 	if err != nil {
 		return err
 	}
-	file, err := t.Dealer.OriginFile(list, r, as, products)
+	file, err := t.Dealer.Papers.OriginFile(list, r, as, products)
 	if err != nil {
 		return err
 	}

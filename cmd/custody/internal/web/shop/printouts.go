@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -23,14 +24,14 @@ func (t *task) print(write func(io.Writer) error) error {
 
 // printItem prints a paper of the task's item, and shows its private concerns beside that.
 func (t *task) printItem(write func(io.Writer) error) (err error) {
-	if t.Unprinted, err = t.Dealer.PrivateConcerns(t.Ctx, dealer.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
+	if t.Unprinted, err = t.Dealer.Papers.PrivateConcerns(t.Ctx, papers.PrivateQuery{Items: []ledger.ItemID{t.Line.ID}}); err != nil {
 		return err
 	}
 	return t.print(write)
 }
 
-func (t *task) linkFor(days int) dealer.LinkTerms {
-	return dealer.LinkTerms{Until: t.Dealer.Now().AddDate(0, 0, days)}
+func (t *task) linkFor(days int) papers.LinkTerms {
+	return papers.LinkTerms{Until: t.Dealer.Now().AddDate(0, 0, days)}
 }
 
 func (t *task) notify(warnings []dealer.Warning) {
@@ -40,8 +41,8 @@ func (t *task) notify(warnings []dealer.Warning) {
 }
 
 func printCertificate(t *task) error {
-	c, warnings, err := t.Dealer.Certificate(t.Ctx, dealer.CertificateRequest{
-		Item: t.Line.ID, Buyer: t.Values["to"], LinkTerms: t.linkFor(dealer.CertificateDays),
+	c, warnings, err := t.Dealer.Papers.Certificate(t.Ctx, papers.CertificateRequest{
+		Item: t.Line.ID, Buyer: t.Values["to"], LinkTerms: t.linkFor(papers.CertificateDays),
 	})
 	if err != nil {
 		return err
@@ -51,19 +52,19 @@ func printCertificate(t *task) error {
 }
 
 func printLabels(t *task) error {
-	r := dealer.LabelsRequest{Search: t.Values["search"], LinkTerms: t.linkFor(dealer.LabelDays)}
+	r := papers.LabelsRequest{Search: t.Values["search"], LinkTerms: t.linkFor(papers.LabelDays)}
 	if t.Line != nil {
 		r.Items = []ledger.ItemID{t.Line.ID}
 	}
 	if err := t.Dealer.Sync(t.Ctx); err != nil {
 		return err
 	}
-	labels, concerns, err := t.Dealer.Labels(t.Ctx, r)
+	labels, concerns, err := t.Dealer.Papers.Labels(t.Ctx, r)
 	if err != nil {
 		return err
 	}
 	t.Unprinted = concerns
-	on, err := t.Dealer.Stationery("")
+	on, err := t.Dealer.Papers.Stationery("")
 	if err != nil {
 		return err
 	}
@@ -75,7 +76,7 @@ func shareLink(t *task) error {
 	if err != nil {
 		return fault.At("until", err)
 	}
-	link, err := t.Dealer.ShareLink(t.Ctx, t.Line.ID, dealer.LinkTerms{Until: until})
+	link, err := t.Dealer.Papers.ShareLink(t.Ctx, t.Line.ID, papers.LinkTerms{Until: until})
 	if err == nil {
 		t.Link = link.URL
 		t.Unprinted = link.Concerns
@@ -85,7 +86,7 @@ func shareLink(t *task) error {
 }
 
 func printReport(t *task) error {
-	p, err := t.Dealer.Printout(t.Ctx, t.Line.ID)
+	p, err := t.Dealer.Papers.Printout(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}
@@ -97,11 +98,11 @@ func printReport(t *task) error {
 }
 
 func printTradeForm(t *task) error {
-	p, err := t.Dealer.Printout(t.Ctx, t.Line.ID)
+	p, err := t.Dealer.Papers.Printout(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}
-	document, err := p.Form(dealer.FormRequest{Kind: paper.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
+	document, err := p.Form(papers.FormRequest{Kind: paper.Kind(t.Name), Date: t.Dealer.Now(), InWords: true})
 	if err != nil {
 		return err
 	}

@@ -161,7 +161,7 @@ func (v *visit) sendStock(table *dealer.Table, as string) error {
 	for i, row := range table.Rows {
 		lines[i] = row.Line
 	}
-	export, err := v.Dealer.Export(v.Dealer.Party, v.Dealer.Contacts(), lines, as == "xlsx")
+	export, err := v.Dealer.Papers.Export(v.Dealer.Party, v.Dealer.Contacts(), lines, as == "xlsx")
 	var file bytes.Buffer
 	if err == nil {
 		err = export.Write(&file)

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 )
 
 // tagsPage shows tags, with the choice of what to print them on.
 type tagsPage struct {
-	dealer.TagsRequest
+	papers.TagsRequest
 	Tags    []certificate.Tag
 	On      certificate.Stationery
 	Size    string // of a roll, as typed
@@ -25,7 +25,7 @@ func (v *visit) readTags() (p tagsPage, err error) {
 		return p, err
 	}
 	p = tagsPage{
-		TagsRequest: dealer.TagsRequest{Items: q.Items, WithPrice: query.Has("price")},
+		TagsRequest: papers.TagsRequest{Items: q.Items, WithPrice: query.Has("price")},
 		Size:        strings.TrimSpace(query.Get("size")), Address: "tags/paper?" + query.Encode(),
 		Papers: []option{{"roll", "Roll, for a tag printer"}, {"letter", "Letter sheet, Avery 5160"}, {"a4", "A4 sheet, 3 × 7"}},
 	}
@@ -33,8 +33,8 @@ func (v *visit) readTags() (p tagsPage, err error) {
 	if paper == certificate.Roll.Name() {
 		paper = cmp.Or(p.Size, paper)
 	}
-	if p.On, err = v.Dealer.Stationery(paper); err == nil {
-		p.Tags, err = v.Dealer.Tags(p.TagsRequest)
+	if p.On, err = v.Dealer.Papers.Stationery(paper); err == nil {
+		p.Tags, err = v.Dealer.Papers.Tags(p.TagsRequest)
 	}
 	return p, err
 }

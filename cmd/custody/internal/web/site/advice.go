@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -47,10 +48,10 @@ var NextSteps = map[fault.Code]string{
 	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
 	dealer.NoSecret:       callAssociation,
 	dealer.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
-	dealer.NoSite:         callAssociation,
+	papers.NoSite:         callAssociation,
 	dealer.NoLetterhead:   "Enter them under Letterhead.",
-	dealer.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
-	dealer.LabelCount:     "Try other words.",
+	papers.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
+	papers.LabelCount:     "Try other words.",
 
 	dealer.BookIncomplete: "To go on with the book as it is, choose Backup at the foot of this page.",
 	dealer.KeyRevived:     "Choose Backup at the foot of this page now, and record the removal again.",

@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
@@ -40,13 +41,13 @@ type Export struct {
 }
 
 // Export returns lines as a table that an import reads again. The goods of party of are "own".
-func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*Line, workbook bool) (t *Export, err error) {
+func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*dealer.Line, workbook bool) (t *Export, err error) {
 	t = &Export{party: of, names: names}
-	if t.format, err = s.Book.LastFormat(); err != nil {
+	if t.format, err = s.core.Book.LastFormat(); err != nil {
 		return nil, err
 	}
 	t.format.Workbook = workbook
-	if slices.ContainsFunc(lines, func(l *Line) bool { return format.IsJewelryOrMetal(l.Goods) }) {
+	if slices.ContainsFunc(lines, func(l *dealer.Line) bool { return format.IsJewelryOrMetal(l.Goods) }) {
 		t.jewelry = format.GoodsFacts
 	}
 	for _, l := range lines {
@@ -71,7 +72,7 @@ func (s *Service) withSetParts(goods *custodyv1.ItemRegister, view *custodyv1.It
 	if children == nil {
 		return goods, nil
 	}
-	rows, err := s.Book.Rows(book.WithID(children...))
+	rows, err := s.core.Book.Rows(book.WithID(children...))
 	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(children, a.ID) - slices.Index(children, b.ID) })
 	goods = proto.CloneOf(goods)
 	goods.BillIncomplete = goods.BillIncomplete || len(rows) < len(children)
@@ -95,7 +96,7 @@ var afterFacts = []sheet.Column{
 	{Header: "customer"}, {Header: "registered on"}, {Header: "ledger state"}, {Header: "held by"}, {Header: "owned by"}, {Header: "due on"}, {Header: "ledger item"},
 }
 
-func (t *Export) add(item *Line, goods *custodyv1.ItemRegister) (err error) {
+func (t *Export) add(item *dealer.Line, goods *custodyv1.ItemRegister) (err error) {
 	id, view := item.ID, item.View
 	row := []string{item.Stock, item.Name}
 	for _, fact := range format.Facts {

@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"cmp"
@@ -56,14 +56,14 @@ func NewPrintout(bundle []byte, g *provenance.Graph) *Printout {
 
 // Printout fetches and verifies the record of items, and adds the private book.
 func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printout, error) {
-	record, err := proof.FetchRecord(ctx, s.Client, items...)
+	record, err := proof.FetchRecord(ctx, s.core.Client, items...)
 	if err != nil {
 		return nil, err
 	}
 	p := NewPrintout(record.File, record.Graph)
 	p.lists = record.Lists
-	p.Names = s.Names()
-	if err := p.AddNews(ctx, s.Client); err != nil {
+	p.Names = s.core.Names()
+	if err := p.AddNews(ctx, s.core.Client); err != nil {
 		return nil, err
 	}
 	return p, p.AddBook(s)
@@ -71,7 +71,7 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 
 // AddBook adds the business's letterhead, and its names and numbers for the goods.
 func (p *Printout) AddBook(s *Service) error {
-	b := s.Book
+	b := s.core.Book
 	g := p.graph
 	if len(g.Subjects) == 0 {
 		return nil

@@ -1,4 +1,4 @@
-package dealer_test
+package papers_test
 
 import (
 	"bytes"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -17,24 +17,24 @@ func TestPrivateConcernsWarnWhoeverPrintsAndReachNoBuyer(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1").Item
 	Must(0, s.Book.SetNote(book.SupplierSaid, item.String()+" 0", book.SaidGrown))
-	terms := dealer.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
+	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
 
-	list := Must(s.OriginList(ctx, dealer.OriginListRequest{LinkTerms: terms}))
-	_, ofLabels, err := s.Labels(ctx, dealer.LabelsRequest{LinkTerms: terms})
-	for name, told := range map[string][]dealer.Unprinted{
+	list := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: terms}))
+	_, ofLabels, err := s.Papers.Labels(ctx, papers.LabelsRequest{LinkTerms: terms})
+	for name, told := range map[string][]papers.Unprinted{
 		"web shop": list.Private,
 		"labels":   Must(ofLabels, err),
-		"link":     Must(s.ShareLink(ctx, item, terms)).Concerns,
-		"papers":   Must(s.PrivateConcerns(ctx, dealer.PrivateQuery{Items: []ledger.ItemID{item}})),
+		"link":     Must(s.Papers.ShareLink(ctx, item, terms)).Concerns,
+		"papers":   Must(s.Papers.PrivateConcerns(ctx, papers.PrivateQuery{Items: []ledger.ItemID{item}})),
 	} {
 		if len(told) != 1 || told[0].Code != summary.AnswerUnrecorded || told[0].Item != item.String() {
 			t.Fatalf("%s: the shop is told %v", name, told)
 		}
 	}
 
-	c, _, err := s.Certificate(ctx, dealer.CertificateRequest{Item: item, LinkTerms: terms})
+	c, _, err := s.Papers.Certificate(ctx, papers.CertificateRequest{Item: item, LinkTerms: terms})
 	WantEqual(t, "concerns of the certificate", len(Must(c, err).Concerns), 0)
-	WantEqual(t, "concerns of the report", len(Must(s.Printout(ctx, item)).Report("").Concerns), 0)
+	WantEqual(t, "concerns of the report", len(Must(s.Papers.Printout(ctx, item)).Report("").Concerns), 0)
 	for _, as := range []string{"csv", "json"} {
 		WantEqual(t, "in the "+as+" file", bytes.Contains(Must(list.File(as, nil)), []byte(list.Private[0].Text)), false)
 	}

@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"crypto/sha256"
@@ -17,7 +17,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 	if products == nil {
 		return list.File(as, nil)
 	}
-	written, err := s.Book.Notes(exportedOrigin)
+	written, err := s.core.Book.Notes(exportedOrigin)
 	if err != nil {
 		return nil, err
 	}
@@ -49,8 +49,8 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 			notes = append(notes, book.Note{exportedOrigin, key(v), "yes"})
 		}
 	}
-	if notes == nil || s.Mail.CheckWrite() != nil {
+	if notes == nil || s.core.Mail.CheckWrite() != nil {
 		return file, nil
 	}
-	return file, s.WriteNotes(notes...)
+	return file, s.core.WriteNotes(notes...)
 }

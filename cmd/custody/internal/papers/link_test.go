@@ -1,4 +1,4 @@
-package dealer_test
+package papers_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -16,17 +17,17 @@ func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
 	owner := m.Open(m.Dealer())
 	holder := m.Open(m.Dealer())
 	item := owner.Stone("A-1")
-	request := dealer.LabelsRequest{LinkTerms: dealer.LinkTerms{Until: m.Now().AddDate(1, 0, 0), Site: "check.example.org/"}}
-	if labels, _, err := owner.Fresh().Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
+	request := papers.LabelsRequest{LinkTerms: papers.LinkTerms{Until: m.Now().AddDate(1, 0, 0), Site: "check.example.org/"}}
+	if labels, _, err := owner.Fresh().Papers.Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
 		t.Errorf("labels = %+v", labels)
 	}
 	owner.Do(owner.PlanOffer(t.Context(), item, MemoTo(holder, 5)))
 	holder.Do(holder.PlanReceipt(t.Context(), item, dealer.Receipt{}))
-	if _, _, err := holder.Fresh().Labels(t.Context(), request); fault.CodeOf(err) != dealer.LabelCount {
+	if _, _, err := holder.Fresh().Papers.Labels(t.Context(), request); fault.CodeOf(err) != papers.LabelCount {
 		t.Errorf("the holder's stock: %v", err)
 	}
 	request.Items = []ledger.ItemID{item.Item}
-	if _, _, err := holder.Labels(t.Context(), request); fault.CodeOf(err) != dealer.NeverOwned {
+	if _, _, err := holder.Papers.Labels(t.Context(), request); fault.CodeOf(err) != papers.NeverOwned {
 		t.Errorf("memo goods: %v", err)
 	}
 }

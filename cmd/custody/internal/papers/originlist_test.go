@@ -1,4 +1,4 @@
-package dealer_test
+package papers_test
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -24,19 +25,19 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 	s.Stone("")
 	m.Stones(s, 70, "")
 	s.Do(s.PlanSale(ctx, s.Stone("SOLD"), dealer.Sale{}))
-	terms := dealer.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
-	list := Must(s.OriginList(ctx, dealer.OriginListRequest{LinkTerms: terms}))
+	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
+	list := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: terms}))
 	WantEqual(t, "products", len(list.Products), 72)
 	WantText(t, list.Notes, "1 item", format.ISODay(terms.Until))
-	for _, p := range []dealer.ProductOrigin{list.Products[0], list.Products[71]} {
-		c, _, err := s.Certificate(ctx, dealer.CertificateRequest{Item: Must(s.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
+	for _, p := range []papers.ProductOrigin{list.Products[0], list.Products[71]} {
+		c, _, err := s.Papers.Certificate(ctx, papers.CertificateRequest{Item: Must(s.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
 		WantEqual(t, "origin", p.Origin, Must(c, err).Origin)
 		WantText(t, string(Must(list.File("csv", nil))), p.SKU, p.Origin, p.Link, "https://")
 	}
 	s.Stone("Y", stocklist.OutsideIDs("GIA", "2300000017", "")...)
 	s.Stone("Z", stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	bare := Must(s.OriginList(ctx, dealer.OriginListRequest{NoLinks: true}))
-	second := bare.Products[slices.IndexFunc(bare.Products, func(p dealer.ProductOrigin) bool { return p.SKU == "Z" })]
+	bare := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{NoLinks: true}))
+	second := bare.Products[slices.IndexFunc(bare.Products, func(p papers.ProductOrigin) bool { return p.SKU == "Z" })]
 	WantText(t, second.Text, second.Origin, second.Warnings[0], telling.Route(second.Route))
 	WantEqual(t, "has a link", strings.Contains(string(Must(bare.File("json", nil))), "link"), false)
 }
@@ -45,8 +46,8 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 	t.Parallel()
 	s := NewMarket(t).Trader("Corner Shop")
 	s.Stone("A")
-	r := dealer.OriginListRequest{LinkTerms: dealer.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}}
-	list := Must(s.OriginList(t.Context(), r))
+	r := papers.OriginListRequest{LinkTerms: papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}}
+	list := Must(s.Papers.OriginList(t.Context(), r))
 	plain := list.Products[0].Text
 	list.Products[0].Text += " A warning."
 	now := list.Products[0]
@@ -71,7 +72,7 @@ func TestShopifyFileKeepsOwnText(t *testing.T) {
 		r.Search = c.search
 		export := fmt.Appendf(nil, "Handle,Title,Option1 Name,Option1 Value,Variant SKU,Made (product.metafields.custom.origin),"+
 			"Link (product.metafields.custom.origin_link)\nring,Ring,Size,6,%s,%q,%s\n", c.sku, c.text, c.link)
-		file := Must(s.OriginFile(list, r, "csv", Must(orderfile.ReadProducts(export))))
+		file := Must(s.Papers.OriginFile(list, r, "csv", Must(orderfile.ReadProducts(export))))
 		var got []string
 		for _, row := range Must(csv.NewReader(bytes.NewReader(file)).ReadAll())[1:] {
 			got = row[5:]

@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"cmp"
@@ -37,14 +37,14 @@ type PrivateQuery struct {
 func (s *Service) PrivateConcerns(ctx context.Context, q PrivateQuery) (_ []Unprinted, err error) {
 	var private map[ledger.ItemID]summary.Concerns
 	if q.Offline {
-		private, err = s.CachedPrivateConcerns(q.Items)
+		private, err = s.core.CachedPrivateConcerns(q.Items)
 	} else {
-		private, err = s.SyncedPrivateConcerns(ctx, q.Items...)
+		private, err = s.core.SyncedPrivateConcerns(ctx, q.Items...)
 	}
 	list := []Unprinted{}
 	for _, id := range q.Items {
 		for _, c := range telling.Concerns(private[id].With(q.public[id].Public()...).Adverse()) {
-			list = append(list, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, s.ItemName(id)})
+			list = append(list, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, s.core.ItemName(id)})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Unprinted) int { return cmp.Compare(b.Rank, a.Rank) })

@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -45,7 +46,7 @@ type LinkTerms struct {
 // SharedLink is a link, with what its maker must know.
 type SharedLink struct {
 	URL      string
-	Warnings []Warning
+	Warnings []dealer.Warning
 	Concerns []Unprinted
 }
 
@@ -63,7 +64,7 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 type itemLink struct {
 	url      string
 	printout *Printout
-	warnings []Warning
+	warnings []dealer.Warning
 }
 
 func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerms) (link itemLink, err error) {
@@ -74,16 +75,16 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 	if err != nil {
 		return link, err
 	}
-	mine := func(share rules.Share) bool { return share.Owner.Is(s.Book.Party) }
+	mine := func(share rules.Share) bool { return share.Owner.Is(s.core.Book.Party) }
 	owned := func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) }
 	if !slices.ContainsFunc(p.graph.Holders(p.graph.Subjects[0]), owned) {
-		return link, fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.ItemName(item))
+		return link, fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(item))
 	}
-	own, _ := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable) // the node checks both again for each visit
+	own, _ := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
-		link.warnings = []Warning{{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"}}
+		link.warnings = []dealer.Warning{{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"}}
 	}
-	signer, err := s.Signer()
+	signer, err := s.core.Signer()
 	if err != nil {
 		return link, err
 	}
@@ -99,20 +100,20 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 
 // completeTerms checks the terms and fills in the site.
 func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTerms, err error) {
-	if !terms.Until.After(s.Now()) || terms.Until.Unix() > math.MaxUint32 {
+	if !terms.Until.After(s.core.Now()) || terms.Until.Unix() > math.MaxUint32 {
 		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", format.ISODay(terms.Until))
 	}
 	if terms.Site != "" {
-		terms.Site, err = rememberSite(s.Book, terms.Site)
-	} else if terms.Site, err = s.Book.Note(checkSite, ""); err == nil && terms.Site == "" {
+		terms.Site, err = rememberSite(s.core.Book, terms.Site)
+	} else if terms.Site, err = s.core.Book.Note(checkSite, ""); err == nil && terms.Site == "" {
 		terms.Site, err = s.associationSite(ctx)
 	}
 	return terms, err
 }
 
-func (s *Service) signLink(by Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
+func (s *Service) signLink(by dealer.Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
 	link.Expires = uint32(terms.Until.Unix())
-	token, err := link.Sign(s.Book.Ledger, by.Key)
+	token, err := link.Sign(s.core.Book.Ledger, by.Key)
 	return terms.Site + ledger.ShareLinkPath + token, err
 }
 
@@ -135,11 +136,11 @@ func rememberSite(b *book.Book, text string) (string, error) {
 }
 
 func (s *Service) associationSite(ctx context.Context) (string, error) {
-	members, err := s.Client.AskMembers(ctx)
+	members, err := s.core.Client.AskMembers(ctx)
 	if err != nil {
 		return "", err
 	}
-	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
 	if err != nil {
 		return "", err
 	}

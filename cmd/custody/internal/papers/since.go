@@ -1,9 +1,10 @@
-package dealer
+package papers
 
 import (
 	"context"
 	"errors"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
@@ -22,7 +23,7 @@ func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
 		if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
 			continue
 		}
-		now, news, err := FetchNews(ctx, c, item.ID)
+		now, news, err := dealer.FetchNews(ctx, c, item.ID)
 		if err != nil {
 			return err
 		}

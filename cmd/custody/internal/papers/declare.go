@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -42,20 +43,20 @@ type Declared struct {
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
 	// Objections has the unrecorded answers among Private in an older form.
-	Objections []Objection
+	Objections []dealer.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
-	Omitted Omissions
+	Omitted dealer.Omissions
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
 // It signs and records nothing. The caller syncs first.
 func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, error) {
-	business, err := s.Book.Business()
+	business, err := s.core.Book.Business()
 	if err != nil {
 		return nil, err
 	}
 	own := declaration.Declarant{Heading: declaration.Heading{
-		Party: s.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.Now().Format(time.DateOnly),
+		Party: s.core.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.core.Now().Format(time.DateOnly),
 	}}
 	ids := r.Items
 	var usedUp []proof.Omission
@@ -74,7 +75,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if err != nil {
 		return nil, err
 	}
-	d := &Declared{Omitted: NameOmissions(append(omitted, usedUp...), s.ItemName)}
+	d := &Declared{Omitted: dealer.NameOmissions(append(omitted, usedUp...), s.core.ItemName)}
 	if len(batches) == 0 {
 		return nil, d.Omitted.Err()
 	}
@@ -84,13 +85,13 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
 		return nil, err
 	}
-	if d.Objections, err = s.Objections(ids); err != nil {
+	if d.Objections, err = s.core.Objections(ids); err != nil {
 		return nil, err
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
 		return nil, err
 	}
-	private, err := s.SyncedPrivateConcerns(ctx, ids...)
+	private, err := s.core.SyncedPrivateConcerns(ctx, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 	var mu sync.Mutex
 	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
 		id, err := ledger.ParseItemID(items[i].ID)
-		_, news, _ := FetchNews(ctx, s.Client, id) // a failure is marked as not checked
+		_, news, _ := dealer.FetchNews(ctx, s.core.Client, id) // a failure is marked as not checked
 		mu.Lock()
 		defer mu.Unlock()
 		all[id] = news
@@ -122,18 +123,18 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.
 func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
-	lines, err := s.Matching(Query{})
+	lines, err := s.core.Matching(dealer.Query{})
 	if err != nil {
 		return nil, 0, err
 	}
-	slices.SortFunc(lines, ByNumber)
+	slices.SortFunc(lines, dealer.ByNumber)
 	for _, l := range lines {
-		if l.Place == book.Shelf || s.Owns(l.View) {
+		if l.Place == book.Shelf || s.core.Owns(l.View) {
 			ids = append(ids, l.ID)
 		}
 	}
 	if len(ids) == 0 {
-		return nil, 0, fault.New(NothingToDeclare, "", "you own no goods on the ledger")
+		return nil, 0, fault.New(dealer.NothingToDeclare, "", "you own no goods on the ledger")
 	}
 	return ids, len(lines) - len(ids), nil
 }
@@ -144,7 +145,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 	if r.Sale != "" {
 		kind, invoice, what = book.Sales, r.Sale, "sold"
 	}
-	trades, err := s.Trades(kind)
+	trades, err := s.core.Trades(kind)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -160,27 +161,27 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 		}
 	}
 	if kind == book.Purchases {
-		parts, err := s.PartsBought(trades, chosen)
+		parts, err := s.core.PartsBought(trades, chosen)
 		if err != nil {
 			return nil, nil, err
 		}
 		ids = append(ids, parts...)
 	}
-	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
+	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
 		return nil, nil, err
 	}
 	ended := map[ledger.ItemID]bool{}
 	for _, row := range rows {
 		ended[row.ID] = row.View != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE
-		partSold = partSold || row.Place == book.Shelf || s.Owns(row.View)
+		partSold = partSold || row.Place == book.Shelf || s.core.Owns(row.View)
 	}
 	if r.Sale != "" && partSold {
 		return nil, nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
 			"name the other goods instead", r.Sale)
 	}
 	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
-		return nil, nil, fault.New(NothingToDeclare, "", "your book has no existing goods that were %s",
+		return nil, nil, fault.New(dealer.NothingToDeclare, "", "your book has no existing goods that were %s",
 			words.Join(" ", what, words.After("from ", r.Supplier), words.After("on invoice ", invoice)))
 	}
 	usedUp, err = s.usedUp(rows)
@@ -189,7 +190,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 
 // usedUp returns the goods that were cut, melted or merged. What was only split lives on in its parts.
 func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
-	splits, err := s.Book.Splits()
+	splits, err := s.core.Book.Splits()
 	wasSplit := map[ledger.ItemID]bool{}
 	for _, split := range splits {
 		wasSplit[split.From] = wasSplit[split.From] || split.Sent == 0
@@ -208,13 +209,13 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 	if len(ids) > declaration.ItemsMax {
 		return nil, nil, fault.New(declaration.TooLarge, "", "%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
 	}
-	rows, err := s.Book.Rows(book.WithID(ids...).Brief())
+	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
 		return nil, nil, err
 	}
 	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
 	for _, row := range rows {
-		owned[row.ID] = row.Place == book.Shelf || s.Owns(row.View)
+		owned[row.ID] = row.Place == book.Shelf || s.core.Owns(row.View)
 	}
 	groups := map[bool][]ledger.ItemID{}
 	for _, id := range ids {
@@ -224,7 +225,7 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 		}
 	}
 	extract := func(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*declaration.Batch, error) {
-		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
 		if err != nil {
 			return nil, err
 		}
@@ -234,21 +235,21 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 		}
 		return batch, err
 	}
-	here, omitted, err := proof.Batches(ctx, s.Client, groups[true], extract)
+	here, omitted, err := proof.Batches(ctx, s.core.Client, groups[true], extract)
 	if err != nil {
 		return nil, nil, err
 	}
-	gone, more, err := proof.Batches(ctx, s.Client, groups[false], extract)
+	gone, more, err := proof.Batches(ctx, s.core.Client, groups[false], extract)
 	return append(here, gone...), append(omitted, more...), err
 }
 
 // addOwnWord copies from the book what concerns the batches, and never a price or a customer.
 func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.Batch, named bool) (standIns map[string]string, err error) {
-	trades, err := s.Book.Trades(book.Purchases)
+	trades, err := s.core.Book.Trades(book.Purchases)
 	if err != nil {
 		return nil, err
 	}
-	unknown, err := s.LotsSaidUnknown()
+	unknown, err := s.core.LotsSaidUnknown()
 	if err != nil {
 		return nil, err
 	}
@@ -258,13 +259,13 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 	}
 	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
 	contacts := map[string]string{}
-	for party, name := range s.Names() {
+	for party, name := range s.core.Names() {
 		contacts[party.String()] = name
 	}
 	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
 	for _, b := range batches {
 		items, lots, owners := b.Mentioned()
-		rows, err := s.Book.Rows(book.WithID(items...).Brief())
+		rows, err := s.core.Book.Rows(book.WithID(items...).Brief())
 		if err != nil {
 			return nil, err
 		}
@@ -273,7 +274,7 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 		}
 		for _, lot := range lots {
 			if t := bought[lot]; t.Name != "" && !t.WithMember() {
-				purchase := suppliers.purchase(t, s.Now().Location())
+				purchase := suppliers.purchase(t, s.core.Now().Location())
 				purchase.SaidUnknown = unknown[lot]
 				own.Purchases[lot] = purchase
 			}

@@ -1,4 +1,4 @@
-package dealer_test
+package papers_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -21,7 +22,7 @@ func TestReplyOfUnknownIsDeclared(t *testing.T) {
 	s.BuyRings("Example Stones", "S", 1)
 	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Source", "unknown")))
 	answers := map[string]string{}
-	for _, supplier := range Must(s.Fresh().Declare(t.Context(), dealer.DeclareRequest{NameSuppliers: true})).Suppliers {
+	for _, supplier := range Must(s.Fresh().Papers.Declare(t.Context(), papers.DeclareRequest{NameSuppliers: true})).Suppliers {
 		answers[supplier.Name] = supplier.Answer
 	}
 	if want := map[string]string{Castings: "unknown", "Example Stones": "none"}; !maps.Equal(answers, want) {
@@ -34,7 +35,7 @@ func TestEUNoteGoesBySingleStones(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	warnings := func(item dealer.Target) int {
-		all := Must(s.Fresh().Declare(ctx, dealer.DeclareRequest{Items: []ledger.ItemID{item.Item}})).Statements
+		all := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{item.Item}})).Statements
 		at := slices.IndexFunc(all, func(s *declaration.Statement) bool { return s.Kind == string(paper.EUOrigin) })
 		return len(all[at].Warnings)
 	}
@@ -51,6 +52,6 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	Must(0, s.Fresh().SetBought([]ledger.ItemID{recut, parcel}, dealer.Bought{Supplier: Castings}))
 	s.Do(s.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))
 	s.Do(s.PlanTransform(ctx, dealer.Transformation{Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"}}))
-	d := Must(s.Fresh().Declare(ctx, dealer.DeclareRequest{Supplier: Castings}))
+	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Supplier: Castings}))
 	WantEqual(t, "declared, omitted and the error", fmt.Sprint(d.Counts.Items, d.Declarant.Omitted, d.Omitted.Err()), "2 [A-1] <nil>")
 }

@@ -1,9 +1,10 @@
-package dealer
+package papers
 
 import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,7 +23,7 @@ type CertificateRequest struct {
 }
 
 // Certificate returns the certificate of an item, with a signed link as its QR code.
-func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []Warning, error) {
+func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []dealer.Warning, error) {
 	link, err := s.linkTo(ctx, r.Item, r.LinkTerms)
 	if err != nil {
 		return nil, nil, err
@@ -37,15 +38,15 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		d.SoldOn = p.locale.Day(p.sale.At)
 	}
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
-		warnings = append(warnings, Warning{Code: NoLetterhead, Message: "the certificate lacks your name or address"})
+		warnings = append(warnings, dealer.Warning{Code: dealer.NoLetterhead, Message: "the certificate lacks your name or address"})
 	}
-	image, mediaType, err := s.Book.Picture(r.Item)
+	image, mediaType, err := s.core.Book.Picture(r.Item)
 	if err != nil {
 		return nil, nil, err
 	}
 	var shown bool
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
-		warnings = append(warnings, Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
+		warnings = append(warnings, dealer.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
 	}
 	described := s.unsealed(p.graph.Subjects[0])
 	d.Summary = p.summaries[r.Item]
@@ -66,8 +67,8 @@ func (s *Service) unsealed(item *provenance.Item) *provenance.Item {
 	for _, child := range item.Children {
 		open.Children = append(open.Children, s.unsealed(child))
 	}
-	sealed, _ := s.Book.Note(book.Sealed, item.ID.String())
-	if line, err := s.Item(item.ID); sealed != "" && err == nil {
+	sealed, _ := s.core.Book.Note(book.Sealed, item.ID.String())
+	if line, err := s.core.Item(item.ID); sealed != "" && err == nil {
 		open.Description, open.OutsideIDs = line.Goods.GetDescription(), nil
 		for _, id := range line.Goods.GetOutsideIds() {
 			number := rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}
@@ -98,7 +99,7 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
-	signer, err := s.Signer()
+	signer, err := s.core.Signer()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -118,13 +119,13 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	return labels, concerns, err
 }
 
-func (s *Service) linesToLabel(r LabelsRequest) (lines []*Line, err error) {
+func (s *Service) linesToLabel(r LabelsRequest) (lines []*dealer.Line, err error) {
 	for _, id := range r.Items {
-		l, err := s.Item(id)
+		l, err := s.core.Item(id)
 		if err != nil {
 			return nil, err
 		}
-		if (l.State == Borrowed || l.State == Waiting) && !l.Repair {
+		if (l.State == dealer.Borrowed || l.State == dealer.Waiting) && !l.Repair {
 			return nil, fault.New(NeverOwned, "", "%s is not yours, so your code would show nothing; ask its owner for a label", l.Title())
 		}
 		lines = append(lines, l)
@@ -132,7 +133,7 @@ func (s *Service) linesToLabel(r LabelsRequest) (lines []*Line, err error) {
 	if lines != nil {
 		return lines, nil
 	}
-	found, err := s.Stock(Query{Text: r.Search, State: InStock, Limit: labelsMax, Brief: true})
+	found, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Limit: labelsMax, Brief: true})
 	if err != nil {
 		return nil, err
 	}

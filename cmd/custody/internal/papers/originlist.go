@@ -1,4 +1,4 @@
-package dealer
+package papers
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -23,11 +24,11 @@ import (
 
 // OriginList has what a web shop may say of the stock.
 type OriginList struct {
-	Products []ProductOrigin `json:"products"`
-	LinksEnd string          `json:"links_end,omitempty"` // their last day
-	Notes    []string        `json:"notes,omitzero"`      // for the shop, not for its customers
-	Omitted  Omissions       `json:"omitted,omitempty"`
-	Private  []Unprinted     `json:"private_concerns,omitempty"` // in no file
+	Products []ProductOrigin  `json:"products"`
+	LinksEnd string           `json:"links_end,omitempty"` // their last day
+	Notes    []string         `json:"notes,omitzero"`      // for the shop, not for its customers
+	Omitted  dealer.Omissions `json:"omitted,omitempty"`
+	Private  []Unprinted      `json:"private_concerns,omitempty"` // in no file
 	format   sheet.Format
 }
 
@@ -46,7 +47,7 @@ type ProductOrigin struct {
 	Route      summary.Route     `json:"route"`
 }
 
-func newProductOrigin(l *Line, s *summary.Summary) ProductOrigin {
+func newProductOrigin(l *dealer.Line, s *summary.Summary) ProductOrigin {
 	concerns := s.Concerns.Public()
 	p := ProductOrigin{
 		SKU: l.Stock, Name: l.What(), Item: l.ID.String(), Origin: telling.OriginOf(s),
@@ -76,18 +77,18 @@ type OriginListRequest struct {
 
 // OriginList verifies the records of the shop's own stock in batches, and words the origin of each SKU.
 func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginList, error) {
-	if err := s.Sync(ctx); err != nil {
+	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
-	stock, err := s.Stock(Query{Text: r.Search, State: InStock, Brief: true})
+	stock, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Brief: true})
 	if err != nil {
 		return nil, err
 	}
 	list := &OriginList{Products: []ProductOrigin{}, Notes: []string{}}
-	if list.format, err = s.Book.LastFormat(); err != nil {
+	if list.format, err = s.core.Book.LastFormat(); err != nil {
 		return nil, err
 	}
-	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *Line) bool { return l.Stock == "" })
+	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *dealer.Line) bool { return l.Stock == "" })
 	if count := len(stock.Lines) - len(lines); count > 0 {
 		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+".")
 	}
@@ -106,7 +107,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err != nil {
 		return nil, err
 	}
-	list.Omitted = NameOmissions(omitted, s.ItemName)
+	list.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
 	list.Notes = append(list.Notes, list.Omitted.Notes()...)
 	var warned []string
 	for _, l := range lines {
@@ -115,7 +116,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 			continue
 		}
 		if found.Concerns.Has(summary.NotChecked) { // the node may know more than the record proves
-			found.Concerns = found.Concerns.With(l.Concerns.Filter(IsChecked)...)
+			found.Concerns = found.Concerns.With(l.Concerns.Filter(dealer.IsChecked)...)
 		}
 		p := newProductOrigin(l, found)
 		if len(p.Warnings) > 0 {
@@ -133,30 +134,30 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 }
 
 // productLinker returns the function that signs a product's link, and notes when the links end.
-func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*Line) (string, error), error) {
+func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*dealer.Line) (string, error), error) {
 	if r.NoLinks {
-		return func(*Line) (string, error) { return "", nil }, nil
+		return func(*dealer.Line) (string, error) { return "", nil }, nil
 	}
 	terms, err := s.completeTerms(ctx, r.LinkTerms)
 	if err != nil {
 		return nil, err
 	}
-	own, err := s.Book.Business()
+	own, err := s.core.Book.Business()
 	if err != nil {
 		return nil, err
 	}
 	list.LinksEnd = format.ISODay(terms.Until)
 	list.Notes = append(list.Notes, "The links work until "+list.LinksEnd+" and cannot be taken back. Export again before then, and after new papers or warnings.")
-	signer, err := s.Signer()
-	return func(l *Line) (string, error) {
+	signer, err := s.core.Signer()
+	return func(l *dealer.Line) (string, error) {
 		return s.signLink(signer, terms, ledger.ShareLink{Item: l.ID, Shop: linkName(own.Name)})
 	}, err
 }
 
 // summarizeAnew fetches and verifies the records of items in batches, and returns their summaries.
 func (s *Service) summarizeAnew(ctx context.Context, ids []ledger.ItemID) (summary.Known, []proof.Omission, error) {
-	batches, omitted, err := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
-		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+	batches, omitted, err := proof.Batches(ctx, s.core.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
+		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
 		if err != nil {
 			return nil, err
 		}
