@@ -25,6 +25,7 @@ var clientLayers = [][]string{
 	{"businesstest"},
 	{"business"},
 	{"intake", "stocktake", "till", "oversight", "papers"},
+	{"supplier"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 )
 
@@ -19,6 +20,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Supplier  *supplier.Service
 	Papers    *papers.Service
 	Oversight *oversight.Service
 	Till      *till.Service
@@ -38,7 +40,8 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
-	s.Papers = papers.New(core)
+	s.Supplier = supplier.New(core)
+	s.Papers = papers.New(core, s.Supplier)
 	s.Oversight = oversight.New(core)
 	s.Till = till.New(core)
 	s.Stocktake = stocktake.New(core)

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
@@ -25,7 +26,7 @@ const (
 var Letter = book.File{Name: "letter.txt", Data: []byte("A made-up letter from Example Castings.")}
 
 // BuyRings registers rings of gold and diamonds as PREFIX-1 and so on.
-func (s *Shop) BuyRings(supplier, prefix string, count int) (items []ledger.ItemID) {
+func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.ItemID) {
 	ctx := context.Background()
 	var plans []*dealer.Plan
 	for n := range count {
@@ -36,7 +37,7 @@ func (s *Shop) BuyRings(supplier, prefix string, count int) (items []ledger.Item
 	for _, result := range Must(s.Commit(ctx, "", plans...)) {
 		items = append(items, result.Item)
 	}
-	Must(0, s.Fresh().SetBought(items, dealer.Bought{Supplier: supplier, Invoice: "4411"}))
+	Must(0, s.Fresh().Supplier.SetBought(items, supplier.Bought{Supplier: supplierName, Invoice: "4411"}))
 	return items
 }
 
@@ -44,9 +45,9 @@ func (s *Shop) BuyRings(supplier, prefix string, count int) (items []ledger.Item
 type RequestTable [][]string
 
 // Ask sends a supplier a request, and returns its table.
-func (s *Shop) Ask(supplier string) (table RequestTable) {
-	q := Must(s.PlanInquiry(Must(s.Fresh().GapsOf(supplier)), ""))
-	Must(0, s.KeepInquiries(q))
+func (s *Shop) Ask(supplierName string) (table RequestTable) {
+	q := Must(s.Supplier.PlanInquiry(Must(s.Fresh().Supplier.GapsOf(supplierName)), ""))
+	Must(0, s.Supplier.KeepInquiries(q))
 	for row := range Must(sheet.Read(q.Workbook, sheet.Format{}, nil))[0].Rows {
 		if len(row.Cells) > 1 {
 			table = append(table, slices.Clone(row.Cells))
@@ -62,19 +63,19 @@ func (r RequestTable) Set(row int, header, text string) RequestTable {
 }
 
 // PlanTable plans a filled-in table as the supplier's answer.
-func (s *Shop) PlanTable(r RequestTable) (*dealer.Answer, error) {
+func (s *Shop) PlanTable(r RequestTable) (*supplier.Answer, error) {
 	var columns []sheet.Column
 	for _, header := range r[0] {
 		columns = append(columns, sheet.Column{Header: header})
 	}
 	var content bytes.Buffer
 	Must(0, sheet.Write(&content, sheet.Format{}, columns, r[1:]))
-	return s.Fresh().PlanReturned(Must(dealer.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()})))
+	return s.Fresh().Supplier.PlanReturned(Must(supplier.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()})))
 }
 
 // RecordAnswer records a supplier's answer.
-func (s *Shop) RecordAnswer(a *dealer.Answer, err error) *dealer.Answer {
-	return Must(a, s.CommitAnswer(context.Background(), Must(a, err), false))
+func (s *Shop) RecordAnswer(a *supplier.Answer, err error) *supplier.Answer {
+	return Must(a, s.Supplier.CommitAnswer(context.Background(), Must(a, err), false))
 }
 
 // NewBuyer returns a market on rules version 3 with one shop.

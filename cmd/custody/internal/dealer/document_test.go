@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -16,7 +17,7 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ring := s.BuyRings(Castings, "R", 1)[0]
-	s.RecordAnswer(s.Fresh().PlanTypedAnswer(dealer.TypedAnswer{Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter}))
+	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter}))
 	for country, want := range map[string]int{"BW": 0, "RU": 1} {
 		p := Must(s.StartPlanAbout(t.Context(), dealer.Target{Item: ring}))
 		Must(0, s.CheckFinding(t.Context(), p, &custodyv1.Attest{Item: ring[:], BillLine: 2, Countries: []string{country}}))

@@ -77,8 +77,6 @@ type Service struct {
 
 	summarizing sync.Mutex
 	setup       atomic.Pointer[screeningSetup]
-
-	materialCache materialCache
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -43,7 +44,7 @@ type Declared struct {
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
 	// Objections has the unrecorded answers among Private in an older form.
-	Objections []dealer.Objection
+	Objections []supplier.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
 	Omitted dealer.Omissions
 }
@@ -85,7 +86,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
 		return nil, err
 	}
-	if d.Objections, err = s.core.Objections(ids); err != nil {
+	if d.Objections, err = s.supplier.Objections(ids); err != nil {
 		return nil, err
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
@@ -249,7 +250,7 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 	if err != nil {
 		return nil, err
 	}
-	unknown, err := s.core.LotsSaidUnknown()
+	unknown, err := s.supplier.LotsSaidUnknown()
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -49,7 +50,7 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	_, s := NewBuyer(t)
 	ctx := t.Context()
 	recut, parcel := s.Stone("A-1").Item, s.Do(Lot(s, "MEL", 100)).Item
-	Must(0, s.Fresh().SetBought([]ledger.ItemID{recut, parcel}, dealer.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, supplier.Bought{Supplier: Castings}))
 	s.Do(s.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))
 	s.Do(s.PlanTransform(ctx, dealer.Transformation{Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"}}))
 	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Supplier: Castings}))

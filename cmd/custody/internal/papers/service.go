@@ -1,14 +1,18 @@
 // Package papers makes what a business hands out: declarations, certificates, reports, links, tags and exports.
 package papers
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+)
 
 // Service makes papers.
 type Service struct {
-	core *dealer.Service
+	core     *dealer.Service
+	supplier *supplier.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+func New(core *dealer.Service, supplier *supplier.Service) *Service {
+	return &Service{core: core, supplier: supplier}
 }

@@ -8,13 +8,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Answer is 'custody answer'.
 func Answer(a *cli.App) *cobra.Command {
-	var t dealer.TypedAnswer
+	var t supplier.TypedAnswer
 	var run answerRun
 	var path string
 	var use, end bool
@@ -39,10 +39,10 @@ them only when you say --use-standing.`,
 			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && (run.check || a.DryRun):
 				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
 			case end:
-				ended, err := s.EndStanding(args[0], t.Material)
+				ended, err := s.Supplier.EndStanding(args[0], t.Material)
 				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
 			case use:
-				return run.perform(a, func(s *business.Service) (*dealer.Answer, error) { return s.PlanStanding(args[0]) })
+				return run.perform(a, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanStanding(args[0]) })
 			}
 			t.Supplier = args[0]
 			if t.Items, err = itemsNamed(a, args[1:]); err == nil && path != "" {
@@ -51,7 +51,7 @@ them only when you say --use-standing.`,
 			if err != nil {
 				return err
 			}
-			return run.perform(a, func(s *business.Service) (*dealer.Answer, error) { return s.PlanTypedAnswer(t) })
+			return run.perform(a, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanTypedAnswer(t) })
 		}),
 	}
 	f := cmd.Flags()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -21,7 +21,7 @@ type answerRun struct {
 	check, yes, skipErrors, rows bool
 }
 
-func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*dealer.Answer, error)) error {
+func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*supplier.Answer, error)) error {
 	if s, err := a.Shop(); err == nil && run.check {
 		s.DryRun = true
 	}
@@ -38,7 +38,7 @@ func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*dealer.A
 		err = answer.Refusal()
 	}
 	if err == nil && a.DryRun {
-		if err := s.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
+		if err := s.Supplier.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
 			return err
 		}
 	}
@@ -55,7 +55,7 @@ func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*dealer.A
 			return err
 		}
 	}
-	if err := s.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
+	if err := s.Supplier.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
 		if answer.Recorded > 0 {
 			a.Warn(fmt.Errorf("%d of %d are recorded; the same command goes on with the rest", answer.Recorded, len(answer.Changes)))
 		}
@@ -66,7 +66,7 @@ func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*dealer.A
 }
 
 type answerResult struct {
-	*dealer.Answer
+	*supplier.Answer
 	Checked bool `json:"checked_only"`
 
 	shop        *business.Service
@@ -121,7 +121,7 @@ func writeSome[T any](w io.Writer, label string, all []T, every bool) {
 }
 
 // advice names the command for the group's first material.
-func (r *answerResult) advice(g dealer.AnswerGroup) string {
+func (r *answerResult) advice(g supplier.AnswerGroup) string {
 	m := g.Materials[0]
 	item := words.Quote(m.Stock)
 	if m.Part != (ledger.ItemID{}) {
@@ -133,13 +133,13 @@ func (r *answerResult) advice(g dealer.AnswerGroup) string {
 	}
 	attest := "custody attest " + target + " --kind supplier-declaration"
 	switch {
-	case g.Code == dealer.SaysOwnName:
+	case g.Code == supplier.SaysOwnName:
 		return "To publish it all the same: " + attest + ", with --producer or --refiner"
-	case g.Code == dealer.SaysContrary:
+	case g.Code == supplier.SaysContrary:
 		return "Ask the supplier which is right. To file this beside the record, for every later owner to see: " + attest
-	case g.Code == dealer.SaysTooFew:
+	case g.Code == supplier.SaysTooFew:
 		return "Ask the supplier for an answer that names every country of the lot."
-	case g.Code == dealer.NotCompared:
+	case g.Code == supplier.NotCompared:
 		return "Run the same command again in a few minutes."
 	case g.NatureUnknown():
 		return fmt.Sprintf("If that is right, record it for each item: custody fill-in %s --line '%d nature=lab-grown'", item, m.Line)

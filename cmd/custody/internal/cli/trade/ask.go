@@ -14,7 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -59,17 +59,17 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 	return cli.Everyday(cmd)
 }
 
-func gapsToAsk(s *business.Service, supplier string, all bool) ([]*dealer.SupplierGaps, error) {
+func gapsToAsk(s *business.Service, supplierName string, all bool) ([]*supplier.SupplierGaps, error) {
 	if !all {
-		g, err := s.GapsOf(supplier)
-		return []*dealer.SupplierGaps{g}, err
+		g, err := s.Supplier.GapsOf(supplierName)
+		return []*supplier.SupplierGaps{g}, err
 	}
-	gaps, err := s.Gaps("")
-	return slices.DeleteFunc(gaps, func(g *dealer.SupplierGaps) bool { return g.Supplier == "" }), err
+	gaps, err := s.Supplier.Gaps("")
+	return slices.DeleteFunc(gaps, func(g *supplier.SupplierGaps) bool { return g.Supplier == "" }), err
 }
 
-func writeInquiry(s *business.Service, g *dealer.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
-	q, err := s.PlanInquiry(g, to)
+func writeInquiry(s *business.Service, g *supplier.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
+	q, err := s.Supplier.PlanInquiry(g, to)
 	if err == nil {
 		err = os.MkdirAll(folder, 0o700)
 	}
@@ -80,7 +80,7 @@ func writeInquiry(s *business.Service, g *dealer.SupplierGaps, to, folder string
 	asked = askedSupplier{Supplier: q.Supplier, Items: q.Items, Draft: base + ".eml", Workbook: base + ".xlsx"}
 	err = cmp.Or(keyfile.WriteNew(asked.Draft, q.Draft, 0o600), keyfile.WriteNew(asked.Workbook, q.Workbook, 0o600))
 	if err == nil {
-		err = s.KeepInquiries(q)
+		err = s.Supplier.KeepInquiries(q)
 	}
 	return asked, err
 }

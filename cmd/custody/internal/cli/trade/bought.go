@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -37,15 +37,15 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			}
 			items, err := itemsNamed(a, args)
 			if len(args) == 0 {
-				items, err = s.BoughtFrom(supplier, invoice)
+				items, err = s.Supplier.BoughtFrom(supplier, invoice)
 			}
 			if err := cmp.Or(err, flags.read()); err != nil {
 				return err
 			}
-			if err := s.SetBought(items, flags.Bought); err != nil {
+			if err := s.Supplier.SetBought(items, flags.Bought); err != nil {
 				return err
 			}
-			proposals, err := s.Proposals()
+			proposals, err := s.Supplier.Proposals()
 			return a.Show(boughtResult{Done: flags.done(len(items)), Items: items, proposals: proposals}, err)
 		}),
 	}
@@ -56,7 +56,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 }
 
 type boughtFlags struct {
-	dealer.Bought
+	supplier.Bought
 	paths []string
 }
 
@@ -112,7 +112,7 @@ func itemsNamed(a *cli.App, names []string) (items []ledger.ItemID, err error) {
 type boughtResult struct {
 	Done      string          `json:"done"`
 	Items     []ledger.ItemID `json:"items"`
-	proposals []*dealer.SupplierGaps
+	proposals []*supplier.SupplierGaps
 }
 
 func (r boughtResult) Text(w io.Writer) {
@@ -120,7 +120,7 @@ func (r boughtResult) Text(w io.Writer) {
 	fmt.Fprint(w, proposalsText(r.proposals))
 }
 
-func proposalsText(all []*dealer.SupplierGaps) string {
+func proposalsText(all []*supplier.SupplierGaps) string {
 	var text strings.Builder
 	for _, g := range all {
 		if count := g.Proposed(); count > 0 {

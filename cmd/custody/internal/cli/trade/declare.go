@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -102,7 +103,7 @@ type declared struct {
 	declaration.Overview
 	Statements []*declaration.Statement `json:"statements"`
 	StandIns   map[string]string        `json:"stand_ins"`
-	Objections []dealer.Objection       `json:"supplier_objections"`
+	Objections []supplier.Objection     `json:"supplier_objections"`
 	Omitted    dealer.Omissions         `json:"omitted,omitempty"`
 	Concerns   telling.ItemConcerns     `json:"concerns"` // with the private ones
 

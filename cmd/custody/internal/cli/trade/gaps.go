@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -29,14 +30,14 @@ and imitation stones are left out.
 'custody ask' writes the requests to your suppliers.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) (err error) {
-			if r.Suppliers, err = s.Gaps(strings.Join(args, " ")); err != nil {
+			if r.Suppliers, err = s.Supplier.Gaps(strings.Join(args, " ")); err != nil {
 				return err
 			}
-			if r.Concerns, err = s.Questioned(strings.Join(args, " ")); err != nil {
+			if r.Concerns, err = s.Supplier.Questioned(strings.Join(args, " ")); err != nil {
 				return err
 			}
-			standing, err := s.StandingAnswers()
-			r.Standing = append([]dealer.StandingAnswer{}, standing...)
+			standing, err := s.Supplier.StandingAnswers()
+			r.Standing = append([]supplier.StandingAnswer{}, standing...)
 			return a.Show(r, err)
 		}),
 	}
@@ -45,9 +46,9 @@ and imitation stones are left out.
 }
 
 type gapList struct {
-	Suppliers []*dealer.SupplierGaps  `json:"suppliers"`
-	Standing  []dealer.StandingAnswer `json:"standing_answers"`
-	Concerns  []dealer.ConcernGroup   `json:"concerns"`
+	Suppliers []*supplier.SupplierGaps  `json:"suppliers"`
+	Standing  []supplier.StandingAnswer `json:"standing_answers"`
+	Concerns  []dealer.ConcernGroup     `json:"concerns"`
 	rows      bool
 }
 
@@ -73,15 +74,15 @@ func (l gapList) Text(w io.Writer) {
 		fmt.Fprintf(w, "Standing answer of %s since %s, %s\n", a.Supplier, a.Day, a)
 	}
 	fmt.Fprint(w, proposalsText(l.Suppliers))
-	if slices.ContainsFunc(l.Suppliers, func(g *dealer.SupplierGaps) bool { return g.Supplier != "" && g.Asked == "" }) {
+	if slices.ContainsFunc(l.Suppliers, func(g *supplier.SupplierGaps) bool { return g.Supplier != "" && g.Asked == "" }) {
 		fmt.Fprintln(w, "To ask: custody ask SUPPLIER, or custody ask --all")
 	}
-	if slices.ContainsFunc(l.Suppliers, func(g *dealer.SupplierGaps) bool { return g.Supplier == "" }) {
+	if slices.ContainsFunc(l.Suppliers, func(g *supplier.SupplierGaps) bool { return g.Supplier == "" }) {
 		fmt.Fprintln(w, "To note a supplier: custody bought ITEM... --supplier NAME")
 	}
 }
 
-func writeGaps(w io.Writer, gaps []*dealer.Material, material string) {
+func writeGaps(w io.Writer, gaps []*supplier.Material, material string) {
 	for _, m := range gaps {
 		if m.Name != material {
 			continue

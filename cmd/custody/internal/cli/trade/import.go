@@ -15,10 +15,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -94,7 +94,7 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 	if err != nil {
 		return err
 	}
-	if returned, err := dealer.ReadReturned(book.File{Name: path, Data: content}); err != nil {
+	if returned, err := supplier.ReadReturned(book.File{Name: path, Data: content}); err != nil {
 		return err
 	} else if returned != nil {
 		return i.takeAnswer(returned)
@@ -119,13 +119,13 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 }
 
 // takeAnswer imports a request that a supplier has filled in.
-func (i *listImport) takeAnswer(returned *dealer.Returned) error {
+func (i *listImport) takeAnswer(returned *supplier.Returned) error {
 	f := i.flags
 	if !f.bought.IsZero() || len(f.bought.paths) > 0 {
 		return errors.New("this is a supplier's answer; leave out --supplier, --invoice, --date and --file, which are for stock lists")
 	}
 	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
-	return run.perform(i.app, func(s *business.Service) (*dealer.Answer, error) { return s.PlanReturned(returned) })
+	return run.perform(i.app, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanReturned(returned) })
 }
 
 // show prints a part of the report as soon as it is known. JSON is printed once, at the end.

@@ -29,7 +29,7 @@ func (i *listImport) register(ctx context.Context) error {
 		return err
 	}
 	if bought := i.flags.bought.Bought; !bought.IsZero() {
-		if err := s.CheckBought(bought); err != nil {
+		if err := s.Supplier.CheckBought(bought); err != nil {
 			return err
 		}
 	}
@@ -60,7 +60,7 @@ func (i *listImport) register(ctx context.Context) error {
 
 // notePurchase gives the list's items the purchase of the flags, and proposes standing answers.
 func (i *listImport) notePurchase(ctx context.Context, s *business.Service, imported []importedItem) error {
-	standing, err := s.StandingAnswers()
+	standing, err := s.Supplier.StandingAnswers()
 	if len(standing)+len(imported) == 0 || err != nil {
 		return err
 	}
@@ -72,12 +72,12 @@ func (i *listImport) notePurchase(ctx context.Context, s *business.Service, impo
 		for _, l := range imported {
 			items = append(items, l.item)
 		}
-		if err := s.SetBought(items, i.flags.bought.Bought); err != nil {
+		if err := s.Supplier.SetBought(items, i.flags.bought.Bought); err != nil {
 			return err
 		}
 		i.say(i.flags.bought.done(len(items)))
 	}
-	proposals, err := s.Proposals()
+	proposals, err := s.Supplier.Proposals()
 	i.show(func(w io.Writer) { fmt.Fprint(w, proposalsText(proposals)) })
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -54,7 +55,7 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 			if s.Synced() > 0 {
 				r.addDrafts(cmd.Context(), a)
 			}
-			if r.Unanswered, err = s.Unanswered(); err != nil {
+			if r.Unanswered, err = s.Supplier.Unanswered(); err != nil {
 				return err
 			}
 			notices, err := s.Inbox()
@@ -76,7 +77,7 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 type inbox struct {
 	Lines      []inboxLine           `json:"inbox"`
 	Warnings   []string              `json:"warnings,omitempty"`
-	Unanswered []dealer.Unanswered   `json:"unanswered_requests,omitempty"`
+	Unanswered []supplier.Unanswered `json:"unanswered_requests,omitempty"`
 	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
 	shop       *business.Service
 	ids        bool

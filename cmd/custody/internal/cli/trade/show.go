@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -111,9 +112,9 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 
 type shownItem struct {
 	listedItem
-	Duplicates []dealer.Duplicate      `json:"duplicates,omitempty"`
-	Reported   []dealer.ReportedOrigin `json:"reported_origins,omitempty"`
-	CostShare  string                  `json:"cost_share,omitempty"`
+	Duplicates []dealer.Duplicate        `json:"duplicates,omitempty"`
+	Reported   []supplier.ReportedOrigin `json:"reported_origins,omitempty"`
+	CostShare  string                    `json:"cost_share,omitempty"`
 	trades     []book.Trade
 	inherited  *book.Trade
 }
@@ -128,7 +129,7 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
 	cost, costErr := s.CostShare(line)
-	reported, reportedErr := s.ReportedOrigins(line.ID)
+	reported, reportedErr := s.Supplier.ReportedOrigins(line.ID)
 	report := line.ItemReport()
 	if line.Record != nil {
 		report.AddEvidence(line.Record)

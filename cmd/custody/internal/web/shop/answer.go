@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -14,40 +15,40 @@ import (
 
 // answerReview is a supplier's answer as the person decides on it.
 type answerReview struct {
-	*dealer.Answer
+	*supplier.Answer
 	Warnings []dealer.Warning
-	Errors   site.Excerpt[dealer.RowError]
+	Errors   site.Excerpt[supplier.RowError]
 	Remarks  site.Excerpt[string]
 }
 
 func importReturned(t *task) error {
-	returned, err := dealer.ReadReturned(t.file("file"))
+	returned, err := supplier.ReadReturned(t.file("file"))
 	switch {
 	case err != nil:
 		return fault.At("file", err)
 	case returned == nil:
-		return fault.New(dealer.EmptyAnswer, "file", "this is not a request that came back")
+		return fault.New(supplier.EmptyAnswer, "file", "this is not a request that came back")
 	}
 	return t.takeReturned(returned, "file")
 }
 
-func (t *task) takeReturned(returned *dealer.Returned, field string) error {
-	return t.takeAnswer(func() (*dealer.Answer, error) {
-		answer, err := t.Dealer.PlanReturned(returned)
+func (t *task) takeReturned(returned *supplier.Returned, field string) error {
+	return t.takeAnswer(func() (*supplier.Answer, error) {
+		answer, err := t.Dealer.Supplier.PlanReturned(returned)
 		return answer, fault.At(field, err)
 	})
 }
 
 func typeAnswer(t *task) error {
 	v := t.Values
-	typed := dealer.TypedAnswer{
+	typed := supplier.TypedAnswer{
 		Supplier: v["supplier"], Material: v["material"], Invoice: v["invoice"], File: t.file("file"), Standing: v["standing"] == "true",
 		Reply: inquiry.Reply{Source: v["source"], Countries: v["countries"], Producer: v["producer"], Refiner: v["refiner"], RefinerID: v["refiner-id"]},
 	}
 	if typed.Reply == (inquiry.Reply{Source: inquiry.Sources[0]}) { // as the blank form has it
 		return fault.New(fault.Missing, "countries", "expected the country of mining; or choose another source")
 	}
-	return t.takeAnswer(func() (*dealer.Answer, error) {
+	return t.takeAnswer(func() (*supplier.Answer, error) {
 		for _, name := range site.SplitList(v["numbers"], ",;") {
 			item, err := t.Dealer.ResolveItem(t.Ctx, name)
 			if err != nil {
@@ -55,16 +56,16 @@ func typeAnswer(t *task) error {
 			}
 			typed.Items = append(typed.Items, item)
 		}
-		return t.Dealer.PlanTypedAnswer(typed)
+		return t.Dealer.Supplier.PlanTypedAnswer(typed)
 	})
 }
 
 func useStanding(t *task) error {
-	return t.takeAnswer(func() (*dealer.Answer, error) { return t.Dealer.PlanStanding(t.Values["supplier"]) })
+	return t.takeAnswer(func() (*supplier.Answer, error) { return t.Dealer.Supplier.PlanStanding(t.Values["supplier"]) })
 }
 
 func endStanding(t *task) error {
-	ended, err := t.Dealer.EndStanding(t.Values["supplier"], t.Values["material"])
+	ended, err := t.Dealer.Supplier.EndStanding(t.Values["supplier"], t.Values["material"])
 	if err == nil {
 		t.Text = "Ended: " + ended[0].String() + "."
 		t.ToSuppliers = true
@@ -73,7 +74,7 @@ func endStanding(t *task) error {
 }
 
 // takeAnswer shows what an answer changes, and records it once that is confirmed.
-func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
+func (t *task) takeAnswer(plan func() (*supplier.Answer, error)) error {
 	if err := t.Dealer.Sync(t.Ctx); err != nil {
 		return err
 	}
@@ -95,7 +96,7 @@ func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
 	if decision.Get("choice") != "yes" {
 		return site.ErrDeclined
 	}
-	if err := t.Dealer.CommitAnswer(t.Ctx, answer, true); err != nil {
+	if err := t.Dealer.Supplier.CommitAnswer(t.Ctx, answer, true); err != nil {
 		if answer.Recorded > 0 {
 			t.Notices = append(t.Notices, fmt.Sprintf("%d of %d are recorded. The same answer goes on with the rest.", answer.Recorded, len(answer.Changes)))
 		}
@@ -111,10 +112,10 @@ func (t *task) takeAnswer(plan func() (*dealer.Answer, error)) error {
 
 // proposeStanding mentions the standing answers that cover new purchases.
 func (t *task) proposeStanding() {
-	if standing, _ := t.Dealer.StandingAnswers(); len(standing) == 0 || t.Dealer.Sync(t.Ctx) != nil {
+	if standing, _ := t.Dealer.Supplier.StandingAnswers(); len(standing) == 0 || t.Dealer.Sync(t.Ctx) != nil {
 		return
 	}
-	proposals, _ := t.Dealer.Proposals() // the work is done, and Suppliers shows them too
+	proposals, _ := t.Dealer.Supplier.Proposals() // the work is done, and Suppliers shows them too
 	for _, g := range proposals {
 		t.Notices = append(t.Notices, words.Join(" ", "A standing answer of", g.Supplier, "covers",
 			telling.Count(g.Proposed(), "unknown origin")+". You can record it under Suppliers."))

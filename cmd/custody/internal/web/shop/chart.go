@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -20,14 +20,14 @@ type originChart struct {
 	mu      sync.Mutex
 	serial  uint64 // guarded by mu, as are the fields below; of the book's changes at the start of the last run
 	running bool
-	shares  *dealer.OriginShares // nil until a run has worked
-	problem string               // of the last run
+	shares  *supplier.OriginShares // nil until a run has worked
+	problem string                 // of the last run
 	ended   time.Time
 }
 
 // chartState is the chart as it is now.
 type chartState struct {
-	*dealer.OriginShares
+	*supplier.OriginShares
 	Running bool
 	Problem string
 	ended   time.Time
@@ -61,7 +61,7 @@ func (s *server) updateChart() error {
 }
 
 func (s *server) computeChart() {
-	shares, err := s.Dealer.OriginShares()
+	shares, err := s.Dealer.Supplier.OriginShares()
 	problem := ""
 	if err != nil {
 		problem = s.Explain(err).String()
@@ -77,7 +77,7 @@ func (s *server) computeChart() {
 
 // chartRow is one material's bar.
 type chartRow struct {
-	*dealer.MaterialShares
+	*supplier.MaterialShares
 	Sum    string
 	Pieces []chartPiece
 }
@@ -101,7 +101,7 @@ func (c chartState) Rows() (rows []chartRow) {
 		total := m.Total()
 		row := chartRow{MaterialShares: m, Sum: shareText(m, total, "")}
 		for kind, share := range m.Shares {
-			if share == (dealer.OriginShare{}) {
+			if share == (supplier.OriginShare{}) {
 				continue
 			}
 			piece := chartLegend[kind]
@@ -114,7 +114,7 @@ func (c chartState) Rows() (rows []chartRow) {
 	return rows
 }
 
-func shareText(m *dealer.MaterialShares, share dealer.OriginShare, afterWeight string) string {
+func shareText(m *supplier.MaterialShares, share supplier.OriginShare, afterWeight string) string {
 	var weighed, unweighed string
 	if share.Micrograms > 0 {
 		weighed = m.Weight(share.Micrograms) + afterWeight
@@ -126,7 +126,7 @@ func shareText(m *dealer.MaterialShares, share dealer.OriginShare, afterWeight s
 }
 
 // percent never rounds to none or all.
-func percent(micrograms uint64, total dealer.OriginShare) string {
+func percent(micrograms uint64, total supplier.OriginShare) string {
 	rounded := math.Round(100 * float64(micrograms) / float64(max(total.Micrograms, 1)))
 	text := fmt.Sprintf("%.0f%%", rounded)
 	switch {

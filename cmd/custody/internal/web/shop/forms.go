@@ -45,16 +45,16 @@ const (
 )
 
 var (
-	price    = site.Field{Name: "price", Label: "Price", Example: "4500", Money: true}
-	receiver = site.Field{Name: "to", Label: "Dealer", Type: "party", Required: true, Wide: true}
-	number   = site.Field{Name: "stock", Label: "Your stock number"}
-	photo    = site.Field{Name: "photo", Label: "Photo", Type: "file", Wide: true}
-	note     = site.Field{Name: "note", Label: "Note", Wide: true}
-	invoice  = site.Field{Name: "invoice", Label: "Invoice"}
-	cost     = site.Field{Name: "cost", Label: "Cost, if you bought it", Example: "3000", Money: true}
-	supplier = site.Field{Name: "supplier", Label: "Bought from", Wide: true}
-	ownName  = site.Field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
-	buyer    = site.Field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
+	price         = site.Field{Name: "price", Label: "Price", Example: "4500", Money: true}
+	receiver      = site.Field{Name: "to", Label: "Dealer", Type: "party", Required: true, Wide: true}
+	number        = site.Field{Name: "stock", Label: "Your stock number"}
+	photo         = site.Field{Name: "photo", Label: "Photo", Type: "file", Wide: true}
+	note          = site.Field{Name: "note", Label: "Note", Wide: true}
+	invoice       = site.Field{Name: "invoice", Label: "Invoice"}
+	cost          = site.Field{Name: "cost", Label: "Cost, if you bought it", Example: "3000", Money: true}
+	supplierField = site.Field{Name: "supplier", Label: "Bought from", Wide: true}
+	ownName       = site.Field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
+	buyer         = site.Field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
 
 	earlierRecord = site.Field{Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true}
 
@@ -70,7 +70,7 @@ var (
 		{Name: "lab", Label: "Laboratory", Example: "GIA"},
 		{Name: "report", Label: "Report number"},
 		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
-		number, price, photo, supplier, cost, invoice,
+		number, price, photo, supplierField, cost, invoice,
 	}
 	saleFields = []site.Field{
 		price, invoice,
@@ -126,7 +126,7 @@ var forms = []*form{
 	{Name: "take-in-metal", Title: "Trade-in of metal", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
 		Fields: []site.Field{
 			{Name: "is", Label: "Metal and weight", Example: "gold 18k 4.2g", Required: true, Wide: true},
-			number, price, photo, supplier, cost, invoice, note,
+			number, price, photo, supplierField, cost, invoice, note,
 		}},
 	{Name: "import", Title: "Import a list", Button: "Look at it", run: importList,
 		Note: "For jewelry, metal, stones and parcels that you own. You see what was understood and assumed before anything is signed. Nothing is registered twice.",

@@ -8,11 +8,11 @@ import (
 	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -31,7 +31,7 @@ func importList(t *task) error {
 			return err
 		}
 	}
-	if returned, err := dealer.ReadReturned(t.file("list")); err != nil {
+	if returned, err := supplier.ReadReturned(t.file("list")); err != nil {
 		return fault.At("list", err)
 	} else if returned != nil {
 		return t.takeReturned(returned, "list")

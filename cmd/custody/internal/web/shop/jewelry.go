@@ -24,7 +24,7 @@ var (
 		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
 		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
 	}
-	purchaseFields = []site.Field{number, price, photo, supplier, cost, invoice}
+	purchaseFields = []site.Field{number, price, photo, supplierField, cost, invoice}
 )
 
 var jewelryForms = []*form{

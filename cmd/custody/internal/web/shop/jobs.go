@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -27,7 +28,7 @@ type outcome struct {
 	Bundle     []byte // proves Paper
 	Advisories []byte // travel beside Bundle
 	Imported   *importResult
-	Request    *dealer.Inquiry
+	Request    *supplier.Inquiry
 	Orders     *ordersView
 
 	Invitation *computerInvitation

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +29,7 @@ var supplierForms = []*form{
 		Note: "An empty field keeps its value. " + ownBook,
 		Fields: []site.Field{
 			{Name: "items", Type: "hidden", Required: true, Long: true}, {Name: "shown", Label: "Goods", Type: "hidden"},
-			supplier, invoice, {Name: "date", Label: "Bought on", Type: "date"},
+			supplierField, invoice, {Name: "date", Label: "Bought on", Type: "date"},
 			{Name: "file", Label: "The invoice or another paper", Type: "file", Wide: true},
 		}},
 	{Name: "ask", Title: "Ask the supplier", Button: "Write the request", run: writeRequest,
@@ -59,10 +60,10 @@ var supplierForms = []*form{
 // suppliersPage is what is unknown, and what the suppliers have sent.
 type suppliersPage struct {
 	Material   string // of the chart, if only that one is shown
-	Suppliers  []*dealer.SupplierGaps
+	Suppliers  []*supplier.SupplierGaps
 	Unsupplied site.Excerpt[unsuppliedItem]
 	Concerns   site.Excerpt[dealer.ConcernGroup]
-	Standing   []dealer.StandingAnswer
+	Standing   []supplier.StandingAnswer
 	Files      site.Excerpt[book.KeptFile] // the latest first
 }
 
@@ -75,17 +76,17 @@ type unsuppliedItem struct {
 func (v *visit) showSuppliers() (err error) {
 	v.Sync(site.PagePatience)
 	p := suppliersPage{Material: v.R.FormValue("material")}
-	if p.Suppliers, err = v.Dealer.GapsIn("", p.Material); err != nil {
+	if p.Suppliers, err = v.Dealer.Supplier.GapsIn("", p.Material); err != nil {
 		return err
 	}
 	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
 		p.Unsupplied = site.FirstOf(byItem(p.Suppliers[last].Gaps), unsuppliedMax)
 		p.Suppliers = p.Suppliers[:last]
 	}
-	if p.Standing, err = v.Dealer.StandingAnswers(); err != nil {
+	if p.Standing, err = v.Dealer.Supplier.StandingAnswers(); err != nil {
 		return err
 	}
-	concerns, err := v.Dealer.Questioned("")
+	concerns, err := v.Dealer.Supplier.Questioned("")
 	if err != nil {
 		return err
 	}
@@ -99,7 +100,7 @@ func (v *visit) showSuppliers() (err error) {
 	return v.Render("suppliers", "Suppliers", p)
 }
 
-func byItem(gaps []*dealer.Material) (items []unsuppliedItem) {
+func byItem(gaps []*supplier.Material) (items []unsuppliedItem) {
 	for _, m := range gaps {
 		if len(items) == 0 || items[len(items)-1].ID != m.Item {
 			items = append(items, unsuppliedItem{ID: m.Item, Stock: m.Stock})
@@ -147,11 +148,11 @@ func saveBought(t *task) error {
 		}
 		items = append(items, item)
 	}
-	b := dealer.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
+	b := supplier.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
 	if f := t.file("file"); f.Name != "" {
 		b.Files = append(b.Files, f)
 	}
-	if err := t.Dealer.SetBought(items, b); err != nil {
+	if err := t.Dealer.Supplier.SetBought(items, b); err != nil {
 		return err
 	}
 	t.Text = "Noted for " + telling.Count(len(items), "item") + "."
@@ -166,22 +167,22 @@ func writeRequest(t *task) error {
 	if err := t.Dealer.Sync(t.Ctx); err != nil {
 		return err
 	}
-	gaps, err := t.Dealer.GapsOf(t.Values["supplier"])
+	gaps, err := t.Dealer.Supplier.GapsOf(t.Values["supplier"])
 	if err != nil {
 		return err
 	}
 	if only := t.Values["only"]; only != "" {
-		some, err := t.server.Dealer.GapsIn(gaps.Supplier, only) // that service has the materials in memory
+		some, err := t.server.Dealer.Supplier.GapsIn(gaps.Supplier, only) // that service has the materials in memory
 		if len(some) == 0 {
-			return cmp.Or[error](err, fault.New(dealer.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
+			return cmp.Or[error](err, fault.New(supplier.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
 		}
 		gaps = some[0]
 	}
-	request, err := t.Dealer.PlanInquiry(gaps, t.Values["to"])
+	request, err := t.Dealer.Supplier.PlanInquiry(gaps, t.Values["to"])
 	if err != nil {
 		return err
 	}
-	if err := t.Dealer.KeepInquiries(request); err != nil {
+	if err := t.Dealer.Supplier.KeepInquiries(request); err != nil {
 		return err
 	}
 	t.Text = "The request to " + request.Supplier + " is about " + telling.Count(request.Items, "item") + ". It is not sent yet."

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -29,7 +30,7 @@ type day struct {
 	Working    []*site.Job
 	Drafts     []*dealer.PostedDraft
 	Unsettled  []string
-	Unanswered []dealer.Unanswered
+	Unanswered []supplier.Unanswered
 	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*dealer.Shipment // the others, by their item
 	Sections   []*section
@@ -64,7 +65,7 @@ func (v *visit) readDay() (d day, err error) {
 	if d.Unsettled, err = v.Dealer.Unsettled(); err != nil {
 		return d, err
 	}
-	if d.Unanswered, err = v.Dealer.Unanswered(); err != nil {
+	if d.Unanswered, err = v.Dealer.Supplier.Unanswered(); err != nil {
 		return d, err
 	}
 	err = v.updateChart()

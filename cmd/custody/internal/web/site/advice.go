@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -87,18 +88,18 @@ var NextSteps = map[fault.Code]string{
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",
 
-	dealer.UnknownSupplier:  "Suppliers lists those that you have noted.",
-	dealer.UnknownInvoice:   "Purchases lists your invoices.",
-	dealer.NoGaps:           "Suppliers shows what is still unknown.",
-	dealer.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
-	dealer.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
-	dealer.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
-	dealer.NoStandingAnswer: "Ask the supplier about these goods.",
-	dealer.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
-	dealer.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
-	dealer.NotCompared:      "Enter the same answer again in a few minutes.",
-	dealer.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
-	dealer.SaysOwnName:      "The rest of the answer counts.",
+	supplier.UnknownSupplier:  "Suppliers lists those that you have noted.",
+	supplier.UnknownInvoice:   "Purchases lists your invoices.",
+	supplier.NoGaps:           "Suppliers shows what is still unknown.",
+	supplier.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
+	supplier.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
+	supplier.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
+	supplier.NoStandingAnswer: "Ask the supplier about these goods.",
+	supplier.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
+	supplier.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
+	supplier.NotCompared:      "Enter the same answer again in a few minutes.",
+	supplier.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
+	supplier.SaysOwnName:      "The rest of the answer counts.",
 
 	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
 	dealer.GoodsNotScreened: "Screen the stock later, under Screening.",

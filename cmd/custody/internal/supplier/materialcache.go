@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -19,8 +20,8 @@ type materialCache struct {
 
 type cachedMaterial struct {
 	*Material
-	of       *Line // only what ByNumber reads
-	position int   // among those of its item
+	of       *dealer.Line // only what ByNumber reads
+	position int          // among those of its item
 }
 
 // allMaterials lists what the business's own goods are made of, by stock number. It asks no node.
@@ -28,7 +29,7 @@ func (s *Service) allMaterials() ([]cachedMaterial, error) {
 	c := &s.materialCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	changes, err := s.Book.ChangesSince(c.serial)
+	changes, err := s.core.Book.ChangesSince(c.serial)
 	if err == nil && changes.Serial != c.serial {
 		err = s.updateMaterials(c, changes)
 	}
@@ -55,27 +56,27 @@ func (s *Service) updateMaterials(c *materialCache, changes book.Changes) (err e
 	if changes.All, err = s.reachesOthers(changes); err != nil {
 		return err
 	}
-	lines, linesErr := s.Lines(changes.Select(book.In(book.Shelf, book.Busy)))
+	lines, linesErr := s.core.Lines(changes.Select(book.In(book.Shelf, book.Busy)))
 	purchases, err := s.changedSupplierPurchases(changes)
 	if err := cmp.Or(linesErr, err); err != nil {
 		return err
 	}
-	lines = slices.DeleteFunc(lines, func(l *Line) bool { return !s.Owns(l.View) })
+	lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool { return !s.core.Owns(l.View) })
 	found, err := (&materialLister{Service: s, purchases: purchases}).list(lines)
 	if err != nil {
 		return err
 	}
-	keys := make(map[ledger.ItemID]*Line, len(lines))
+	keys := make(map[ledger.ItemID]*dealer.Line, len(lines))
 	for _, l := range lines {
-		key := &Line{}
+		key := &dealer.Line{}
 		key.ID, key.Stock, key.Entry, keys[l.ID] = l.ID, l.Stock, l.Entry, key
 	}
-	all := Unchanged(c.materials, changes, func(m cachedMaterial) ledger.ItemID { return m.Item })
+	all := dealer.Unchanged(c.materials, changes, func(m cachedMaterial) ledger.ItemID { return m.Item })
 	for i, m := range found {
 		all = append(all, cachedMaterial{m, keys[m.Item], i})
 	}
 	c.serial = changes.Serial
-	c.materials = MergeTail(all, len(found), func(a, b cachedMaterial) int { return cmp.Or(ByNumber(a.of, b.of), a.position-b.position) })
+	c.materials = dealer.MergeTail(all, len(found), func(a, b cachedMaterial) int { return cmp.Or(dealer.ByNumber(a.of, b.of), a.position-b.position) })
 	return nil
 }
 
@@ -89,13 +90,13 @@ func (s *Service) reachesOthers(changes book.Changes) (bool, error) {
 	for _, item := range changes.Items {
 		changed[item] = true
 	}
-	splits, splitsErr := s.Book.Splits()
+	splits, splitsErr := s.core.Book.Splits()
 	for part, split := range splits {
 		if changed[part] || changed[split.From] {
 			return true, nil
 		}
 	}
-	rows, err := s.Book.Rows(book.WithID(changes.Items...))
+	rows, err := s.core.Book.Rows(book.WithID(changes.Items...))
 	return slices.ContainsFunc(rows, func(row *book.Row) bool {
 		isInOther := len(row.View.GetWithin()) > 0 && !changed[wire.ItemID(row.View.Within)]
 		return isInOther || row.Place != book.Gone && len(row.View.GetMatter().GetChildren()) > 0

@@ -1,10 +1,11 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -50,7 +51,7 @@ type Material struct {
 	part       *summary.Part // nil until loadParts
 }
 
-func (m *Material) id() PartPlace { return PartPlace{cmp.Or(m.Part, m.Item), m.Line} }
+func (m *Material) id() dealer.PartPlace { return dealer.PartPlace{cmp.Or(m.Part, m.Item), m.Line} }
 
 // loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
 func (s *Service) loadParts(materials []*Material) error {
@@ -58,7 +59,7 @@ func (s *Service) loadParts(materials []*Material) error {
 	for _, m := range materials {
 		items = append(items, m.Item)
 	}
-	summaries, err := s.Summaries(slices.Compact(items)...)
+	summaries, err := s.core.Summaries(slices.Compact(items)...)
 	if err != nil {
 		return err
 	}
@@ -74,15 +75,15 @@ func (s *Service) loadParts(materials []*Material) error {
 
 // materialsOf is like allMaterials for some items, whoever owns them now, and leaves out their purchases.
 func (s *Service) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
-	lines, err := s.Lines(book.WithID(items...))
+	lines, err := s.core.Lines(book.WithID(items...))
 	if len(lines) == 0 || err != nil {
 		return nil, err
 	}
 	return (&materialLister{Service: s}).list(lines)
 }
 
-func (l *materialLister) list(lines []*Line) ([]*Material, error) {
-	slices.SortFunc(lines, ByNumber)
+func (l *materialLister) list(lines []*dealer.Line) ([]*Material, error) {
+	slices.SortFunc(lines, dealer.ByNumber)
 	if err := l.load(lines); err != nil {
 		return nil, err
 	}
@@ -91,7 +92,7 @@ func (l *materialLister) list(lines []*Line) ([]*Material, error) {
 		for i, line := range batch {
 			rows[i] = &line.Row
 		}
-		summaries, err := l.SummariesOf(rows)
+		summaries, err := l.core.SummariesOf(rows)
 		if err != nil {
 			return nil, err
 		}
@@ -114,12 +115,12 @@ type materialLister struct {
 }
 
 // load reads what the book has on lines, in a few queries.
-func (l *materialLister) load(lines []*Line) error {
+func (l *materialLister) load(lines []*dealer.Line) error {
 	var errs [4]error
-	l.splits, errs[0] = l.Book.Splits()
-	l.supplierStock, errs[1] = l.Book.Notes(book.SupplierStock)
-	l.said, errs[2] = l.Book.Notes(book.SupplierSaid)
-	l.noted, errs[3] = l.NotedConcerns()
+	l.splits, errs[0] = l.core.Book.Splits()
+	l.supplierStock, errs[1] = l.core.Book.Notes(book.SupplierStock)
+	l.said, errs[2] = l.core.Book.Notes(book.SupplierSaid)
+	l.noted, errs[3] = l.core.NotedConcerns()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
@@ -134,7 +135,7 @@ func (l *materialLister) load(lines []*Line) error {
 	}
 	l.parts = map[ledger.ItemID]*book.Row{}
 	for depth := 0; depth < wire.NestingMax && len(children) > 0; depth++ {
-		rows, err := l.Book.Rows(book.WithID(children...))
+		rows, err := l.core.Book.Rows(book.WithID(children...))
 		if err != nil {
 			return err
 		}
@@ -148,7 +149,7 @@ func (l *materialLister) load(lines []*Line) error {
 }
 
 // add lists the materials of an item.
-func (l *materialLister) add(line *Line, found *ItemSummary) {
+func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
 	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
@@ -164,7 +165,7 @@ func (l *materialLister) add(line *Line, found *ItemSummary) {
 			m.Part = place.Item
 		}
 		for _, split := range m.splits {
-			m.Said = cmp.Or(m.Said, l.said[PartPlace{split.From, m.Line}.String()])
+			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{split.From, m.Line}.String()])
 		}
 		l.addPurchase(m, &line.Row)
 		l.found = append(l.found, m)

@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -41,10 +42,10 @@ type storedRequest struct {
 
 // storedRow is about one material, or about all that follow it up to the next such row.
 type storedRow struct {
-	About    PartPlace `json:"about,omitzero"` // zero for a whole invoice
-	Material string    `json:"material"`
-	Invoice  string    `json:"invoice,omitzero"`
-	Stock    string    `json:"stock,omitzero"`
+	About    dealer.PartPlace `json:"about,omitzero"` // zero for a whole invoice
+	Material string           `json:"material"`
+	Invoice  string           `json:"invoice,omitzero"`
+	Stock    string           `json:"stock,omitzero"`
 }
 
 type supplierEmail struct {
@@ -66,7 +67,7 @@ func (s *Service) PlanInquiry(g *SupplierGaps, email string) (*Inquiry, error) {
 			return nil, fault.New(fault.Invalid, "to", "%.60q: expected one e-mail address, such as sales@example.org", q.email)
 		}
 	}
-	own, err := s.Book.Business()
+	own, err := s.core.Book.Business()
 	if err != nil {
 		return nil, err
 	}
@@ -104,13 +105,13 @@ func (s *Service) GapsOf(supplier string) (*SupplierGaps, error) {
 
 // KeepInquiries notes that suppliers are asked, and remembers their addresses.
 func (s *Service) KeepInquiries(all ...*Inquiry) error {
-	size, err := s.Book.Synced()
+	size, err := s.core.Book.Synced()
 	if err != nil {
 		return err
 	}
-	return s.Book.Update(func(tx *book.Tx) (err error) {
+	return s.core.Book.Update(func(tx *book.Tx) (err error) {
 		for _, q := range all {
-			q.stored.Asked = s.Now()
+			q.stored.Asked = s.core.Now()
 			q.stored.Size = size
 			err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored))
 			if q.email != "" {
@@ -121,7 +122,7 @@ func (s *Service) KeepInquiries(all ...*Inquiry) error {
 	})
 }
 
-func (s *Service) shopCode() string { return s.Book.Party.String()[:inquiry.ShopChars] }
+func (s *Service) shopCode() string { return s.core.Book.Party.String()[:inquiry.ShopChars] }
 
 // requestRows puts before the gaps of each invoice and material a row that answers for them all.
 func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {

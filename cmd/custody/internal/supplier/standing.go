@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ type StandingAnswer struct {
 func (a StandingAnswer) String() string { return a.Material + ": " + a.Origin.Of(a.Material) }
 
 func (s *Service) newStanding(supplier string, f book.File) StandingAnswer {
-	return StandingAnswer{Supplier: supplier, File: f.SHA256(), Day: format.ISODay(s.Now()), Size: s.Synced()}
+	return StandingAnswer{Supplier: supplier, File: f.SHA256(), Day: format.ISODay(s.core.Now()), Size: s.core.Synced()}
 }
 
 func (a StandingAnswer) usable() bool {
@@ -47,7 +47,7 @@ type standingAnswers map[string]StandingAnswer
 func standingKey(supplier, material string) string { return book.SupplierID(supplier) + " " + material }
 
 func (s *Service) standingAnswers() (standingAnswers, error) {
-	return book.JSONNotes[StandingAnswer](s.Book, book.StandingAnswer)
+	return book.JSONNotes[StandingAnswer](s.core.Book, book.StandingAnswer)
 }
 
 // StandingAnswers lists all standing answers, by supplier and material.
@@ -86,7 +86,7 @@ func (s *Service) PlanStanding(supplier string) (*Answer, error) {
 			continue
 		}
 		if _, read := sums[answer.File]; !read {
-			f, err := s.Book.File(answer.File)
+			f, err := s.core.Book.File(answer.File)
 			if err != nil || f.Name == "" {
 				return nil, cmp.Or[error](err, fault.New(NoStandingAnswer, "", "the file of the standing answer on %s was deleted", m.Name))
 			}
@@ -118,7 +118,7 @@ func (s *Service) EndStanding(supplier, material string) (ended []StandingAnswer
 	if len(ended) == 0 {
 		return nil, fault.New(NoStandingAnswer, "", "your book has no such standing answer of %.60q", supplier)
 	}
-	return ended, s.Book.Update(func(tx *book.Tx) error {
+	return ended, s.core.Book.Update(func(tx *book.Tx) error {
 		for _, a := range ended {
 			tx.SetNote(book.StandingAnswer, standingKey(a.Supplier, a.Material), "")
 		}

@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 func (s *Service) Materials() ([]*Material, error) {
 	return s.materials()

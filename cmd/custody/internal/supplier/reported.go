@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"maps"
@@ -22,7 +22,7 @@ type ReportedOrigin struct {
 
 // ReportedOrigins returns those of an item and of what is set in it. It asks no node.
 func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err error) {
-	summaries, err := s.Summaries(item)
+	summaries, err := s.core.Summaries(item)
 	if summaries[item] == nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func isObjection(said string) bool { return said == book.SaidGrown || said == bo
 // Objections returns those to some items, by material and kind.
 func (s *Service) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	all := []Objection{}
-	said, err := s.Book.Notes(book.SupplierSaid)
+	said, err := s.core.Book.Notes(book.SupplierSaid)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
 		return all, err
 	}
@@ -83,12 +83,12 @@ func (s *Service) Objections(ids []ledger.ItemID) ([]Objection, error) {
 // LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
 // and of the lots that they were split off.
 func (s *Service) LotsSaidUnknown() (map[string]bool, error) {
-	said, err := s.Book.Notes(book.SupplierSaid)
+	said, err := s.core.Book.Notes(book.SupplierSaid)
 	if len(said) == 0 {
 		return nil, err
 	}
 	lots := map[string]bool{}
-	splits, err := s.Book.Splits()
+	splits, err := s.core.Book.Splits()
 	for subject, reply := range said {
 		text, _, _ := strings.Cut(subject, " ") // see PartPlace.String
 		item, idErr := ledger.ParseItemID(text)

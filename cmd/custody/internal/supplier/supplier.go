@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"maps"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -32,7 +33,7 @@ func checkSupplierName(name string) error {
 	if parse.Key(name) == "" {
 		return fault.New(fault.Invalid, "supplier", "%.40q: expected the supplier's name", name)
 	}
-	return NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
+	return dealer.NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
 }
 
 // findSupplier returns the name that text is, or else the only one that begins with it.

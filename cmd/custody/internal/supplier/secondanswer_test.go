@@ -1,11 +1,11 @@
-package dealer_test
+package supplier_test
 
 import (
 	"testing"
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -27,7 +27,7 @@ func TestSecondAnswerIsRecordedAsAWarning(t *testing.T) {
 		{"RU", nil, 3, 3},
 		{"RU", nil, 0, 3},
 	} {
-		a := s.RecordAnswer(s.Fresh().PlanTypedAnswer(dealer.TypedAnswer{
+		a := s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{
 			Supplier: Castings, Material: "diamond", Items: step.items, Reply: inquiry.Reply{Countries: step.country}, File: Letter,
 		}))
 		warned := 0
@@ -36,7 +36,7 @@ func TestSecondAnswerIsRecordedAsAWarning(t *testing.T) {
 				warned++
 			}
 		}
-		if a.Recorded != step.recorded || warned != step.warned || (len(Must(s.Questioned(""))) > 0) != (warned > 0) {
+		if a.Recorded != step.recorded || warned != step.warned || (len(Must(s.Supplier.Questioned(""))) > 0) != (warned > 0) {
 			t.Fatalf("%+v: recorded %d, and %d have the warning", step, a.Recorded, warned)
 		}
 	}

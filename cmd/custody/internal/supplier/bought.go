@@ -1,10 +1,11 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -61,14 +62,14 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 	for _, item := range items {
 		switch p := purchases[item]; {
 		case rows[item] == nil:
-			return fault.New(UnknownItem, "", "%w: %s is not among your goods", ErrUnknown, item)
+			return fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, item)
 		case p.WithMember() && b.Supplier+b.Day != "":
 			return fault.New(fault.Invalid, "", "%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
-				s.ItemName(item), p.Name)
+				s.core.ItemName(item), p.Name)
 		}
 	}
 	supplier := words.OneLine(b.Supplier)
-	return s.Book.Update(func(tx *book.Tx) error {
+	return s.core.Book.Update(func(tx *book.Tx) error {
 		for _, item := range items {
 			p, ok := purchases[item]
 			if !ok {
@@ -118,13 +119,13 @@ func (s *Service) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
 }
 
 func (s *Service) changedSupplierPurchases(changes book.Changes) (map[ledger.ItemID]book.Trade, error) {
-	all, err := s.Book.ChangedTrades(changes, book.AllTrades)
+	all, err := s.core.Book.ChangedTrades(changes, book.AllTrades)
 	if err != nil {
 		return nil, err
 	}
 	purchases := map[ledger.ItemID]book.Trade{}
 	withCustomer := map[ledger.ItemID]bool{}
-	n := s.Namer()
+	n := s.core.Namer()
 	for _, t := range all {
 		switch {
 		case !t.Purchase:
@@ -137,7 +138,7 @@ func (s *Service) changedSupplierPurchases(changes book.Changes) (map[ledger.Ite
 			purchases[t.Item] = t
 		}
 	}
-	inherited, err := s.InheritedPurchases(purchases)
+	inherited, err := s.core.InheritedPurchases(purchases)
 	if len(inherited) == 0 || err != nil {
 		return purchases, err
 	}
@@ -159,7 +160,7 @@ func isTradeIn(row *book.Row) bool {
 }
 
 func (s *Service) rowsByID(selection book.Selection) (map[ledger.ItemID]*book.Row, error) {
-	rows, err := s.Book.Rows(selection)
+	rows, err := s.core.Book.Rows(selection)
 	byID := make(map[ledger.ItemID]*book.Row, len(rows))
 	for _, row := range rows {
 		byID[row.ID] = row
@@ -172,9 +173,9 @@ func (s *Service) pastDay(text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
-	at, err := time.ParseInLocation(time.DateOnly, text, s.Now().Location())
-	if err != nil || at.After(s.Now()) {
-		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, format.ISODay(s.Now()))
+	at, err := time.ParseInLocation(time.DateOnly, text, s.core.Now().Location())
+	if err != nil || at.After(s.core.Now()) {
+		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, format.ISODay(s.core.Now()))
 	}
 	return at.Add(12 * time.Hour), nil // the same day in most other zones
 }

@@ -1,4 +1,4 @@
-package dealer_test
+package supplier_test
 
 import (
 	"testing"
@@ -23,7 +23,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	})), lab, second)
 	want := func(known declaration.Knowledge, toAsk int) {
 		t.Helper()
-		shares := Must(s.Fresh().OriginShares())
+		shares := Must(s.Fresh().Supplier.OriginShares())
 		declared := Must(s.Papers.Declare(ctx, papers.DeclareRequest{})).Totals[0]
 		if len(shares.Materials) != 1 {
 			t.Fatalf("materials: %v", shares.Materials)
@@ -40,7 +40,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 
 	s.Do(s.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
 	lab.Do(lab.Fresh().PlanReceipt(ctx, ruby, dealer.Receipt{}))
-	if held := Must(lab.Fresh().OriginShares()); held.Items != 0 {
+	if held := Must(lab.Fresh().Supplier.OriginShares()); held.Items != 0 {
 		t.Errorf("goods on memo count as the holder's: %+v", held)
 	}
 	own := OriginDocument(report, "", "MZ")

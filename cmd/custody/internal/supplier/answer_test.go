@@ -1,4 +1,4 @@
-package dealer_test
+package supplier_test
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -22,7 +23,7 @@ import (
 )
 
 func gapsCount(s *Shop) (count int) {
-	for _, g := range Must(s.Fresh().Gaps("")) {
+	for _, g := range Must(s.Fresh().Supplier.Gaps("")) {
 		count += len(g.Gaps)
 	}
 	return count
@@ -34,7 +35,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 	const count = 200
 	items := s.BuyRings(Castings, "R", count)
 	table := s.Ask(Castings).Set(1, "Country of mining", "Botswana").Set(count+2, "Source", "recycled").Set(2, "Source", "unknown")
-	answers := []*dealer.Answer{Must(s.PlanTable(table)), Must(s.PlanTable(table))}
+	answers := []*supplier.Answer{Must(s.PlanTable(table)), Must(s.PlanTable(table))}
 	commits := 0
 	s.AfterStep = func(step string) {
 		if step == "signed" {
@@ -62,14 +63,14 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 func TestLongestAnswersFitAGroup(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
-	s.BuyRings(Castings, "R", dealer.AnswerBatch)
+	s.BuyRings(Castings, "R", supplier.AnswerBatch)
 	name := strings.Repeat("n", ledger.StringBytesMax)
 	countries := slices.DeleteFunc(slices.Clone(ledger.Countries()), func(code string) bool {
 		_, err := inquiry.Reply{Countries: code}.Parse()
 		return err != nil
 	})
 	reply := inquiry.Reply{Countries: strings.Join(countries[:ledger.CountriesMax], "/"), Producer: name, Refiner: name, RefinerID: "CID000000"}
-	if a := s.RecordAnswer(s.PlanTypedAnswer(dealer.TypedAnswer{Supplier: Castings, Material: "gold", Reply: reply, File: Letter})); a.Recorded != dealer.AnswerBatch {
+	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "gold", Reply: reply, File: Letter})); a.Recorded != supplier.AnswerBatch {
 		t.Errorf("%d recorded", a.Recorded)
 	}
 }
@@ -83,7 +84,7 @@ func TestRequestShowsOnlyTheSuppliersGoods(t *testing.T) {
 	if text := fmt.Sprint(s.Ask("example cast")); strings.Contains(text, "X-1") || !strings.Contains(text, "EC-77") {
 		t.Error(text)
 	}
-	if open := Must(s.Unanswered()); len(open) != 1 || open[0].Supplier != Castings {
+	if open := Must(s.Supplier.Unanswered()); len(open) != 1 || open[0].Supplier != Castings {
 		t.Errorf("unanswered: %v", open)
 	}
 }
@@ -106,19 +107,19 @@ func TestBadRowsSignNothingWrong(t *testing.T) {
 		},
 	} {
 		a := Must(s.PlanTable(spoil(s.Ask(Castings).Set(1, country, "Botswana"))))
-		if err := s.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != dealer.AnswerHasErrors || !strings.Contains(err.Error(), want) {
+		if err := s.Supplier.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != supplier.AnswerHasErrors || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}
 		// Even if errors are skipped, R-1 must not take the answer of its invoice.
-		if slices.ContainsFunc(a.Changes, func(st *dealer.Statement) bool { return st.Stock == "R-1" }) {
+		if slices.ContainsFunc(a.Changes, func(st *supplier.Statement) bool { return st.Stock == "R-1" }) {
 			t.Errorf("%s: would record %v", want, a.ChangeGroups())
 		}
 	}
 	table := s.Ask(Castings).Set(1, country, "Botswana")
-	if _, err := m.Open(m.Dealer()).PlanTable(table); fault.CodeOf(err) != dealer.ForeignAnswer {
+	if _, err := m.Open(m.Dealer()).PlanTable(table); fault.CodeOf(err) != supplier.ForeignAnswer {
 		t.Errorf("another shop: %v", err)
 	}
-	if _, err := m.RestartEmpty(s).PlanTable(table); fault.CodeOf(err) != dealer.UnknownRequest {
+	if _, err := m.RestartEmpty(s).PlanTable(table); fault.CodeOf(err) != supplier.UnknownRequest {
 		t.Errorf("another computer: %v", err)
 	}
 	if gapsCount(s) != 4 {
@@ -141,9 +142,9 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ruby := s.Do(s.PlanGoods("material=gem species=ruby nature=natural stage=polished mass=1ct"))
-	Must(0, s.Fresh().SetBought([]ledger.ItemID{ruby.Item}, dealer.Bought{Supplier: "Example Gems"}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{ruby.Item}, supplier.Bought{Supplier: "Example Gems"}))
 	ring := s.SetInPiece(ruby, UnweighedGold)
-	if gaps := Must(s.Fresh().Gaps("")); len(gaps) != 2 || gaps[0].Gaps[0].Part != ruby.Item || gaps[1].Supplier != "" {
+	if gaps := Must(s.Fresh().Supplier.Gaps("")); len(gaps) != 2 || gaps[0].Gaps[0].Part != ruby.Item || gaps[1].Supplier != "" {
 		t.Fatalf("gaps %+v", gaps)
 	}
 	s.RecordAnswer(s.PlanTable(s.Ask("Example Gems").Set(2, "Country of mining", "Mozambique")))
@@ -168,14 +169,14 @@ func TestWhatIsWithheld(t *testing.T) {
 	s.BuyRings(Castings, "R", 1)
 	table := s.Ask(Castings).Set(1, "Source", "laboratory-grown").Set(3, "Source", "recycled").Set(3, "Refiner", Castings+" Ltd")
 	a := s.RecordAnswer(s.PlanTable(table))
-	if len(a.Withheld) != 2 || a.Withheld[0].Code != dealer.SaysGrown || a.Withheld[1].Code != dealer.SaysOwnName || a.Changes[0].Origin != "recycled" {
+	if len(a.Withheld) != 2 || a.Withheld[0].Code != supplier.SaysGrown || a.Withheld[1].Code != supplier.SaysOwnName || a.Changes[0].Origin != "recycled" {
 		t.Errorf("withheld %v, recorded %v", a.WithheldGroups(), a.ChangeGroups())
 	}
-	if a := Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru"))); len(a.Changes) > 0 || a.Withheld[1].Code != dealer.SaysContrary {
+	if a := Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru"))); len(a.Changes) > 0 || a.Withheld[1].Code != supplier.SaysContrary {
 		t.Errorf("another answer would record %v", a.ChangeGroups())
 	}
-	general := dealer.TypedAnswer{Supplier: Castings, Material: "diamonds", Reply: inquiry.Reply{Countries: "Canada"}, File: Letter}
-	if a := Must(s.PlanTypedAnswer(general)); len(a.Changes) > 0 {
+	general := supplier.TypedAnswer{Supplier: Castings, Material: "diamonds", Reply: inquiry.Reply{Countries: "Canada"}, File: Letter}
+	if a := Must(s.Supplier.PlanTypedAnswer(general)); len(a.Changes) > 0 {
 		t.Errorf("a general answer covers stones that were called laboratory-grown: %v", a.ChangeGroups())
 	}
 }
@@ -184,14 +185,14 @@ func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	earlier := s.BuyRings(Castings, "R", 2)
-	typed := dealer.TypedAnswer{Supplier: Castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: Letter, Standing: true}
-	s.RecordAnswer(s.PlanTypedAnswer(typed))
+	typed := supplier.TypedAnswer{Supplier: Castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: Letter, Standing: true}
+	s.RecordAnswer(s.Supplier.PlanTypedAnswer(typed))
 	later := s.BuyRings(Castings, "S", 2)
-	Must(0, s.SetBought(later[1:], dealer.Bought{Day: "2001-02-03"}))
-	if gapsCount(s) != 7 || Must(s.Proposals())[0].Proposed() != 1 {
-		t.Errorf("%d gaps, proposals %v", gapsCount(s), Must(s.Proposals()))
+	Must(0, s.Supplier.SetBought(later[1:], supplier.Bought{Day: "2001-02-03"}))
+	if gapsCount(s) != 7 || Must(s.Supplier.Proposals())[0].Proposed() != 1 {
+		t.Errorf("%d gaps, proposals %v", gapsCount(s), Must(s.Supplier.Proposals()))
 	}
-	if a := s.RecordAnswer(s.PlanStanding(Castings)); a.Recorded != 1 || a.Changes[0].Item != later[0] {
+	if a := s.RecordAnswer(s.Supplier.PlanStanding(Castings)); a.Recorded != 1 || a.Changes[0].Item != later[0] {
 		t.Errorf("recorded %v", a.ChangeGroups())
 	}
 }
@@ -200,7 +201,7 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	t.Parallel()
 	m, s := NewBuyer(t)
 	items := s.BuyRings(Castings, "R", 1)
-	Must(0, s.SetBought(items, dealer.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
+	Must(0, s.Supplier.SetBought(items, supplier.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
 	table := s.Ask(Castings).Set(1, "Country of mining", "Canada").Set(1, "Also for later deliveries", "yes")
 	secret := book.Shared(make([]byte, 32))
 	merge := func(from, to *Shop) {
@@ -234,6 +235,6 @@ func BenchmarkGaps(b *testing.B) {
 		s.BuyRings(fmt.Sprint("Example ", n), fmt.Sprint("R", n), 500)
 	}
 	for b.Loop() {
-		Must(s.Gaps(""))
+		Must(s.Supplier.Gaps(""))
 	}
 }

@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -36,7 +36,7 @@ func (s *Service) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	chosen, err := t.choose(materials, supplier, s.ItemName)
+	chosen, err := t.choose(materials, supplier, s.core.ItemName)
 	if err != nil {
 		return nil, err
 	}

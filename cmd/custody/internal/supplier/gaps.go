@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -48,15 +49,15 @@ func (s *Service) Gaps(supplier string) ([]*SupplierGaps, error) {
 
 // Questioned returns the stops and warnings of a supplier's goods, or for "" of all own goods, the most serious first.
 // An origin that is no gap may still be in question. It asks no node.
-func (s *Service) Questioned(supplier string) ([]ConcernGroup, error) {
+func (s *Service) Questioned(supplier string) ([]dealer.ConcernGroup, error) {
 	materials, _, err := s.materialsFrom(supplier)
-	return GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
+	return dealer.GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
 }
 
 // groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
 func (s *Service) groupGaps(materials []*Material, supplier string) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
-	emails, emailsErr := book.JSONNotes[supplierEmail](s.Book, book.SupplierEmail)
+	emails, emailsErr := book.JSONNotes[supplierEmail](s.core.Book, book.SupplierEmail)
 	standing, standingErr := s.standingAnswers()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr); err != nil {
 		return nil, err
@@ -174,18 +175,18 @@ type exchange struct {
 
 // exchanges returns them by book.SupplierID.
 func (s *Service) exchanges() (map[string]exchange, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.Book, book.SupplierRequest)
-	replies, err := s.Book.Notes(book.SupplierReplied)
+	requests, requestsErr := book.JSONNotes[storedRequest](s.core.Book, book.SupplierRequest)
+	replies, err := s.core.Book.Notes(book.SupplierReplied)
 	all := map[string]exchange{}
 	for _, r := range requests {
 		if id := book.SupplierID(r.Supplier); r.Asked.After(all[id].asked) {
-			all[id] = exchange{supplier: r.Supplier, asked: r.Asked.In(s.Now().Location())}
+			all[id] = exchange{supplier: r.Supplier, asked: r.Asked.In(s.core.Now().Location())}
 		}
 	}
 	for id, text := range replies {
 		e := all[id]
 		if ms, err := strconv.ParseInt(text, 10, 64); err == nil && ms >= e.asked.UnixMilli() {
-			e.answered = time.UnixMilli(ms).In(s.Now().Location())
+			e.answered = time.UnixMilli(ms).In(s.core.Now().Location())
 			all[id] = e
 		}
 	}

@@ -1,4 +1,4 @@
-package dealer_test
+package supplier_test
 
 import (
 	"fmt"
@@ -23,7 +23,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 				text += fmt.Sprintln(r.Label, r.Name, r.Price, r.State, r.Kind, r.Mass, r.Count, r.Supplier, r.Invoice, r.Bought)
 			}
 		}
-		for _, material := range Must(s.Materials()) {
+		for _, material := range Must(s.Supplier.Materials()) {
 			text += fmt.Sprintln(material.Stock, material.Quantity, material.Supplier, material.Invoice)
 		}
 		return text + fmt.Sprint(Must(s.Purchases(dealer.SalesQuery{})))

@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -45,7 +46,7 @@ func ReadReturned(f book.File) (*Returned, error) {
 
 // PlanReturned compares a returned request with the stock. Call Sync first.
 func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
-	requests, err := book.JSONNotes[storedRequest](s.Book, book.SupplierRequest)
+	requests, err := book.JSONNotes[storedRequest](s.core.Book, book.SupplierRequest)
 	if err != nil {
 		return nil, err
 	}
@@ -59,12 +60,12 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	}
 	reader := &answerReader{
 		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
-		materials: map[PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
+		materials: map[dealer.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
 	}
 	for _, m := range materials {
 		reader.materials[m.id()] = m
 		for _, split := range m.splits { // a row about the whole is checked against a part
-			whole := PartPlace{split.From, m.Line}
+			whole := dealer.PartPlace{split.From, m.Line}
 			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
 		}
 	}
@@ -80,7 +81,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	if err := reader.compare(s, materials); err != nil {
 		return nil, err
 	}
-	kept, err := s.Book.File(r.file.SHA256())
+	kept, err := s.core.Book.File(r.file.SHA256())
 	reader.old = kept.Name != "" && len(reader.Changes) == 0
 	if reader.old { // it must not renew a standing answer, or bring back one that was ended
 		reader.Standing = []StandingAnswer{}
@@ -117,7 +118,7 @@ type answerReader struct {
 	*Answer
 	shop      string
 	requests  map[string]storedRequest
-	materials map[PartPlace]*Material
+	materials map[dealer.PartPlace]*Material
 	replies   map[inquiry.Reference]*rowReply
 	order     []string      // the ids of the requests that have replies
 	spoiled   []inquiry.Row // with errors
@@ -196,7 +197,7 @@ func (asked storedRow) fits(row inquiry.Row) bool {
 
 // spread gives each material its own reply or else that of its invoice, and collects the standing answers.
 func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
-	stated := map[PartPlace]*Statement{}
+	stated := map[dealer.PartPlace]*Statement{}
 	for _, id := range r.order {
 		var invoice *rowReply
 		for i, asked := range r.requests[id].Rows {
@@ -204,7 +205,7 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 			if reply != nil && reply.standing {
 				r.addStanding(standing, asked.Material, reply)
 			}
-			if asked.About == (PartPlace{}) {
+			if asked.About == (dealer.PartPlace{}) {
 				invoice = reply
 				continue
 			}
@@ -228,16 +229,16 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 // followSplits repeats each statement for what was split off its goods since the request, unless that has its own.
 // A statement about goods that only live on in such parts is replaced.
 func (r *answerReader) followSplits(materials []*Material) {
-	stated := map[PartPlace]*Statement{}
+	stated := map[dealer.PartPlace]*Statement{}
 	for _, st := range r.statements {
 		stated[st.id] = st
 	}
-	inStock, followed := map[PartPlace]bool{}, map[PartPlace]bool{}
+	inStock, followed := map[dealer.PartPlace]bool{}, map[dealer.PartPlace]bool{}
 	for _, m := range materials {
 		inStock[m.id()] = true
 		answered := stated[m.id()] != nil
 		for _, split := range m.splits {
-			whole := stated[PartPlace{split.From, m.Line}]
+			whole := stated[dealer.PartPlace{split.From, m.Line}]
 			if whole == nil || split.Entry < whole.size {
 				continue
 			}

@@ -1,4 +1,4 @@
-package dealer
+package supplier
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -34,7 +35,7 @@ const (
 	SaysOwnName  fault.Code = "says-own-name" // as producer or refiner, which are public
 )
 
-var errStockChanged = fault.New(StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
+var errStockChanged = fault.New(dealer.StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
 
 // Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
 type Answer struct {
@@ -59,7 +60,7 @@ type Answer struct {
 	statements []*Statement
 	files      []book.File
 	old        bool // the book has it already, so it is no reply to the last request
-	said       map[PartPlace]string
+	said       map[dealer.PartPlace]string
 }
 
 // Statement is what an answer says of one material.
@@ -69,7 +70,7 @@ type Statement struct {
 	// Raises has the warning that the goods get if an earlier document says otherwise.
 	Raises []telling.Concern `json:"raises,omitempty"`
 
-	id     PartPlace
+	id     dealer.PartPlace
 	name   string // of the material, when it was asked about
 	stock  string // the item's label then
 	size   uint64 // of the ledger then
@@ -102,8 +103,8 @@ func (a *Answer) compare(s *Service, materials []*Material) error {
 	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
 	a.GoneItems = []string{}
 	gone := map[ledger.ItemID]bool{}
-	a.said = map[PartPlace]string{}
-	byID := make(map[PartPlace]*Material, len(materials))
+	a.said = map[dealer.PartPlace]string{}
+	byID := make(map[dealer.PartPlace]*Material, len(materials))
 	for _, m := range materials {
 		byID[m.id()] = m
 		if m.gap && equalNames(m.Supplier, a.Supplier) {
@@ -155,7 +156,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 		if m.Said != book.SaidGrown { // which weighs more
 			a.said[st.id] = book.SaidContrary
 		}
-		withhold(SaysContrary, DescribeEffect(effect))
+		withhold(SaysContrary, dealer.DescribeEffect(effect))
 		return
 	case st.origin.IsZero() && m.gap:
 		a.Unknown++
@@ -169,7 +170,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 			a.Open--
 		}
 	case len(effect.Omits) > 0:
-		withhold(SaysTooFew, DescribeEffect(effect))
+		withhold(SaysTooFew, dealer.DescribeEffect(effect))
 		return
 	default:
 		a.Unchanged++
@@ -251,22 +252,22 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 		return err
 	}
 	if len(a.Changes) > 0 {
-		if err := s.NeedRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
+		if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
 			return err
 		}
-		if err := s.CheckKey(ledger.ScopeAttest); err != nil {
+		if err := s.core.CheckKey(ledger.ScopeAttest); err != nil {
 			return err
 		}
 	}
-	if s.DryRun {
+	if s.core.DryRun {
 		return nil
 	}
 	if len(a.Changes) > 0 {
-		if _, err := s.Signer(); err != nil { // before the lock: it may wait for a person
+		if _, err := s.core.Signer(); err != nil { // before the lock: it may wait for a person
 			return err
 		}
 	}
-	unlock, err := s.Book.LockImports(ctx, func() {})
+	unlock, err := s.core.Book.LockImports(ctx, func() {})
 	if err != nil {
 		return err
 	}
@@ -275,31 +276,31 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 	if err != nil {
 		return err
 	}
-	if err := s.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
+	if err := s.core.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
 		return err
 	}
 	step := meter.Begin(ctx, "Recording origins", len(plans))
 	defer step.End()
 	for batch := range slices.Chunk(plans, answerBatch) {
-		if _, err := s.Execute(ctx, Operation{Plan: Planned(batch...)}); err != nil {
+		if _, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(batch...)}); err != nil {
 			return err
 		}
 		a.Recorded += len(batch)
 		step.Add(len(batch))
 	}
-	err = s.Book.Update(func(tx *book.Tx) error { return s.keepReply(tx, a) })
-	return errors.Join(err, s.Sync(ctx))
+	err = s.core.Book.Update(func(tx *book.Tx) error { return s.keepReply(tx, a) })
+	return errors.Join(err, s.core.Sync(ctx))
 }
 
-func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*Plan, err error) {
-	if err := s.Sync(ctx); err != nil {
+func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*dealer.Plan, err error) {
+	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
 	materials, err := s.materials()
 	if err != nil {
 		return nil, err
 	}
-	shown := map[PartPlace]*Statement{}
+	shown := map[dealer.PartPlace]*Statement{}
 	for _, st := range a.Changes {
 		shown[st.id] = st
 	}
@@ -310,8 +311,8 @@ func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*Plan, e
 		if shown[st.id] == nil || len(st.Raises) > len(shown[st.id].Raises) {
 			return nil, errStockChanged
 		}
-		p := NewPlan(st.body())
-		p.Line = &Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
+		p := dealer.NewPlan(st.body())
+		p.Line = &dealer.Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
 		p.Item = st.Item
 		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
 		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {
@@ -344,7 +345,7 @@ func (s *Service) keepReply(tx *book.Tx, a *Answer) error {
 	if a.old {
 		return nil
 	}
-	tx.SetNote(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.Now().UnixMilli(), 10))
+	tx.SetNote(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
 	for _, standing := range a.Standing {
 		if err := book.SetJSONNote(tx, book.StandingAnswer, standingKey(a.Supplier, standing.Material), standing); err != nil {
 			return err
