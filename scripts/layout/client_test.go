@@ -26,6 +26,7 @@ var clientLayers = [][]string{
 	{"business"},
 	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"supplier"},
+	{"documents"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -5,6 +5,7 @@ package business
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
@@ -20,6 +21,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Documents *documents.Service
 	Supplier  *supplier.Service
 	Papers    *papers.Service
 	Oversight *oversight.Service
@@ -40,6 +42,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
 	s.Papers = papers.New(core, s.Supplier)
 	s.Oversight = oversight.New(core)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -82,6 +83,6 @@ func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID
 }
 
 // OriginDocument returns a made-up document about origin.
-func OriginDocument(kind custodyv1.DocumentKind, issuer, countries string) dealer.Document {
-	return dealer.Document{Kind: kind, SHA256: make([]byte, 32), Claims: []string{"origin"}, Issuer: issuer, Number: "no. 7/a", Countries: countries}
+func OriginDocument(kind custodyv1.DocumentKind, issuer, countries string) documents.Document {
+	return documents.Document{Kind: kind, SHA256: make([]byte, 32), Claims: []string{"origin"}, Issuer: issuer, Number: "no. 7/a", Countries: countries}
 }

@@ -7,6 +7,7 @@ import (
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,7 +33,7 @@ func TestTypedSlips(t *testing.T) {
 	item := s.Do(plan("1.15", "612345679"), nil)
 	s.Do(s.PlanBorder(t.Context(), item, dealer.Crossing{From: "BE", To: "US", HSCode: "7102.39.0050"}))
 	weight := Must(stocklist.Portion("1.25ct"))
-	p := Must(s.PlanDocument(t.Context(), item, dealer.Document{
+	p := Must(s.Documents.PlanDocument(t.Context(), item, documents.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, SHA256: make([]byte, 32),
 		Claims: []string{"origin:documented"}, Quantity: weight, Drawn: weight,
 	}))

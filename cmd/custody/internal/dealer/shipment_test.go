@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -29,7 +30,7 @@ import (
 
 func fileDocument(s *Shop, item ledger.ItemID, kind custodyv1.DocumentKind, claim string, f book.File) {
 	sum := sha256.Sum256(f.Data)
-	s.Do(s.PlanDocument(context.Background(), dealer.Target{Item: item}, dealer.Document{
+	s.Do(s.Documents.PlanDocument(context.Background(), dealer.Target{Item: item}, documents.Document{
 		Kind: kind, SHA256: sum[:], File: &f, Claims: []string{claim}, Issuer: "Example Issuer", Number: "1",
 	}))
 }

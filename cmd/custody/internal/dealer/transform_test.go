@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -60,11 +61,11 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	invoice := dealer.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
+	invoice := documents.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*dealer.Plan{
-		dealer.SupplierPublished: Must(s.PlanDocument(ctx, stone, invoice)),
-		dealer.OthersMustSign:    Must(s.PlanStakes(ctx, stone, []dealer.Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
+		documents.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
+		dealer.OthersMustSign:       Must(s.PlanStakes(ctx, stone, []dealer.Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
 	} {
 		if _, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
@@ -75,20 +76,20 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	first, second := m.Open(m.Association(0)), m.Open(m.Association(1))
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
-	s.Do(s.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
+	s.Do(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
 	accreditation := oversight.Accreditation{Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party}
 	first.Jointly(Must(first.Oversight.PlanAccreditation(ctx, accreditation)), lab, second)
 
-	denial := dealer.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}
-	if _, err := lab.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != dealer.NoSuchFiling {
+	denial := documents.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}
+	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != documents.NoSuchFiling {
 		t.Errorf("a copy that the laboratory cannot read: %v", err)
 	}
 	s.Do(s.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
-	p := Must(lab.PlanReview(ctx, ruby, denial))
-	WantWarnings(t, p, dealer.PublicWord, dealer.OtherIssuer)
+	p := Must(lab.Documents.PlanReview(ctx, ruby, denial))
+	WantWarnings(t, p, dealer.PublicWord, documents.OtherIssuer)
 	lab.Do(p, nil)
 	second.Do(second.Oversight.PlanAccreditationEnd(ctx, oversight.AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
-	if _, err := lab.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
+	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
 		t.Errorf("after the revocation: %v", err)
 	}
 
@@ -117,8 +118,8 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	check(s.PlanDetails(ctx, ruby, dealer.Details{Complete: true}))
 	check(s.PlanDowngrade(ctx, ruby, dealer.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
 	check(s.PlanRepair(ctx, ruby, dealer.Repair{}))
-	check(s.PlanReview(ctx, ruby, dealer.Review{}))
-	check(s.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
-	check(s.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
+	check(s.Documents.PlanReview(ctx, ruby, documents.Review{}))
+	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
+	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
 	check(s.Oversight.PlanRecall(ctx, oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT}))
 }

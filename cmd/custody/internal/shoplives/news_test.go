@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -28,11 +29,11 @@ var badNews = []action{
 
 func (c *computer) forgeReport(t dealer.Target) {
 	sum := sha256.Sum256(contentOf(fmt.Sprint("report ", c.next())))
-	filed := c.commit(c.PlanDocument(c.ctx, t, dealer.Document{
+	filed := c.commit(c.Documents.PlanDocument(c.ctx, t, documents.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:],
 		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
 	}))
-	c.commit(c.PlanDocumentWithdrawal(c.ctx, t, dealer.DocumentWithdrawal{
+	c.commit(c.Documents.PlanDocumentWithdrawal(c.ctx, t, documents.DocumentWithdrawal{
 		Attestation: filed.Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
 	}))
 }

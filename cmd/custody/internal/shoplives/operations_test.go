@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -287,7 +288,7 @@ func (c *computer) fileDocument() {
 	file := book.File{Name: name, Data: contentOf(name)}
 	sum := sha256.Sum256(file.Data)
 	c.files[name] = attempted
-	c.commit(c.PlanDocument(c.ctx, dealer.Target{Item: item}, dealer.Document{
+	c.commit(c.Documents.PlanDocument(c.ctx, dealer.Target{Item: item}, documents.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:], File: &file,
 		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
 	}))

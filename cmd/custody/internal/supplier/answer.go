@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
@@ -156,7 +157,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 		if m.Said != book.SaidGrown { // which weighs more
 			a.said[st.id] = book.SaidContrary
 		}
-		withhold(SaysContrary, dealer.DescribeEffect(effect))
+		withhold(SaysContrary, documents.DescribeEffect(effect))
 		return
 	case st.origin.IsZero() && m.gap:
 		a.Unknown++
@@ -170,7 +171,7 @@ func (a *Answer) weigh(st Statement, m *Material) {
 			a.Open--
 		}
 	case len(effect.Omits) > 0:
-		withhold(SaysTooFew, dealer.DescribeEffect(effect))
+		withhold(SaysTooFew, documents.DescribeEffect(effect))
 		return
 	default:
 		a.Unchanged++

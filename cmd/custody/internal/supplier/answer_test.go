@@ -11,7 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
@@ -156,8 +156,8 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 		_, ok := e.Event.Body.(*custodyv1.Attest)
 		return ok
 	})].Event
-	withdrawal := dealer.DocumentWithdrawal{Attestation: filed.ID, Reason: custodyv1.AttestWithdrawReason(1)}
-	s.Do(s.PlanDocumentWithdrawal(t.Context(), ring, withdrawal))
+	withdrawal := documents.DocumentWithdrawal{Attestation: filed.ID, Reason: custodyv1.AttestWithdrawReason(1)}
+	s.Do(s.Documents.PlanDocumentWithdrawal(t.Context(), ring, withdrawal))
 	if gapsCount(s) != 2 {
 		t.Errorf("%d gaps after the withdrawal, want 2", gapsCount(s))
 	}

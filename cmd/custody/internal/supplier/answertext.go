@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -73,7 +73,7 @@ func (a *Answer) WarningGroups() []AnswerGroup {
 	var groups answerGroups
 	for _, st := range a.Changes {
 		for _, c := range st.Raises {
-			groups.add(st.Material, dealer.ContraryFinding, telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
+			groups.add(st.Material, documents.ContraryFinding, telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
 		}
 	}
 	return groups.list

@@ -35,7 +35,7 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	}
 	ruby := s.Do(s.PlanGoods("material=gem species=ruby nature=natural stage=polished mass=1ct"))
 	want(declaration.NotKnown, 1)
-	s.Do(s.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
+	s.Do(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
 	want(declaration.Stated, 0)
 
 	s.Do(s.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
@@ -45,6 +45,6 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	}
 	own := OriginDocument(report, "", "MZ")
 	own.Own, own.SHA256 = true, append([]byte{1}, own.SHA256[1:]...)
-	lab.Do(lab.PlanDocument(ctx, ruby, own))
+	lab.Do(lab.Documents.PlanDocument(ctx, ruby, own))
 	want(declaration.Confirmed, 0)
 }

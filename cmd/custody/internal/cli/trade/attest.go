@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -27,7 +28,7 @@ import (
 
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
-	var request dealer.Document
+	var request documents.Document
 	action := cli.Action{Recorded: func(r *dealer.Result, w *cli.Written) {
 		w.Done = words.Join(" ", w.Done, r.Claims+".", strings.Join(r.Notes, " "))
 		warnIfStolen(a, r.Item)
@@ -65,7 +66,7 @@ that this kind of document allows.`,
 			if request.Line != 0 {
 				subject = fmt.Sprint("line ", request.Line, " of ", subject)
 			}
-			planner := func(s *business.Service) cli.Planner[dealer.Document] { return s.PlanDocument }
+			planner := func(s *business.Service) cli.Planner[documents.Document] { return s.Documents.PlanDocument }
 			return cli.Perform(a, &action, item, planner, request,
 				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
 		},
@@ -132,7 +133,7 @@ func itemOrBundle(a *cli.App, arg string) (string, error) {
 
 func warnIfStolen(a *cli.App, item ledger.ItemID) {
 	if s, err := a.Shop(); err == nil {
-		if warning := s.TheftWarning(a.Context(), item); warning != "" {
+		if warning := s.Documents.TheftWarning(a.Context(), item); warning != "" {
 			a.Warn(errors.New(warning))
 		}
 	}

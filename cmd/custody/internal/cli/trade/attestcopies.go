@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -33,9 +34,9 @@ You see each document as it was filed, and nothing of who filed it or has the go
 Fill in the column verdict of the --csv file, and give it to 'custody attest answer'.`,
 		Args: cobra.NoArgs,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) error {
-			copies, err := s.Copies(cmd.Context())
+			copies, err := s.Documents.Copies(cmd.Context())
 			if !all {
-				copies = slices.DeleteFunc(copies, func(c dealer.FiledCopy) bool { return c.Answer != "" })
+				copies = slices.DeleteFunc(copies, func(c documents.FiledCopy) bool { return c.Answer != "" })
 			}
 			if err == nil && table != "" {
 				err = keyfile.StreamNew(table, 0o644, copyList{copies}.writeTable)
@@ -49,7 +50,7 @@ Fill in the column verdict of the --csv file, and give it to 'custody attest ans
 }
 
 type copyList struct {
-	Copies []dealer.FiledCopy `json:"copies"`
+	Copies []documents.FiledCopy `json:"copies"`
 }
 
 func (l copyList) Text(w io.Writer) {
@@ -61,7 +62,7 @@ func (l copyList) Text(w io.Writer) {
 	}
 }
 
-func copyText(c dealer.FiledCopy) string {
+func copyText(c documents.FiledCopy) string {
 	return words.OneLine(words.Join(" ", c.Kind, c.Number) + words.After(", states ", c.States) + words.After(": ", c.Answer+c.Why))
 }
 
@@ -97,12 +98,12 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			if err != nil {
 				return err
 			}
-			copies, err := s.Copies(cmd.Context())
+			copies, err := s.Documents.Copies(cmd.Context())
 			if err != nil {
 				return err
 			}
 			r := answeredCopies{DryRun: a.DryRun}
-			if r.Answered, r.Waiting = dealer.Judge(copies, records); a.DryRun || len(r.Answered) == 0 {
+			if r.Answered, r.Waiting = documents.Judge(copies, records); a.DryRun || len(r.Answered) == 0 {
 				return a.Print(r)
 			}
 			if !action.Yes {
@@ -111,8 +112,10 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 				}
 			}
 			action.Print = func(*dealer.Result) error { return nil }
-			for _, round := range dealer.AnswerRounds(r.Answered) {
-				plan := func(s *business.Service) ([]*dealer.Plan, error) { return s.PlanAnswers(cmd.Context(), round) }
+			for _, round := range documents.AnswerRounds(r.Answered) {
+				plan := func(s *business.Service) ([]*dealer.Plan, error) {
+					return s.Documents.PlanAnswers(cmd.Context(), round)
+				}
 				if err := action.Commit(cmd.Context(), a, plan); err != nil {
 					return fmt.Errorf("not all answers are recorded; run this again for the rest: %w", err)
 				}
@@ -126,13 +129,13 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 	return cli.Everyday(cmd)
 }
 
-func readRecords(tables []string, folder string) (records []dealer.IssuerRecord, err error) {
+func readRecords(tables []string, folder string) (records []documents.IssuerRecord, err error) {
 	for _, path := range tables {
 		content, err := keyfile.ReadLimited(path, recordsBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if records, err = dealer.ReadIssuerRecords(content); err != nil {
+		if records, err = documents.ReadIssuerRecords(content); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
@@ -150,17 +153,17 @@ func readRecords(tables []string, folder string) (records []dealer.IssuerRecord,
 			if err != nil {
 				return nil, err
 			}
-			number := dealer.DocumentNumber(strings.TrimSuffix(name, filepath.Ext(name)))
+			number := documents.DocumentNumber(strings.TrimSuffix(name, filepath.Ext(name)))
 			files[number] = append(files[number], hash)
 		}
 	}
-	return dealer.WithFiles(records, files, len(tables) > 0), nil
+	return documents.WithFiles(records, files, len(tables) > 0), nil
 }
 
 type answeredCopies struct {
-	Answered []dealer.FiledCopy `json:"answered,omitempty"`
-	Waiting  []dealer.FiledCopy `json:"waiting,omitempty"`
-	DryRun   bool               `json:"dry_run,omitempty"`
+	Answered []documents.FiledCopy `json:"answered,omitempty"`
+	Waiting  []documents.FiledCopy `json:"waiting,omitempty"`
+	DryRun   bool                  `json:"dry_run,omitempty"`
 }
 
 func (r answeredCopies) lines() string {

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -16,7 +17,7 @@ import (
 )
 
 func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutcome) *cobra.Command {
-	request := dealer.Review{Outcome: outcome}
+	request := documents.Review{Outcome: outcome}
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   verb + " ITEM|BUNDLE [--number 1000105]",
@@ -34,9 +35,9 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 			if err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, func(s *business.Service) cli.ItemlessPlanner[dealer.Review] {
-				return func(ctx context.Context, r dealer.Review) (*dealer.Plan, error) {
-					return s.PlanReview(ctx, target, r)
+			return cli.PerformPlan(a, &action, func(s *business.Service) cli.ItemlessPlanner[documents.Review] {
+				return func(ctx context.Context, r documents.Review) (*dealer.Plan, error) {
+					return s.Documents.PlanReview(ctx, target, r)
 				}
 			}, request)
 		},

@@ -5,13 +5,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func attestWithdrawCommand(a *cli.App) *cobra.Command {
-	request := dealer.DocumentWithdrawal{Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE}
+	request := documents.DocumentWithdrawal{Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE}
 	var action cli.Action
 	var attestor string
 	cmd := &cobra.Command{
@@ -25,7 +25,9 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.Planner[dealer.DocumentWithdrawal] { return s.PlanDocumentWithdrawal }
+			planner := func(s *business.Service) cli.Planner[documents.DocumentWithdrawal] {
+				return s.Documents.PlanDocumentWithdrawal
+			}
 			return cli.Perform(a, &action, args[0], planner, request,
 				"An attestation of item %s is taken back; whatever relied on it shows that.")
 		},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -26,7 +27,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return nil, fault.New(fault.Invalid, "file", "this file is empty")
 	}
 	sum := sha256.Sum256(t.Upload)
-	plan, err := t.Dealer.PlanDocument(t.Ctx, item, dealer.Document{
+	plan, err := t.Dealer.Documents.PlanDocument(t.Ctx, item, documents.Document{
 		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
 		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],
@@ -46,7 +47,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.Dealer.PlanBorder(t.Ctx, item, dealer.Crossing{
-		From: t.Values["from"], To: t.Values["to"], HSCode: dealer.DocumentNumber(t.Values["hs"]),
+		From: t.Values["from"], To: t.Values["to"], HSCode: documents.DocumentNumber(t.Values["hs"]),
 		Certificate: site.Parsed(t, "certificate", t.kimberleyFiling),
 	})
 }
@@ -59,7 +60,7 @@ func (t *task) kimberleyFiling(number string) ([]byte, error) {
 	}
 	for _, a := range slices.Backward(g.Subjects[0].Papers()) {
 		isKimberley := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
-		if isKimberley && a.Withdrawn == nil && a.Attest.Number == dealer.DocumentNumber(number) {
+		if isKimberley && a.Withdrawn == nil && a.Attest.Number == documents.DocumentNumber(number) {
 			return a.ID[:], nil
 		}
 	}

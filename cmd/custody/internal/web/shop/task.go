@@ -68,7 +68,7 @@ func (t *task) commit() error {
 		t.item = result.Item
 	}
 	if t.Line == nil || t.Name == "document" { // the item may have a new number
-		if warning := t.Dealer.TheftWarning(t.Ctx, result.Item); warning != "" {
+		if warning := t.Dealer.Documents.TheftWarning(t.Ctx, result.Item); warning != "" {
 			t.Notices = append(t.Notices, site.Sentence(warning))
 		}
 	}

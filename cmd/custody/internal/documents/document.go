@@ -1,4 +1,4 @@
-package dealer
+package documents
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -59,7 +60,7 @@ type Document struct {
 }
 
 // PlanDocument plans the attestation of a document.
-func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan, error) {
+func (s *Service) PlanDocument(ctx context.Context, t dealer.Target, d Document) (*dealer.Plan, error) {
 	claims, err := d.ParseClaims()
 	if err != nil {
 		return nil, err
@@ -75,7 +76,7 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 			return nil, fault.New(fault.Invalid, name[0], "%q is no name: if the document names no %s, leave that out", name[1], name[0])
 		}
 	}
-	p, err := s.StartPlanAbout(ctx, t)
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -89,10 +90,10 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 	if d.File != nil && p.Fetched() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
 		p.Change().File = new(book.BaseNamed(*d.File))
 	}
-	if err := s.FitRules(ctx, body); err != nil {
+	if err := s.core.FitRules(ctx, body); err != nil {
 		return nil, err
 	}
-	if err := s.NeedRulesOf(ctx, body, d.novelty()); err != nil {
+	if err := s.core.NeedRulesOf(ctx, body, d.novelty()); err != nil {
 		return nil, err
 	}
 	if err := s.hideSupplier(ctx, p, d, body); err != nil {
@@ -109,19 +110,19 @@ func (s *Service) PlanDocument(ctx context.Context, t Target, d Document) (*Plan
 }
 
 // noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
-func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.DocumentKind) {
+func (s *Service) noteIfStranger(ctx context.Context, p *dealer.Plan, kind custodyv1.DocumentKind) {
 	view := p.Line.View
 	if len(view.GetWithin()) > 0 {
-		piece, err := s.FetchWhole(ctx, p.Item, view)
+		piece, err := s.core.FetchWhole(ctx, p.Item, view)
 		if err != nil {
 			return
 		}
 		view = piece.View
 	}
-	if s.Owns(view) || s.IsMe(view.GetCustody().GetParty()) {
+	if s.core.Owns(view) || s.core.IsMe(view.GetCustody().GetParty()) {
 		return
 	}
-	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
 	if err != nil {
 		return
 	}
@@ -133,26 +134,26 @@ func (s *Service) noteIfStranger(ctx context.Context, p *Plan, kind custodyv1.Do
 // FiledBefore is the code of the warning that the business has filed the same document on the same goods.
 const FiledBefore fault.Code = "filed-before"
 
-func (s *Service) warnIfFiled(ctx context.Context, p *Plan, body *custodyv1.Attest) {
+func (s *Service) warnIfFiled(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) {
 	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
 	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
-		if same && f.By == s.Book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
-			p.Warn(Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
+		if same && f.By == s.core.Book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
+			p.Warn(dealer.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
 				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
 			return
 		}
 	}
 }
 
-func withdrew(f *Fetched, attestation ledger.EventID) bool {
+func withdrew(f *dealer.Fetched, attestation ledger.EventID) bool {
 	return slices.ContainsFunc(f.History, func(entry client.Entry) bool {
 		body, _ := entry.Event.Body.(*custodyv1.AttestWithdraw)
 		return slices.Equal(body.GetAttestation(), attestation[:])
 	})
 }
 
-func (d Document) body(p *Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
+func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
 	item := p.Item
 	body := &custodyv1.Attest{
 		Item: item[:], BillLine: d.Line, Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
@@ -195,8 +196,8 @@ func DocumentNumber(text string) string {
 	return cmp.Or(number, text) // punctuation alone is refused, not dropped
 }
 
-func describeDocument(p *Plan, d Document, body *custodyv1.Attest) {
-	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + OnLine(d.Line)
+func describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
+	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + dealer.OnLine(d.Line)
 	p.Claims = format.ClaimsText(body.Claims)
 	p.Say("File the "+kind, "Filed the "+kind, "for", p.Claims)
 	if body.Number != "" && body.Number != d.Number {
@@ -214,21 +215,21 @@ func describeDocument(p *Plan, d Document, body *custodyv1.Attest) {
 		default:
 			remedy += " until the associations have voted for rules version 3"
 		}
-		p.Warn(Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
+		p.Warn(dealer.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
 			"This publishes %q on the ledger, for good. Every association, every later owner and whoever downloads "+
 				"the record behind a QR code can read it. To keep a supplier private, %s.", published, remedy)})
 	}
 }
 
 // fileOnPiece moves a document about a set item to the outermost piece around it, whose later owners then see it.
-func (s *Service) fileOnPiece(ctx context.Context, p *Plan, body *custodyv1.Attest) error {
+func (s *Service) fileOnPiece(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) error {
 	if len(p.Line.View.GetWithin()) == 0 {
 		return nil
 	}
-	if possible, err := s.OnVersion3(ctx); !possible {
+	if possible, err := s.core.OnVersion3(ctx); !possible {
 		return err
 	}
-	piece, err := s.FetchWhole(ctx, p.Item, p.Line.View)
+	piece, err := s.core.FetchWhole(ctx, p.Item, p.Line.View)
 	if err != nil || piece.ID == p.Item {
 		return err
 	}
@@ -236,12 +237,12 @@ func (s *Service) fileOnPiece(ctx context.Context, p *Plan, body *custodyv1.Atte
 		body.Part = body.Item
 	}
 	body.Item = piece.ID[:]
-	p.Note("It is filed on " + s.ItemName(piece.ID) + ", in which this is set.")
+	p.Note("It is filed on " + s.core.ItemName(piece.ID) + ", in which this is set.")
 	return nil
 }
 
 // checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
-func checkDrawn(p *Plan, d Document, subject documentSubject) {
+func checkDrawn(p *dealer.Plan, d Document, subject documentSubject) {
 	drawn := d.Drawn.GetMicrograms()
 	weight := func(micrograms uint64) string { return telling.Weight(micrograms, subject.material) }
 	switch own := subject.micrograms; {
@@ -288,7 +289,7 @@ func (s *Service) TheftWarning(ctx context.Context, item ledger.ItemID) string {
 	ctx, cancel := context.WithTimeout(ctx, theftCheckTimeout)
 	defer cancel()
 	for range wire.NestingMax + 1 { // the document may be filed on a piece around it
-		response, _ := s.Client.GetItem(ctx, item, client.Linearizable)
+		response, _ := s.core.Client.GetItem(ctx, item, client.Linearizable)
 		view := response.GetItem()
 		if len(view.GetStolenNumbers()) > 0 {
 			return "goods with the same number are reported stolen; call your association before you sell yours"
@@ -309,8 +310,8 @@ type DocumentWithdrawal struct {
 }
 
 // PlanDocumentWithdrawal plans the withdrawal of an attestation.
-func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t Target, w DocumentWithdrawal) (*Plan, error) {
-	p, err := s.StartPlanAbout(ctx, t)
+func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w DocumentWithdrawal) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
 	}

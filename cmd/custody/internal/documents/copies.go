@@ -1,4 +1,4 @@
-package dealer
+package documents
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -45,7 +46,7 @@ func (s *Service) Copies(ctx context.Context) ([]FiledCopy, error) {
 	if _, err := s.ownAccreditation(ctx); err != nil {
 		return nil, err
 	}
-	copies, err := s.Client.Copies(ctx)
+	copies, err := s.core.Client.Copies(ctx)
 	if errors.Is(err, &client.Refused{Reason: client.ReasonMethodClosed}) {
 		return nil, fault.New(NoSuchFiling, "", "your association's node cannot list copies yet; answer each from its owner's proof file: %w", err)
 	}
@@ -163,9 +164,9 @@ func AnswerRounds(answered []FiledCopy) (rounds [][]FiledCopy) {
 }
 
 // PlanAnswers plans one review for each copy of a round.
-func (s *Service) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*Plan, err error) {
+func (s *Service) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*dealer.Plan, err error) {
 	for _, c := range answered {
-		p, err := s.StartPlanAbout(ctx, Target{Item: wire.ItemID(c.Document.Item)})
+		p, err := s.core.StartPlanAbout(ctx, dealer.Target{Item: wire.ItemID(c.Document.Item)})
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package dealer
+package documents
 
 import (
 	"bytes"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -46,7 +47,7 @@ type filing struct {
 }
 
 // PlanReview plans confirming or denying a filed copy. It never plans one that it could not read.
-func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, error) {
+func (s *Service) PlanReview(ctx context.Context, t dealer.Target, r Review) (*dealer.Plan, error) {
 	accreditation, err := s.ownAccreditation(ctx)
 	if err != nil {
 		return nil, err
@@ -55,11 +56,11 @@ func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, er
 	if err != nil {
 		return nil, err
 	}
-	f, err := r.choose(all, s.Book.Party, accreditation.Kinds)
+	f, err := r.choose(all, s.core.Book.Party, accreditation.Kinds)
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlanAbout(ctx, Target{Item: wire.ItemID(f.Item)})
+	p, err := s.core.StartPlanAbout(ctx, dealer.Target{Item: wire.ItemID(f.Item)})
 	if err != nil {
 		return nil, err
 	}
@@ -69,22 +70,22 @@ func (s *Service) PlanReview(ctx context.Context, t Target, r Review) (*Plan, er
 }
 
 func (s *Service) ownAccreditation(ctx context.Context) (*custodyv1.AccreditationView, error) {
-	if err := s.NeedRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
 		return nil, err
 	}
-	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
 	if err != nil {
 		return nil, err
 	}
 	accreditation := own.Party.GetAccreditation()
 	if accreditation == nil || accreditation.RevokedIndex != 0 {
 		const what = "Only an accredited issuer confirms or denies a document, and this business is not accredited."
-		return nil, NewRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
+		return nil, dealer.NewRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
 	}
 	return accreditation, nil
 }
 
-func (r Review) describe(p *Plan, f filing, name string) {
+func (r Review) describe(p *dealer.Plan, f filing, name string) {
 	verb, past := "Confirm", "Confirmed"
 	if r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED {
 		verb, past = "Deny", "Denied"
@@ -94,19 +95,19 @@ func (r Review) describe(p *Plan, f filing, name string) {
 	p.Question = p.Title + "?"
 	p.Text = past + " " + document + "."
 	details := words.After("; treatments: ", telling.TreatmentWords(f.Treatments.GetCodes())) + words.After("; producer: ", f.Producer)
-	p.Warn(Warning{Code: PublicWord, Routine: true, Message: fmt.Sprintf(
+	p.Warn(dealer.Warning{Code: dealer.PublicWord, Routine: true, Message: fmt.Sprintf(
 		"You answer as %s, for good. Its filer %s%s. The file has SHA-256 %x.", name, format.EventText(f.Attest), details, f.DocumentSha256)})
 	switch {
 	case f.Own:
-		p.Warn(Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
+		p.Warn(dealer.Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
 	case f.Issuer == "":
-		p.Warn(Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
+		p.Warn(dealer.Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
 	case !provenance.NamesIssuer(f.Issuer, name):
-		p.Warn(Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
+		p.Warn(dealer.Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
 			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})
 	}
 	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) && r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
-		p.Warn(Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
+		p.Warn(dealer.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
 	}
 }
 
@@ -131,9 +132,9 @@ func (r Review) choose(all []filing, me ledger.PartyID, kinds []custodyv1.Docume
 
 // filingsFor returns the documents in a bundle or, without one, those about an item. A bundle need not be
 // verified: an event's id is its hash, and the ledger refuses the review of an id that it does not have.
-func (s *Service) filingsFor(ctx context.Context, t Target, file []byte) (all []filing, err error) {
+func (s *Service) filingsFor(ctx context.Context, t dealer.Target, file []byte) (all []filing, err error) {
 	if file == nil {
-		p, err := s.StartPlanAbout(ctx, t)
+		p, err := s.core.StartPlanAbout(ctx, t)
 		if err != nil {
 			return nil, err
 		}
@@ -154,7 +155,7 @@ func (s *Service) filingsFor(ctx context.Context, t Target, file []byte) (all []
 }
 
 // filingsAbout returns the documents that the node shows on an item, which may be nil, and those about it on its pieces.
-func (s *Service) filingsAbout(ctx context.Context, item *Fetched) (all []filing) {
+func (s *Service) filingsAbout(ctx context.Context, item *dealer.Fetched) (all []filing) {
 	for f, depth := item, 0; f != nil && depth <= wire.NestingMax; depth++ {
 		for _, entry := range f.History {
 			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || wire.ItemID(body.Part) == item.ID) {
@@ -164,7 +165,7 @@ func (s *Service) filingsAbout(ctx context.Context, item *Fetched) (all []filing
 		if len(f.View.Within) == 0 {
 			break
 		}
-		f, _ = s.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
+		f, _ = s.core.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
 	}
 	return all
 }

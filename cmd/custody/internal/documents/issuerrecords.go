@@ -1,4 +1,4 @@
-package dealer
+package documents
 
 import (
 	"crypto/sha256"

@@ -1,10 +1,11 @@
-package dealer
+package documents
 
 import (
 	"cmp"
 	"context"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -16,11 +17,11 @@ const NeedsPublicIssuer fault.Code = "needs-public-issuer"
 
 // hideSupplier replaces the issuer and number of a commercial document with commitments, where the rules
 // permit it. Such a document supports its claims only as stated.
-func (s *Service) hideSupplier(ctx context.Context, p *Plan, d Document, body *custodyv1.Attest) error {
+func (s *Service) hideSupplier(ctx context.Context, p *dealer.Plan, d Document, body *custodyv1.Attest) error {
 	if d.Publish || !vocabulary.IsCommercial(d.Kind) || d.Quantity != nil || d.Issuer+d.Number == "" {
 		return nil
 	}
-	if possible, err := s.OnVersion3(ctx); !possible {
+	if possible, err := s.core.OnVersion3(ctx); !possible {
 		return err
 	}
 	for _, text := range d.Claims {

@@ -1,10 +1,11 @@
-package dealer_test
+package documents_test
 
 import (
 	"testing"
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
@@ -20,8 +21,8 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter}))
 	for country, want := range map[string]int{"BW": 0, "RU": 1} {
 		p := Must(s.StartPlanAbout(t.Context(), dealer.Target{Item: ring}))
-		Must(0, s.CheckFinding(t.Context(), p, &custodyv1.Attest{Item: ring[:], BillLine: 2, Countries: []string{country}}))
-		if len(p.Warnings) != want || want > 0 && (p.Warnings[0].Code != dealer.ContraryFinding || !p.Warnings[0].Routine) {
+		Must(0, s.Documents.CheckFinding(t.Context(), p, &custodyv1.Attest{Item: ring[:], BillLine: 2, Countries: []string{country}}))
+		if len(p.Warnings) != want || want > 0 && (p.Warnings[0].Code != documents.ContraryFinding || !p.Warnings[0].Routine) {
 			t.Errorf("%s: %+v", country, p.Warnings)
 		}
 	}
@@ -37,10 +38,10 @@ func TestSupplierStaysPrivate(t *testing.T) {
 	published.Publish = true
 	drawn.Quantity, drawn.Drawn = Must(stocklist.Portion("9g")), Must(stocklist.Portion("4g"))
 	for _, test := range []struct {
-		dealer.Document
+		documents.Document
 		number, claims string
 	}{{private, "", "origin stated"}, {published, "NO7A", "origin documented"}, {drawn, "NO7A", "origin documented"}} {
-		p := Must(s.PlanDocument(ctx, metal, test.Document))
+		p := Must(s.Documents.PlanDocument(ctx, metal, test.Document))
 		body := p.Body().(*custodyv1.Attest)
 		if body.Number != test.number || (body.Issuer == "") != (test.number == "") || p.Claims != test.claims {
 			t.Errorf("planned %v", body)
@@ -57,9 +58,9 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
-	WantWarnings(t, Must(s.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "Mozambique"))))
-	p := Must(s.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "MM")))
-	WantWarnings(t, p, dealer.ContraryFinding)
+	WantWarnings(t, Must(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "Mozambique"))))
+	p := Must(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "MM")))
+	WantWarnings(t, p, documents.ContraryFinding)
 	if body := p.Body().(*custodyv1.Attest); wire.ItemID(body.Item) != ring.Item || wire.ItemID(body.Part) != ruby.Item {
 		t.Errorf("not filed on the piece: %v", body)
 	}
@@ -68,20 +69,20 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 	// The ruby's country says nothing of the gold.
 	answer := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Castings", "CA")
 	answer.Line = 1
-	WantWarnings(t, Must(s.PlanDocument(ctx, ring, answer)))
+	WantWarnings(t, Must(s.Documents.PlanDocument(ctx, ring, answer)))
 
 	answer.Line = 0
-	for goods, edit := range map[string]func(*dealer.Document){
-		"gold 18k 4g origin=recycled": func(*dealer.Document) {},
-		"gold 18k 4g refiner=Example": func(d *dealer.Document) { d.Refiner = "Another" },
-		"material=diamond nature=natural stage=polished mass=2ct count=2 origin=CA:1ct,RU:1ct": func(*dealer.Document) {},
-		"material=diamond nature=natural stage=polished mass=1ct": func(d *dealer.Document) {
+	for goods, edit := range map[string]func(*documents.Document){
+		"gold 18k 4g origin=recycled": func(*documents.Document) {},
+		"gold 18k 4g refiner=Example": func(d *documents.Document) { d.Refiner = "Another" },
+		"material=diamond nature=natural stage=polished mass=2ct count=2 origin=CA:1ct,RU:1ct": func(*documents.Document) {},
+		"material=diamond nature=natural stage=polished mass=1ct": func(d *documents.Document) {
 			d.Countries, d.OriginKind = "", custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 		},
 	} {
 		finding := answer
 		edit(&finding)
-		WantWarnings(t, Must(s.PlanDocument(ctx, s.Do(s.PlanGoods(goods)), finding)), dealer.ContraryFinding)
+		WantWarnings(t, Must(s.Documents.PlanDocument(ctx, s.Do(s.PlanGoods(goods)), finding)), documents.ContraryFinding)
 	}
 }
 
@@ -89,7 +90,7 @@ func FuzzDocumentNumber(f *testing.F) {
 	f.Add("INV/2026/9001")
 	f.Add("-")
 	f.Fuzz(func(t *testing.T, text string) {
-		if number := dealer.DocumentNumber(text); dealer.DocumentNumber(number) != number || (number == "") != (text == "") {
+		if number := documents.DocumentNumber(text); documents.DocumentNumber(number) != number || (number == "") != (text == "") {
 			t.Errorf("%q becomes %q", text, number)
 		}
 	})

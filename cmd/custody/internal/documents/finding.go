@@ -1,4 +1,4 @@
-package dealer
+package documents
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +29,7 @@ type documentSubject struct {
 }
 
 // subjectOf returns the item, a part that is set in it, or a line of either. f may be nil.
-func subjectOf(f *Fetched, part ledger.ItemID, line uint32) documentSubject {
+func subjectOf(f *dealer.Fetched, part ledger.ItemID, line uint32) documentSubject {
 	if part != (ledger.ItemID{}) {
 		f = findPart(f, part)
 	}
@@ -42,7 +43,7 @@ func subjectOf(f *Fetched, part ledger.ItemID, line uint32) documentSubject {
 	return documentSubject{f.Goods.Material, f.Goods.Mass.GetMicrograms()}
 }
 
-func findPart(f *Fetched, id ledger.ItemID) *Fetched {
+func findPart(f *dealer.Fetched, id ledger.ItemID) *dealer.Fetched {
 	if f == nil || f.ID == id {
 		return f
 	}
@@ -55,19 +56,19 @@ func findPart(f *Fetched, id ledger.ItemID) *Fetched {
 }
 
 // previewDocument returns the effect of a document on an item, which is nil if the node does not show it.
-func (s *Service) previewDocument(ctx context.Context, item *Fetched, body *custodyv1.Attest) (summary.Effect, error) {
+func (s *Service) previewDocument(ctx context.Context, item *dealer.Fetched, body *custodyv1.Attest) (summary.Effect, error) {
 	subject := findPart(item, cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item)))
 	if subject == nil {
 		return summary.Preview(body), nil
 	}
 	// Only the record has the earlier documents.
-	found, err := s.Summarize(ctx, item, provenance.Stated(body) != rules.Source{})
+	found, err := s.core.Summarize(ctx, item, provenance.Stated(body) != rules.Source{})
 	if err != nil {
 		return summary.Effect{}, err
 	}
 	var parts []summary.Part
 	for i, place := range found.Places {
-		if place == (PartPlace{subject.ID, body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
+		if place == (dealer.PartPlace{subject.ID, body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
 			parts = append(parts, found.Parts[i])
 		}
 	}
@@ -76,7 +77,7 @@ func (s *Service) previewDocument(ctx context.Context, item *Fetched, body *cust
 
 // checkFinding warns of a document that contradicts the record or an earlier document. If the rules in force refuse
 // it for that, it returns their refusal, with the vote that is needed.
-func (s *Service) checkFinding(ctx context.Context, p *Plan, body *custodyv1.Attest) error {
+func (s *Service) checkFinding(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) error {
 	if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE || p.Obstacle != nil {
 		return nil
 	}
@@ -90,16 +91,16 @@ func (s *Service) checkFinding(ctx context.Context, p *Plan, body *custodyv1.Att
 		return nil
 	}
 	otherSource := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0
-	err = s.NeedRules(ctx, ledger.RulesVersion3, "filing a document that contradicts the record ("+found+")")
+	err = s.core.NeedRules(ctx, ledger.RulesVersion3, "filing a document that contradicts the record ("+found+")")
 	switch {
 	case err != nil && fault.CodeOf(err) != account.OldRules:
 		return err
 	case err != nil && otherSource && (len(effect.Record.Countries) > 0 || effect.Record.Producer != ""):
-		return &Refusal{&client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, fault.New(account.OldRules, "", "%w", err)}
+		return &dealer.Refusal{&client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, fault.New(account.OldRules, "", "%w", err)}
 	}
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) || effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
-	p.Warn(Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
+	p.Warn(dealer.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
 }
