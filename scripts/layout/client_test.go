@@ -26,7 +26,7 @@ var clientLayers = [][]string{
 	{"business"},
 	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"supplier"},
-	{"documents"},
+	{"documents", "registry"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

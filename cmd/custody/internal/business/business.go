@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
@@ -21,6 +22,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Registry  *registry.Service
 	Documents *documents.Service
 	Supplier  *supplier.Service
 	Papers    *papers.Service
@@ -42,6 +44,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
 	s.Papers = papers.New(core, s.Supplier)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -20,7 +21,7 @@ func Lot(s *Shop, number string, count uint32) (*dealer.Plan, error) {
 	g.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	g.Mass.Micrograms = 2_000 * uint64(count)
 	g.Origin[0].Micrograms = g.Mass.Micrograms
-	return s.PlanRegistration(context.Background(), dealer.Registration{Goods: g, Label: dealer.Label{Stock: number}})
+	return s.Registry.PlanRegistration(context.Background(), registry.Registration{Goods: g, Label: dealer.Label{Stock: number}})
 }
 
 // RingOf is the assembly of a ring with five stones of a parcel.
@@ -36,7 +37,7 @@ func (s *Shop) Melee(t *testing.T, number string) dealer.Target {
 	goods := apitest.Stone()
 	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	goods.Form, goods.Count = custodyv1.Form_FORM_COUNTED_PARCEL, 200
-	return s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: goods, Label: dealer.Label{Stock: number}}))
+	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: goods, Label: dealer.Label{Stock: number}}))
 }
 
 // Take takes stones out of the parcel with a code.
@@ -53,7 +54,7 @@ const (
 
 // PlanGoods plans the registration of typed goods.
 func (s *Shop) PlanGoods(is string, bill ...string) (*dealer.Plan, error) {
-	return s.PlanRegistration(context.Background(), Must(dealer.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...)))
+	return s.Registry.PlanRegistration(context.Background(), Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...)))
 }
 
 // Matter syncs, and returns what an item is.

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -71,8 +72,8 @@ func (s *Shop) Lots(t *testing.T) (melee, chains ledger.ItemID) {
 		Mass: &custodyv1.Mass{Micrograms: 50_000_000, Basis: parcel.Mass.Basis},
 		Bill: Must(stocklist.ParseBill("bill", []string{"gold 585 50g form=part count=10"})),
 	}
-	return s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: parcel, Label: dealer.Label{Stock: "M"}})).Item,
-		s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: pieces, Label: dealer.Label{Stock: "C"}})).Item
+	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M"}})).Item,
+		s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: pieces, Label: dealer.Label{Stock: "C"}})).Item
 }
 
 // Melee registers 500 diamonds of 10 ct as MEL.
@@ -82,7 +83,7 @@ func (m Market) Melee(s *Shop, discreet bool) ledger.ItemID {
 	g.Origin[0].Micrograms = g.Mass.Micrograms
 	g.Description = &custodyv1.Description{Shape: "round", Colour: "G", Clarity: "VS2"}
 	label := dealer.Label{Stock: "MEL", Name: "Melee", Price: money.Stored("4000 USD")}
-	return s.Do(s.PlanRegistration(m.TB.Context(), dealer.Registration{Goods: g, Discreet: discreet, Label: label})).Item
+	return s.Do(s.Registry.PlanRegistration(m.TB.Context(), registry.Registration{Goods: g, Discreet: discreet, Label: label})).Item
 }
 
 // PartOf returns a line for a part of an item.

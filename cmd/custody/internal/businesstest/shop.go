@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -37,7 +38,7 @@ func (s *Shop) Fresh() *Shop { return Must(s, s.Sync(context.Background())) }
 
 // Stone registers a stone.
 func (s *Shop) Stone(number string, ids ...*custodyv1.OutsideId) dealer.Target {
-	return s.Do(s.PlanRegistration(context.Background(), dealer.Registration{Goods: apitest.Stone(ids...), Label: dealer.Label{Stock: number}}))
+	return s.Do(s.Registry.PlanRegistration(context.Background(), registry.Registration{Goods: apitest.Stone(ids...), Label: dealer.Label{Stock: number}}))
 }
 
 // MemoTo returns the terms of a memo to a shop.

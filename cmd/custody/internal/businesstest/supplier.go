@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
@@ -30,9 +31,9 @@ func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.
 	ctx := context.Background()
 	var plans []*dealer.Plan
 	for n := range count {
-		r := Must(dealer.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee))
+		r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee))
 		r.Label.Stock = fmt.Sprintf("%s-%d", prefix, n+1)
-		plans = append(plans, Must(s.PlanRegistration(ctx, r)))
+		plans = append(plans, Must(s.Registry.PlanRegistration(ctx, r)))
 	}
 	for _, result := range Must(s.Commit(ctx, "", plans...)) {
 		items = append(items, result.Item)

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -212,7 +213,7 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 }
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
-var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, dealer.UnlikelyWeight, dealer.SoldBefore}
+var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore}
 
 func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	for _, w := range p.Warnings {

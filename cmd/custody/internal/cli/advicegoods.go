@@ -3,20 +3,21 @@ package cli
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 )
 
 var goodsAdvice = advice{
 	dealer.MassGained:        "; if that is a difference between scales, say --scales",
 	dealer.LabelNeedsOneItem: "; use 'custody label' afterwards",
-	dealer.NotCorrectable:    "See the other flags, and 'custody reweigh' for a mass.",
-	dealer.HolderOutside:     "; leave out --draft",
-	dealer.ItemOutside:       "; 'custody reenter' brings it back",
+	registry.NotCorrectable:  "See the other flags, and 'custody reweigh' for a mass.",
+	registry.HolderOutside:   "; leave out --draft",
+	registry.ItemOutside:     "; 'custody reenter' brings it back",
 	dealer.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	dealer.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
 
-	dealer.AllPiecesGo:    "'custody sell ITEM --part 1' sells one of them.",
-	dealer.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
-	dealer.LinesLost:      "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
+	dealer.AllPiecesGo:      "'custody sell ITEM --part 1' sells one of them.",
+	registry.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
+	dealer.LinesLost:        "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
 	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 
@@ -27,7 +28,7 @@ var goodsAdvice = advice{
 	dealer.NotPolishing:         "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
 	dealer.WhichMetal:           "Give its number to --lost-of.",
 	dealer.LossNeedsRules:       "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
-	dealer.OwnEarlierItem:       "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
+	registry.OwnEarlierItem:     "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
 	documents.NeedsPublicIssuer: "; leave out the level, or say --publish",
 	documents.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",
 	documents.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",

@@ -141,7 +141,7 @@ func TestLateRefusalIsReported(t *testing.T) {
 	item := s.Stone("A-1")
 	s.KillAfter(t, "stored", func() { sell(s, "1001", item, Order) })
 	counter := m.Open(author)
-	counter.Do(counter.PlanVoid(t.Context(), item, 0))
+	counter.Do(counter.Registry.PlanVoid(t.Context(), item, 0))
 	s.CheckSales(t, item, 0)
 	if notices := Must(s.Unsettled()); len(notices) != 1 || !strings.HasPrefix(notices[0], "Not recorded: Sell A-1") {
 		t.Errorf("notices = %q", notices)

@@ -60,7 +60,7 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	lent := shop.AcceptAll(owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)).Lines[0].Item
 	foreign := owner.Stone("N-2").Item
 	items := []ledger.ItemID{shop.Stone("A-1").Item, lent, shop.Stone("A-2").Item, foreign, shop.Stone("A-3").Item}
-	voided := shop.Do(shop.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item
+	voided := shop.Do(shop.Registry.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item
 
 	d := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: append(items, voided)}))
 	WantEqual(t, "declared", d.Counts.Items, 3)

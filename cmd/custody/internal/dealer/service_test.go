@@ -51,7 +51,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		case 5:
 			a, _ = s.PlanWithdrawal(ctx, item)
 		case 6:
-			a, _ = s.PlanVoid(ctx, item, 0)
+			a, _ = s.Registry.PlanVoid(ctx, item, 0)
 		default:
 			a, _ = s.PlanReceipt(ctx, item, dealer.Receipt{})
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -53,7 +54,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	buyer.Stone("D-099")
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
-	melee := seller.Do(seller.PlanRegistration(ctx, dealer.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
+	melee := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
 	lines = append(lines, dealer.LineRequest{Item: melee.Item, Part: Must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct")})
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
@@ -96,7 +97,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	first, second, third := m.Trader("First"), m.Trader("Second"), m.Trader("Third")
 	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	line := dealer.LineRequest{Item: first.Do(first.PlanRegistration(ctx, dealer.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
+	line := dealer.LineRequest{Item: first.Do(first.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
 	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{Name: "invoice.pdf", Data: []byte("a made-up invoice")}
 	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, "identity", report)
 	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "mass", invoice)

@@ -11,6 +11,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -71,7 +72,7 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
 	goods := apitest.Stone()
 	goods.ExportedFrom = "RU"
-	plain := s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: goods})).Item
+	plain := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: goods})).Item
 	checkCached(t, s, plain)
 	checkCached(t, s, ring)
 	want := func(item ledger.ItemID, codes ...summary.Code) {

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -43,7 +44,7 @@ func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	s.Do(s.PlanIncident(ctx, stone, Must(dealer.ParseIncident("lost"))))
+	s.Do(s.Registry.PlanIncident(ctx, stone, Must(registry.ParseIncident("lost"))))
 	p := Must(s.PlanTransform(ctx, dealer.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item},
 		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
@@ -65,7 +66,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*dealer.Plan{
 		documents.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
-		dealer.OthersMustSign:       Must(s.PlanStakes(ctx, stone, []dealer.Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
+		dealer.OthersMustSign:       Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
 	} {
 		if _, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)
@@ -78,14 +79,14 @@ func TestObstaclesNameTheirField(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	plan := func(line string, bill ...string) *dealer.Plan {
-		return Must(s.PlanRegistration(ctx, Must(dealer.ParseRegistration(stocklist.Fields{"is": line, "acquired": "trade-in"}, bill...))))
+		return Must(s.Registry.PlanRegistration(ctx, Must(registry.ParseRegistration(stocklist.Fields{"is": line, "acquired": "trade-in"}, bill...))))
 	}
 	if err := cmp.Or(plan("gold 18k 4.2g").Obstacle, plan("form=piece", "gold 18k 4.2g", "silver 925 1g").Obstacle); err != nil {
 		t.Error(err)
 	}
 	for field, p := range map[string]*dealer.Plan{
 		"is": plan("mass=1ct material=diamond nature=natural shape=blob"),
-		"to": Must(s.PlanBorder(ctx, s.Stone("A-1"), dealer.Crossing{From: "Belgium", To: "Atlantis"})),
+		"to": Must(s.Registry.PlanBorder(ctx, s.Stone("A-1"), registry.Crossing{From: "Belgium", To: "Atlantis"})),
 	} {
 		if e, ok := errors.AsType[*fault.Error](p.Obstacle); !ok || e.Field != field {
 			t.Errorf("%s: got %v", field, p.Obstacle)
@@ -118,7 +119,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
-	stone := s.Do(s.PlanRegistration(ctx, dealer.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
+	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
 	s.Do(s.PlanSale(ctx, stone, dealer.Sale{Customer: "A Customer"}))
 	WantWarnings(t, Must(s.PlanTakeBack(ctx, stone, dealer.TakingIn{})), dealer.BecomesStock)
 	s.Do(s.PlanRepair(ctx, stone, dealer.Repair{}))

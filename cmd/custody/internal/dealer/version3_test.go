@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -56,8 +57,8 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	s, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)
-	p := Must(s.PlanDowngrade(ctx, ruby, dealer.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed"))}))
-	WantWarnings(t, p, dealer.LessValuable)
+	p := Must(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed"))}))
+	WantWarnings(t, p, registry.LessValuable)
 	s.Do(p, nil)
 	s.Do(s.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
 	notice := Must(buyer.Fresh().Inbox())[0]
@@ -115,8 +116,8 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	}
 	check(s.PlanGoods("form=piece", UnweighedGold))
 	check(s.PlanGoods("gold 18k 4g refiner=Example"))
-	check(s.PlanDetails(ctx, ruby, dealer.Details{Complete: true}))
-	check(s.PlanDowngrade(ctx, ruby, dealer.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
+	check(s.Registry.PlanDetails(ctx, ruby, registry.Details{Complete: true}))
+	check(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
 	check(s.PlanRepair(ctx, ruby, dealer.Repair{}))
 	check(s.Documents.PlanReview(ctx, ruby, documents.Review{}))
 	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
@@ -35,8 +36,8 @@ func (c counter) do(p *dealer.Plan, err error) dealer.Target {
 }
 
 func (c counter) stone(number string) dealer.Target {
-	r := dealer.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: number}}
-	return c.do(c.PlanRegistration(c.t.Context(), r))
+	r := registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: number}}
+	return c.do(c.Registry.PlanRegistration(c.t.Context(), r))
 }
 
 func (c counter) wantStock(want ...string) {

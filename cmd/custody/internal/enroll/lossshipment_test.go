@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -128,7 +129,7 @@ func TestLostPartKeepsItsNumber(t *testing.T) {
 	goods.Form = custodyv1.Form_FORM_COUNTED_PARCEL
 	goods.Count = 10
 	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
-	parcel := seller.do(seller.PlanRegistration(ctx, dealer.Registration{Goods: goods}))
+	parcel := seller.do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods}))
 	line := dealer.LineRequest{Item: parcel.Item, Price: money.Stored("100 EUR"), Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
 	beforeOffer := g.backUp()
 	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -55,7 +56,7 @@ func (c *computer) register(count uint32) ledger.ItemID {
 		g.Origin[0].Micrograms = g.Mass.Micrograms
 	}
 	c.open()
-	return c.commit(c.PlanRegistration(c.ctx, dealer.Registration{Goods: g, Label: c.newLabel()})).Item
+	return c.commit(c.Registry.PlanRegistration(c.ctx, registry.Registration{Goods: g, Label: c.newLabel()})).Item
 }
 
 // newLabel leaves room for the numbers that received goods get.

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -98,7 +99,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	borrowed := other.Stone("")
 	lend(other, s, borrowed)
 	Must(0, s.SetLabel(borrowed.Item, dealer.Label{Stock: "BORROWED"}))
-	s.Do(s.PlanIncident(ctx, items["LOST"], Must(dealer.ParseIncident("lost"))))
+	s.Do(s.Registry.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
 
 	Must(s.Fresh().Stocktake.AddScans("here", tag.Code(items["HERE"].Item), "SOLD", "SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
 	Must(0, s.Stocktake.UndoScan(tag.Code(items["MISSING"].Item)))

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -185,7 +186,7 @@ func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
 	s := NewMarket(t).Trader("Corner Shop")
 	s.Lots(t)
 	s.Stone("B")
-	s.Do(s.PlanIncident(t.Context(), s.Stone("A"), Must(dealer.ParseIncident("lost"))))
+	s.Do(s.Registry.PlanIncident(t.Context(), s.Stone("A"), Must(registry.ParseIncident("lost"))))
 	s.Scopes = ledger.ScopeReceive | ledger.ScopeHandOver | ledger.ScopePassTitle
 	o := planOrders(s, tillHeader+"1,DAY,A,1,100,card,\n2,DAY,B,1,100,card,\n3,DAY,C,1,100,card,\n")
 	WantEqual(t, "lines to sign", o.ToSign(), 1)

@@ -5,18 +5,18 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 )
 
 // Border is 'custody border'.
 func Border(a *cli.App) *cobra.Command {
-	var request dealer.Crossing
+	var request registry.Crossing
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "border ITEM --from BW --to BE [--certificate EVENT]",
 		Short: "Say that an item crosses a border; rough diamonds with their Kimberley certificate",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[dealer.Crossing] { return s.PlanBorder }
+			planner := func(s *business.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s crosses from "+request.From+" to "+request.To+".")
 		},

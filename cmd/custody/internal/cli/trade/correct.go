@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -13,8 +14,8 @@ import (
 // Correct is 'custody correct'.
 func Correct(a *cli.App) *cobra.Command {
 	var action cli.Action
-	var downgrade dealer.Downgrade
-	request := dealer.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
+	var downgrade registry.Downgrade
+	request := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	cmd := &cobra.Command{
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
@@ -27,11 +28,11 @@ valuable, with --nature or --treatments. That is for good. Name a set stone by i
 number, and a part without one by its piece and --line.`,
 		Example: "  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if downgrade != (dealer.Downgrade{}) {
+			if downgrade != (registry.Downgrade{}) {
 				return correctDown(a, cmd, &action, args, downgrade)
 			}
 			request.WithHolder = action.Draft != ""
-			planner := func(s *business.Service) cli.Planner[dealer.Correction] { return s.PlanCorrection }
+			planner := func(s *business.Service) cli.Planner[registry.Correction] { return s.Registry.PlanCorrection }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"What was registered of item %s is corrected.")
 		},
@@ -53,13 +54,13 @@ number, and a part without one by its piece and --line.`,
 	return action.AddRequestFlags(a, cmd)
 }
 
-func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, request dealer.Downgrade) error {
+func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, request registry.Downgrade) error {
 	for _, name := range []string{"is", "processed-in", "customs-origin", "exported-from", "hs", "origin", "reason", "draft", "with"} {
 		if cmd.Flags().Changed(name) {
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}
 	}
 	return action.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-		return s.PlanDowngrade(cmd.Context(), t, request)
+		return s.Registry.PlanDowngrade(cmd.Context(), t, request)
 	})
 }

@@ -6,12 +6,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 )
 
 // FillIn is 'custody fill-in'.
 func FillIn(a *cli.App) *cobra.Command {
-	var request dealer.Details
+	var request registry.Details
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   `fill-in ITEM --mass 4.1g --line "1 mass=3.9g"`,
@@ -25,7 +26,7 @@ with --bill-incomplete, in the words of 'custody register'.`,
 		Example: `  custody fill-in R-1 --line "1 gold 18k 3.9g" --line "2 count=12 nature=natural"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-				return s.PlanDetails(cmd.Context(), t, request)
+				return s.Registry.PlanDetails(cmd.Context(), t, request)
 			})
 		},
 	}

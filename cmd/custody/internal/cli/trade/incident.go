@@ -5,8 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,11 +22,11 @@ func Incident(a *cli.App) *cobra.Command {
 		Args:      cli.Arguments("ITEM", "WHAT"),
 		ValidArgs: words.All[custodyv1.IncidentKind](),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			kind, err := dealer.ParseIncident(args[1])
+			kind, err := registry.ParseIncident(args[1])
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			planner := func(s *business.Service) cli.Planner[custodyv1.IncidentKind] { return s.PlanIncident }
+			planner := func(s *business.Service) cli.Planner[custodyv1.IncidentKind] { return s.Registry.PlanIncident }
 			return cli.Perform(a, &action, args[0], planner, kind,
 				"Item %s is reported "+words.Of(kind)+".")
 		},

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -101,7 +102,7 @@ type registerFlags struct {
 	bill     []string
 	pieces   uint32 // also counts what is taken back
 	label    cli.LabelFlags
-	purchase dealer.Purchase
+	purchase registry.Purchase
 	action   cli.Action
 }
 
@@ -117,7 +118,7 @@ func goodsFields(cmd *cobra.Command) stocklist.Fields {
 }
 
 func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *registerFlags) error {
-	r, err := dealer.ParseRegistration(fields, flags.bill...)
+	r, err := registry.ParseRegistration(fields, flags.bill...)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *r
 		}
 	}
 	return flags.action.Commit(ctx, a, func(s *business.Service) ([]*dealer.Plan, error) {
-		plan, err := s.PlanRegistration(ctx, r)
+		plan, err := s.Registry.PlanRegistration(ctx, r)
 		if err == nil && a.Discreet && a.Output != "json" {
 			explainDiscretion(a, plan)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 )
 
 // Share is 'custody share'.
@@ -26,7 +26,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 			if err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.Planner[[]dealer.Stake] { return s.PlanStakes }
+			planner := func(s *business.Service) cli.Planner[[]registry.Stake] { return s.Registry.PlanStakes }
 			return cli.Perform(a, &action, args[0], planner, stakes,
 				"The owners of item %s are changed.")
 		},
@@ -35,7 +35,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 	return action.AddRequestFlags(a, cmd)
 }
 
-func parseStakes(a *cli.App, owners []string) (stakes []dealer.Stake, err error) {
+func parseStakes(a *cli.App, owners []string) (stakes []registry.Stake, err error) {
 	for _, text := range owners {
 		partyText, partsText, _ := strings.Cut(text, "=")
 		party, err := a.Party(partyText)
@@ -46,7 +46,7 @@ func parseStakes(a *cli.App, owners []string) (stakes []dealer.Stake, err error)
 		if err != nil || parts == 0 {
 			return nil, fmt.Errorf("%s: expected PARTY=PARTS with a number of parts", text)
 		}
-		stakes = append(stakes, dealer.Stake{Owner: party, Parts: uint32(parts)})
+		stakes = append(stakes, registry.Stake{Owner: party, Parts: uint32(parts)})
 	}
 	return stakes, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -46,7 +47,7 @@ its QR code to --earlier. That is your word, and does not let you read the earli
 				return register(cmd.Context(), a, fields, tradeIn)
 			case fields["earlier"] != "":
 				return cli.Usage(cmd, "--earlier is for a trade-in; leave it out for a piece that you sold")
-			case tradeIn.purchase != dealer.Purchase{}:
+			case tradeIn.purchase != registry.Purchase{}:
 				return cli.Usage(cmd, "--cost, --invoice and --supplier are for a trade-in; leave them out for a piece that you sold")
 			}
 			back.Count = tradeIn.pieces

@@ -18,7 +18,7 @@ func Void(a *cli.App) *cobra.Command {
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-				return s.PlanVoid(cmd.Context(), t, reason)
+				return s.Registry.PlanVoid(cmd.Context(), t, reason)
 			})
 		},
 	}

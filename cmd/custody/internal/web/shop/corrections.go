@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -35,7 +36,7 @@ var correctionForms = []*form{
 }
 
 func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
-	c := dealer.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
+	c := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	var changed []string
 	for _, name := range []string{"shape", "cut", "colour", "clarity"} {
 		if value := t.Values[name]; value != "" {
@@ -65,7 +66,7 @@ func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
 	if len(changed) == 0 {
 		return nil, fault.New(fault.Missing, "", "fill in what was wrong")
 	}
-	plan, err := t.Dealer.PlanCorrection(t.Ctx, item, c)
+	plan, err := t.Dealer.Registry.PlanCorrection(t.Ctx, item, c)
 	if err != nil {
 		return nil, err
 	}
@@ -104,11 +105,11 @@ func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
 	nature := func(text string) (custodyv1.Nature, error) {
 		return words.Parse[custodyv1.Nature](strings.Replace(text, "laboratory-", "lab-", 1))
 	}
-	d := dealer.Downgrade{Line: site.Parsed(t, "line", dealer.ParseCount), Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
+	d := registry.Downgrade{Line: site.Parsed(t, "line", dealer.ParseCount), Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
 	if t.Invalid != nil {
 		return nil, t.Invalid
 	}
-	return t.Dealer.PlanDowngrade(t.Ctx, item, d)
+	return t.Dealer.Registry.PlanDowngrade(t.Ctx, item, d)
 }
 
 func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -70,7 +71,7 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 			return nil, err
 		}
 	}
-	r, err := dealer.ParseRegistration(stocklist.Fields{
+	r, err := registry.ParseRegistration(stocklist.Fields{
 		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": cmp.Or(t.Values["acquired"], "trade-in"),
 		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
 	}, bill...)

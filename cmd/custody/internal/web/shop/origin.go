@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -46,7 +47,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanBorder(t.Ctx, item, dealer.Crossing{
+	return t.Dealer.Registry.PlanBorder(t.Ctx, item, registry.Crossing{
 		From: t.Values["from"], To: t.Values["to"], HSCode: documents.DocumentNumber(t.Values["hs"]),
 		Certificate: site.Parsed(t, "certificate", t.kimberleyFiling),
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -81,7 +82,7 @@ func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
+	return t.Dealer.Registry.PlanVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
 }
 
 func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
@@ -97,22 +98,22 @@ func (t *task) takingIn() dealer.TakingIn {
 }
 
 func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanIncident(t.Ctx, item, site.Parsed(t, "what", dealer.ParseIncident))
+	return t.Dealer.Registry.PlanIncident(t.Ctx, item, site.Parsed(t, "what", registry.ParseIncident))
 }
 
 func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
 	maps.Copy(fields, t.Values)
-	return t.planGoods(dealer.ParseRegistration(fields))
+	return t.planGoods(registry.ParseRegistration(fields))
 }
 
 // planGoods adds the form's label and purchase to parsed goods, and plans their registration.
-func (t *task) planGoods(r dealer.Registration, err error) (*dealer.Plan, error) {
+func (t *task) planGoods(r registry.Registration, err error) (*dealer.Plan, error) {
 	r.Label = t.label()
-	r.Purchase = dealer.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: site.Parsed(t, "cost", money.Parse)}
+	r.Purchase = registry.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: site.Parsed(t, "cost", money.Parse)}
 	r.Discreet = t.Account.Discreet
 	if err := cmp.Or(err, t.Invalid); err != nil { // planning uses up one of the day's questions
 		return nil, err
 	}
-	return t.Dealer.PlanRegistration(t.Ctx, r)
+	return t.Dealer.Registry.PlanRegistration(t.Ctx, r)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -70,10 +71,10 @@ var NextSteps = map[fault.Code]string{
 	dealer.DueTooLate:     "Choose an earlier day.",
 	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
 
-	dealer.WeightGained:   "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
-	dealer.NotPolishing:   "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
-	dealer.LossNeedsRules: "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
-	dealer.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
+	dealer.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
+	dealer.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
+	dealer.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
+	registry.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
 
 	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
 	dealer.OthersItemMissing: "Call its owner, who can report it found.",

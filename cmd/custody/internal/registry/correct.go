@@ -1,10 +1,11 @@
-package dealer
+package registry
 
 import (
 	"context"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -31,12 +32,12 @@ type Correction struct {
 }
 
 // PlanCorrection plans a correction.
-func (s *Service) PlanCorrection(ctx context.Context, t Target, c Correction) (*Plan, error) {
+func (s *Service) PlanCorrection(ctx context.Context, t dealer.Target, c Correction) (*dealer.Plan, error) {
 	body, err := c.parse()
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlan(ctx, t)
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -52,21 +53,21 @@ func (s *Service) PlanCorrection(ctx context.Context, t Target, c Correction) (*
 		}
 		p.Cosign(ledger.ScopeReceive, wire.PartyID(body.Holder))
 	}
-	if len(body.OutsideIds) > 0 && p.Fetched() != nil && IsContested(p.Fetched().View) {
+	if len(body.OutsideIds) > 0 && p.Fetched() != nil && dealer.IsContested(p.Fetched().View) {
 		text := "The old number stays in the record, and so does any warning about it."
 		if s.canVoid(p.Fetched()) {
 			text += " To end that, void the registration and register the goods again."
 		}
-		p.Warn(Warning{Code: OldNumberStays, Routine: true, Message: text})
+		p.Warn(dealer.Warning{Code: OldNumberStays, Routine: true, Message: text})
 	}
-	return p, s.FitRules(ctx, body)
+	return p, s.core.FitRules(ctx, body)
 }
 
 // OldNumberStays is the code of the warning that a correction does not end the concerns about a contested number.
 const OldNumberStays fault.Code = "old-number-stays"
 
 // canVoid reports whether the business registered an item, owns it alone, and has not offered or worked on it.
-func (s *Service) canVoid(f *Fetched) bool {
+func (s *Service) canVoid(f *dealer.Fetched) bool {
 	for _, entry := range f.History {
 		switch entry.Event.Body.(type) {
 		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
@@ -74,7 +75,7 @@ func (s *Service) canVoid(f *Fetched) bool {
 		}
 	}
 	v := f.View
-	return v.Registration != nil && s.IsMe(v.RegisteredBy) && s.Owns(v) && len(v.GetTitle().GetShares()) == 1
+	return v.Registration != nil && s.core.IsMe(v.RegisteredBy) && s.core.Owns(v) && len(v.GetTitle().GetShares()) == 1
 }
 
 func (c Correction) parse() (*custodyv1.Correct, error) {

@@ -1,4 +1,4 @@
-package dealer
+package registry
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -24,7 +25,7 @@ type Details struct {
 }
 
 // PlanDetails plans filling in what was unknown about a piece.
-func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, error) {
+func (s *Service) PlanDetails(ctx context.Context, t dealer.Target, d Details) (*dealer.Plan, error) {
 	if d.Mass == nil && len(d.Lines)+len(d.Added) == 0 && !d.Complete {
 		return nil, fault.New(fault.Missing, "", "nothing is filled in; give the weight of the piece, a value of a line, or a further part")
 	}
@@ -32,10 +33,10 @@ func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.NeedRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlan(ctx, t)
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +48,7 @@ func (s *Service) PlanDetails(ctx context.Context, t Target, d Details) (*Plan, 
 	p.Say("Fill in", "Filled in", "with", format.Specified(body))
 	p.Text = "Filled in " + p.Line.Label + " with " + format.Specified(body) + "." // the description is now out of date
 	p.Note("This is final: a value cannot be filled in twice.")
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	warnOfWeights(p, body)
 	s.expectOwner(ctx, p)
 	return p, nil
@@ -66,7 +67,7 @@ const (
 var smallPiece = regexp.MustCompile(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
 
 // warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
-func warnOfWeights(p *Plan, body *custodyv1.Specify) {
+func warnOfWeights(p *dealer.Plan, body *custodyv1.Specify) {
 	m := p.Line.View.GetMatter()
 	pieceMax := uint64(pieceMassMax)
 	if smallPiece.MatchString(p.Line.Name) {
@@ -75,7 +76,7 @@ func warnOfWeights(p *Plan, body *custodyv1.Specify) {
 	pieceMax *= uint64(max(m.GetCount(), 1))
 	check := func(micrograms, limit uint64, material custodyv1.Material, what string) {
 		if micrograms > limit {
-			p.Warn(Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
+			p.Warn(dealer.Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
 				"%s is very heavy for %s; check the decimal point and the unit.", telling.Weight(micrograms, material), what)})
 		}
 	}
@@ -106,8 +107,8 @@ func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*cust
 }
 
 // expectOwner sets the obstacle unless the business owns the item.
-func (s *Service) expectOwner(ctx context.Context, p *Plan) {
-	if p.Fetched() != nil && !s.Owns(p.Fetched().View) {
-		s.Expect(ctx, p, ledger.NotOwner, States...)
+func (s *Service) expectOwner(ctx context.Context, p *dealer.Plan) {
+	if p.Fetched() != nil && !s.core.Owns(p.Fetched().View) {
+		s.core.Expect(ctx, p, ledger.NotOwner, dealer.States...)
 	}
 }

@@ -1,10 +1,11 @@
-package dealer
+package registry
 
 import (
 	"context"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -23,14 +24,14 @@ type Downgrade struct {
 }
 
 // PlanDowngrade plans a downgrade of a loose item, a set one, or a line of a piece.
-func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Plan, error) {
+func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrade) (*dealer.Plan, error) {
 	if d.Nature == 0 && d.Treatments == nil {
 		return nil, fault.New(fault.Missing, "nature", "say what the goods really are, or which treatment they had")
 	}
-	if err := s.NeedRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlan(ctx, t)
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -38,12 +39,12 @@ func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Pl
 		return nil, err
 	}
 	if d.Line == 0 && p.Line.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
-		return nil, fault.New(NameThePart, "line", "%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
+		return nil, fault.New(dealer.NameThePart, "line", "%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
 	}
 	body := &custodyv1.Downgrade{Item: p.Ref(), BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
-	p.Say("Correct"+OnLine(d.Line), "Corrected"+OnLine(d.Line), "to", format.Downgraded(body))
+	p.Say("Correct"+dealer.OnLine(d.Line), "Corrected"+dealer.OnLine(d.Line), "to", format.Downgraded(body))
 	if within := p.Line.View.GetWithin(); len(within) > 0 {
-		piece, err := s.StartPlan(ctx, Target{Item: wire.ItemID(within)})
+		piece, err := s.core.StartPlan(ctx, dealer.Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err
 		}
@@ -52,7 +53,7 @@ func (s *Service) PlanDowngrade(ctx context.Context, t Target, d Downgrade) (*Pl
 		p = piece
 	}
 	p.SetBody(body)
-	p.Warn(Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
+	p.Warn(dealer.Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
 	s.expectOwner(ctx, p)
 	return p, nil
 }

@@ -1,10 +1,11 @@
-package dealer
+package registry
 
 import (
 	"context"
 	"errors"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,7 +21,7 @@ import (
 const tradeInPercentMax = 5
 
 // compareEarlier says what the earlier record of a trade-in describes, and warns if the goods are different.
-func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.ItemRegister, token string) error {
+func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *custodyv1.ItemRegister, token string) error {
 	const signed = "You sign, for good, that these are the goods of that record."
 	earlier, err := s.earlierRecord(ctx, wire.ItemID(goods.EarlierItem), token)
 	if err != nil {
@@ -30,7 +31,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 		return err
 	}
 	if earlier == nil {
-		p.Warn(Warning{
+		p.Warn(dealer.Warning{
 			Code: EarlierNamed, Field: "earlier", Routine: true,
 			Message: "The earlier record could not be read, so compare the goods with the certificate yourself. " + signed,
 		})
@@ -47,14 +48,14 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 	if was.Form == custodyv1.Form_FORM_PIECE {
 		what = "a piece (" + telling.TagWeight(was.Mass, was.Material) + ") of " + what
 	}
-	p.Warn(Warning{Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed})
+	p.Warn(dealer.Warning{Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed})
 
 	is := outline{Matter: rules.Registered(ledger.ItemID{}, goods)}
 	if is.parts = is.Bill; is.Form != custodyv1.Form_FORM_PIECE {
 		is.parts = []rules.Matter{is.Matter}
 	}
 	if differing := differences(was, is); differing != nil {
-		p.Warn(Warning{
+		p.Warn(dealer.Warning{
 			Code: EarlierDiffers, Field: "earlier",
 			Message: "What you entered differs from the certificate in " + telling.List(differing, "and") +
 				". It may belong to other goods: check what you entered, or leave the certificate out.",
@@ -64,38 +65,38 @@ func (s *Service) compareEarlier(ctx context.Context, p *Plan, goods *custodyv1.
 }
 
 // warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
-func (s *Service) warnOfEarlier(ctx context.Context, p *Plan, item ledger.ItemID, record *provenance.Item) error {
-	l, _ := s.Item(item)
+func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger.ItemID, record *provenance.Item) error {
+	l, _ := s.core.Item(item)
 	switch {
 	case l != nil:
-		if err := s.CheckCopy(ctx, l); err != nil {
+		if err := s.core.CheckCopy(ctx, l); err != nil {
 			return err
 		}
 	case record != nil:
-		l = &Line{Label: "The earlier record"}
+		l = &dealer.Line{Label: "The earlier record"}
 		l.ID = item
 		l.Stone = telling.Goods(record.Matter)
 	default:
 		return nil
 	}
-	if record != nil && !s.IsCustomers(l.View) { // else CheckCopy has read it
+	if record != nil && !s.core.IsCustomers(l.View) { // else CheckCopy has read it
 		l.Concerns = summary.Of(record).Concerns.With(l.Concerns...)
 	}
-	s.WarnOfConcerns(p, l)
+	s.core.WarnOfConcerns(p, l)
 	return nil
 }
 
 // earlierRecord returns the verified item that a link shows, or that the business may read. Otherwise it returns nil.
 func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*provenance.Item, error) {
 	if _, err := ledger.ParseShareLink(token); err != nil {
-		if g, _ := Record(ctx, s.Client, item); g != nil {
+		if g, _ := dealer.Record(ctx, s.core.Client, item); g != nil {
 			return g.Subjects[0], nil
 		}
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
 	defer cancel()
-	_, report, err := s.Client.LinkedBundle(ctx, token)
+	_, report, err := s.core.Client.LinkedBundle(ctx, token)
 	if errors.Is(err, client.ErrTampered) {
 		return nil, err
 	} else if err != nil {

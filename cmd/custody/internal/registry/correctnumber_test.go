@@ -1,4 +1,4 @@
-package dealer_test
+package registry_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,9 +22,9 @@ func TestCorrectedNumberWarns(t *testing.T) {
 	}
 	for _, contested := range []bool{false, true} {
 		s := m.Open(m.Dealer())
-		item := s.Do(s.PlanRegistration(t.Context(), dealer.Registration{Goods: proto.CloneOf(goods)})).Item
-		p := Must(s.PlanCorrection(t.Context(), dealer.Target{Item: item}, dealer.Correction{Is: "report=GIA:2300000018"}))
-		WantEqual(t, "warned", slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == dealer.OldNumberStays }), contested)
-		WantEqual(t, "can void", s.CanVoid(p.Fetched()), true)
+		item := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: proto.CloneOf(goods)})).Item
+		p := Must(s.Registry.PlanCorrection(t.Context(), dealer.Target{Item: item}, registry.Correction{Is: "report=GIA:2300000018"}))
+		WantEqual(t, "warned", slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
+		WantEqual(t, "can void", s.Registry.CanVoid(p.Fetched()), true)
 	}
 }

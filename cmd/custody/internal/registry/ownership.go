@@ -1,10 +1,11 @@
-package dealer
+package registry
 
 import (
 	"bytes"
 	"context"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -21,8 +22,8 @@ type Stake struct {
 }
 
 // PlanStakes plans who owns how much of an item; the managing owner comes first. All old and new owners sign.
-func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanStakes(ctx context.Context, t dealer.Target, stakes []Stake) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +42,7 @@ func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Pl
 	for _, owner := range body.Leaving {
 		signers = append(signers, wire.PartyID(owner))
 	}
-	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.Book.Party })
+	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.core.Book.Party })
 	p.Say("Change the owners of", "Changed the owners of")
 	p.SetBody(body)
 	p.Cosign(ledger.ScopeReceive|ledger.ScopePassTitle, others...)
@@ -49,8 +50,8 @@ func (s *Service) PlanStakes(ctx context.Context, t Target, stakes []Stake) (*Pl
 }
 
 // PlanReclaim plans taking back the custody of overdue goods. An association of the holder countersigns.
-func (s *Service) PlanReclaim(ctx context.Context, t Target, association ledger.PartyID) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanReclaim(ctx context.Context, t dealer.Target, association ledger.PartyID) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +59,7 @@ func (s *Service) PlanReclaim(ctx context.Context, t Target, association ledger.
 	if len(holder) == 0 {
 		return nil, fault.New(ItemOutside, "", "the item is outside the ledger")
 	}
-	p.Say("Reclaim", "Reclaimed", "from", s.PartyName(wire.PartyID(holder)))
+	p.Say("Reclaim", "Reclaimed", "from", s.core.PartyName(wire.PartyID(holder)))
 	p.SetBody(&custodyv1.Reclaim{Item: p.Ref(), From: holder, Association: p.CosignWith(association)})
 	return p, nil
 }

@@ -1,8 +1,9 @@
-package dealer
+package registry
 
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -18,8 +19,8 @@ type Crossing struct {
 }
 
 // PlanBorder plans a border crossing.
-func (s *Service) PlanBorder(ctx context.Context, t Target, c Crossing) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanBorder(ctx context.Context, t dealer.Target, c Crossing) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -1,10 +1,11 @@
-package dealer
+package registry
 
 import (
 	"context"
 	"errors"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -26,17 +27,17 @@ const reportBytesMax = 32
 
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
 func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
-	if id, err := s.ResolveItem(ctx, report, Gone); err == nil {
-		if l, _ := s.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
+	if id, err := s.core.ResolveItem(ctx, report, dealer.Gone); err == nil {
+		if l, _ := s.core.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
 			return l.View.Within, nil
 		}
 		return id[:], nil
 	}
-	claims, err := s.Claims(ctx, report)
+	claims, err := s.core.Claims(ctx, report)
 	if err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(claims, func(d Duplicate) bool { return d.Stolen }); at >= 0 {
+	if at := slices.IndexFunc(claims, func(d dealer.Duplicate) bool { return d.Stolen }); at >= 0 {
 		return nil, fault.New(EarlierMissing, "earlier", "%s", claims[at].Text)
 	}
 	if len(claims) == 0 {
@@ -47,21 +48,21 @@ func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, erro
 }
 
 // checkEarlier warns if a trade-in is reported missing, or if the business could continue its earlier record.
-func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) error {
+func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registration) error {
 	if len(r.Goods.EarlierItem) == 0 {
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+	if l, _ := s.core.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
 		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
-		p.Warn(Warning{
+		p.Warn(dealer.Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
 			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
 		})
 	}
 	token := stocklist.LinkToken(r.fields["earlier"])
 	if _, err := ledger.ParseShareLink(token); err == nil {
-		found, err := s.Client.FindLinked(ctx, token, client.Linearizable)
+		found, err := s.core.Client.FindLinked(ctx, token, client.Linearizable)
 		if err != nil && !errors.Is(err, client.ErrRefused) {
 			return err
 		}
@@ -72,11 +73,11 @@ func (s *Service) checkEarlier(ctx context.Context, p *Plan, r Registration) err
 	const call = " Call your association before you buy them."
 	switch {
 	case stolen:
-		p.Warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
+		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
 	case lost:
-		p.Warn(Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
+		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
 	case !checked:
-		p.Warn(Warning{
+		p.Warn(dealer.Warning{
 			Code: EarlierUnchecked, Field: "earlier", Routine: true,
 			Message: "Whether the earlier record is reported stolen could not be checked. That needs a certificate whose link still works.",
 		})

@@ -1,4 +1,4 @@
-package dealer
+package registry
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -27,7 +28,7 @@ const OwnEarlierItem fault.Code = "own-earlier-item"
 // Registration is goods that are new to the ledger.
 type Registration struct {
 	Goods *custodyv1.ItemRegister
-	Label
+	dealer.Label
 	Purchase Purchase
 	// Discreet puts description and numbers on the ledger as a salted hash only.
 	Discreet bool
@@ -42,7 +43,7 @@ type Registration struct {
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
 func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
 	r := Registration{fields: maps.Clone(fields)}
-	if text := fields["earlier"]; !strings.Contains(text, "/") && ReportNumbers(text) != nil && len(text) < reportBytesMax {
+	if text := fields["earlier"]; !strings.Contains(text, "/") && dealer.ReportNumbers(text) != nil && len(text) < reportBytesMax {
 		r.earlierReport = text
 		delete(r.fields, "earlier")
 	}
@@ -77,13 +78,13 @@ func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
 		field = ""
 	}
 	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
-	return &Refusal{refused, fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message)}
+	return &dealer.Refusal{refused, fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message)}
 }
 
 // PlanRegistration plans a registration.
-func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan, err error) {
+func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *dealer.Plan, err error) {
 	// The ledger itself refuses a stock number that was registered before.
-	if err := s.CheckLabel(ledger.ItemID{}, Label{Picture: r.Picture}); err != nil {
+	if err := s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Picture: r.Picture}); err != nil {
 		return nil, err
 	}
 	r.Goods = r.goodsWithPhoto()
@@ -92,10 +93,10 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			return nil, err
 		}
 	}
-	if err := s.FitRules(ctx, r.Goods); err != nil {
+	if err := s.core.FitRules(ctx, r.Goods); err != nil {
 		return nil, err
 	}
-	if err := s.NeedRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
+	if err := s.core.NeedRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
 		return nil, err
 	}
 	public, sealed := r.Goods, ""
@@ -104,15 +105,15 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 			return nil, err
 		}
 	}
-	p = NewPlan(public)
-	p.Line = &Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: Unregistered(r.Goods), Private: book.Private{Name: r.Name}}}
+	p = dealer.NewPlan(public)
+	p.Line = &dealer.Line{Label: words.OneLine(r.Stock), Row: book.Row{Copy: dealer.Unregistered(r.Goods), Private: book.Private{Name: r.Name}}}
 	p.Say("Register", "Registered")
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, r.Price.String())
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, r.Stock)
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
 	p.Obstacle = r.obstacle(public)
 	for _, d := range stocklist.Doubts(r.Goods, r.Stock) {
-		p.Warn(Warning{
+		p.Warn(dealer.Warning{
 			Code: d.Code, Field: d.Field, Routine: d.Code != stocklist.GrownReport,
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
@@ -120,14 +121,14 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *Plan
 	if err := s.checkEarlier(ctx, p, r); err != nil {
 		return nil, err
 	}
-	*p.Change() = Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
+	*p.Change() = dealer.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
 	if r.Discreet {
 		p.Exposed = exposed(public)
-		p.Warn(Warning{Code: PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
+		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.
-	if p.Duplicates, err = s.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {
-		p.Duplicates, err = s.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
+	if p.Duplicates, err = s.core.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {
+		p.Duplicates, err = s.core.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
 	}
 	p.WarnOfDuplicates()
 	return p, err
@@ -146,19 +147,19 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
 		return "naming a refiner"
 	}
-	return UnknownValuesText
+	return dealer.UnknownValuesText
 }
 
 // PlanVoid plans taking a registration back; without a reason it was a mistake.
-func (s *Service) PlanVoid(ctx context.Context, t Target, reason custodyv1.VoidReason) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanVoid(ctx context.Context, t dealer.Target, reason custodyv1.VoidReason) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	p.Say("Take back the registration of", "Took back the registration of")
 	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)})
-	s.Expect(ctx, p, ledger.AlreadyOffered, Gone, Waiting, Sent, Out, Borrowed)
+	s.core.Expect(ctx, p, ledger.AlreadyOffered, dealer.Gone, dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed)
 	return p, nil
 }
 

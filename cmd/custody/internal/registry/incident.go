@@ -1,9 +1,10 @@
-package dealer
+package registry
 
 import (
 	"context"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -17,8 +18,8 @@ func ParseIncident(text string) (custodyv1.IncidentKind, error) {
 }
 
 // PlanIncident plans a report of what happened to an item.
-func (s *Service) PlanIncident(ctx context.Context, t Target, kind custodyv1.IncidentKind) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanIncident(ctx context.Context, t dealer.Target, kind custodyv1.IncidentKind) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}

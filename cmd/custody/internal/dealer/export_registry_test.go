@@ -1,5 +1,0 @@
-package dealer
-
-func (s *Service) CanVoid(f *Fetched) bool {
-	return s.canVoid(f)
-}

@@ -1,0 +1,14 @@
+// Package registry plans the registration of goods and later changes to their record.
+package registry
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+
+// Service plans registrations, corrections, incidents, border crossings and changes of owners.
+type Service struct {
+	core *dealer.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service) *Service {
+	return &Service{core: core}
+}
