@@ -26,7 +26,7 @@ var clientLayers = [][]string{
 	{"business"},
 	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"supplier"},
-	{"documents", "registry"},
+	{"documents", "registry", "recovery"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
@@ -22,6 +23,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Recovery  *recovery.Service
 	Registry  *registry.Service
 	Documents *documents.Service
 	Supplier  *supplier.Service
@@ -44,6 +46,7 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Recovery = recovery.New(core)
 	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
@@ -60,11 +63,11 @@ func New(core *dealer.Service) *Service {
 		AfterRecord:     s.FillAccepted,
 		Post:            s.Post,
 		CopyEvent:       s.KeepShipped,
-		AfterMerge:      s.SettleLosses,
+		AfterMerge:      s.Recovery.SettleLosses,
 		AfterSync:       s.Exchange,
 		AfterCopyWrites: s.KeepAgain,
 		Notices:         s.ShipmentNotices,
-		Warnings:        s.LossWarnings,
+		Warnings:        s.Recovery.LossWarnings,
 	})
 	return s
 }

@@ -47,7 +47,7 @@ func (plan *JoinPlan) lostBusiness(ctx context.Context, profile *account.Profile
 		return book.Business{}, false
 	}
 	defer s.Book.Close()
-	_, _ = s.FindLosses(ctx) // otherwise the last result holds
+	_, _ = s.Recovery.FindLosses(ctx) // otherwise the last result holds
 	keys := s.Mail.KeyLog()
 	own, err := s.Book.Business()
 	return own, err == nil && keys.LockedOut() && ledger.NewPartyID(keys.Own) == s.Book.Party

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
@@ -52,9 +53,9 @@ func (c counter) wantStock(want ...string) {
 	}
 }
 
-func (c counter) wantLosses(count int) []dealer.Loss {
+func (c counter) wantLosses(count int) []recovery.Loss {
 	c.t.Helper()
-	losses, err := c.FindLosses(c.t.Context())
+	losses, err := c.Recovery.FindLosses(c.t.Context())
 	if err != nil || len(losses) != count {
 		c.t.Fatalf("losses %v, %v; want %d", losses, err, count)
 	}
@@ -64,7 +65,7 @@ func (c counter) wantLosses(count int) []dealer.Loss {
 func (c counter) recordAgain(count int) {
 	c.t.Helper()
 	for _, l := range c.wantLosses(count) {
-		c.do(c.PlanAgain(c.t.Context(), l.Event))
+		c.do(c.Recovery.PlanAgain(c.t.Context(), l.Event))
 	}
 	c.wantLosses(0)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -72,9 +73,9 @@ func TestLostRemovalComesFirst(t *testing.T) {
 			if !losses[0].Revocation || must(c.Warnings(ctx))[0].Code != dealer.KeyRevived {
 				t.Fatalf("the removal is not first: %v", losses)
 			}
-			_, err := c.PlanAgain(ctx, losses[1].Event)
-			wantCode(t, err, dealer.LossWaits)
-			wantCode(t, c.DismissLoss(losses[0].Event), fault.Invalid)
+			_, err := c.Recovery.PlanAgain(ctx, losses[1].Event)
+			wantCode(t, err, recovery.LossWaits)
+			wantCode(t, c.Recovery.DismissLoss(losses[0].Event), fault.Invalid)
 			c.recordAgain(2)
 			thief.wantRevoked()
 			noError(t, c.BookSyncer().Sync(ctx))
@@ -95,7 +96,7 @@ func TestLostRecoveryBySheet(t *testing.T) {
 	c.stone("A")
 	restore()
 	wantCode(t, c.Sync(t.Context()), dealer.KeyLost)
-	c.do(c.PlanAgain(t.Context(), c.wantLosses(2)[0].Event))
+	c.do(c.Recovery.PlanAgain(t.Context(), c.wantLosses(2)[0].Event))
 	c.recordAgain(2)
 	c.wantStock("A")
 	g.counter(old).wantRevoked()

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -56,13 +57,13 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			must(seller.Pay(ctx, dealer.PaymentRequest{Item: resold.Item, Payment: card("30")}))
 			restore()
 
-			_, err := seller.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
-			wantCode(t, err, dealer.LossWaits)
+			_, err := seller.Recovery.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
+			wantCode(t, err, recovery.LossWaits)
 			seller.recordAgain(3)
 			sh := buyer.wantShipment("3 open", "300 EUR")
 			switch lost := buyer.wantLosses(2)[0]; way {
 			case "record":
-				buyer.do(buyer.PlanAgain(ctx, lost.Event))
+				buyer.do(buyer.Recovery.PlanAgain(ctx, lost.Event))
 			case "accept":
 				buyer.acceptAll(sh.ID)
 			default:
@@ -99,7 +100,7 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 	for i, name := range []string{"GONE", "S-0001"} {
 		c := []counter{owner, shop}[i]
 		syncBooks(c)
-		p := must(c.PlanAgain(ctx, c.wantLosses(1)[0].Event))
+		p := must(c.Recovery.PlanAgain(ctx, c.wantLosses(1)[0].Event))
 		c.do(p, nil)
 		if !strings.Contains(p.Notes[0], name) || c.wantLosses(1)[0].Item != gone.Item {
 			t.Errorf("%s is not left out: %s", name, p.Text)
@@ -161,8 +162,8 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
 	}))
 	syncBooks(buyer)
-	_, err := buyer.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)
-	wantCode(t, err, dealer.LossWaits)
+	_, err := buyer.Recovery.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)
+	wantCode(t, err, recovery.LossWaits)
 	buyer.acceptAll(id)
 	if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Price.String() != "10 EUR" {
 		t.Errorf("purchases %+v, want one for 10 EUR", got)

@@ -18,7 +18,7 @@ func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
 	c.sell()
 	c.host.restore(false)
 	c.recordAgain()
-	if losses := must(c.Losses()); len(losses) > 0 {
+	if losses := must(c.Recovery.Losses()); len(losses) > 0 {
 		t.Errorf("still lost: %v", losses)
 	}
 	c.checkBooks()

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -79,7 +80,7 @@ func (c *computer) contents() (lines []string) {
 	for _, f := range must(c.Files.List(ledger.ItemID{})) {
 		add("file", f)
 	}
-	for _, l := range dealer.LostEntries(must(c.Losses())) {
+	for _, l := range recovery.LostEntries(must(c.Recovery.Losses())) {
 		add("lost", l.Event, l.Text)
 	}
 	slices.Sort(lines)
@@ -96,7 +97,7 @@ func requireSame(what string, a, b []string) {
 
 func (c *computer) checkSales() {
 	lost := map[string]bool{}
-	for _, l := range dealer.LostEntries(must(c.Losses())) {
+	for _, l := range recovery.LostEntries(must(c.Recovery.Losses())) {
 		lost[l.Event.String()] = true
 	}
 	byPrice := map[string][]dealer.SaleRecord{}

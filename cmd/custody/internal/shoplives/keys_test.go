@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -145,9 +146,9 @@ func (c *computer) hasKey() bool {
 }
 
 // keyLosses returns the lost changes of keys, which head the list.
-func (c *computer) keyLosses() []dealer.Loss {
+func (c *computer) keyLosses() []recovery.Loss {
 	c.open()
-	return must(c.FindLosses(c.ctx))[:len(c.Mail.KeyLog().Lost())]
+	return must(c.Recovery.FindLosses(c.ctx))[:len(c.Mail.KeyLog().Lost())]
 }
 
 // mendKeys does what the program advises after a restore.
@@ -165,7 +166,7 @@ func (s *shop) mendKeys() {
 	}
 	for _, c := range s.all() {
 		for _, l := range c.keyLosses() {
-			noError(c.DismissLoss(l.Event))
+			noError(c.Recovery.DismissLoss(l.Event))
 		}
 	}
 	// Only the owner remembers a removal that none of the present computers saw.

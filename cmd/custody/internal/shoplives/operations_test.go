@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -313,7 +314,7 @@ func (c *computer) recordAgain() {
 		c.importRows(slices.Compact(rows))
 		c.look()
 	}
-	losses := filter(must(c.FindLosses(c.ctx)), func(l dealer.Loss) bool { return l.Needs == "" })
+	losses := filter(must(c.Recovery.FindLosses(c.ctx)), func(l recovery.Loss) bool { return l.Needs == "" })
 	c.request(func() {
 		for _, l := range losses[:min(len(losses), entriesMax)] {
 			c.recordLoss(l)
@@ -321,8 +322,8 @@ func (c *computer) recordAgain() {
 	})
 }
 
-func (c *computer) recordLoss(l dealer.Loss) bool {
-	plan, err := c.PlanAgain(c.ctx, l.Event)
+func (c *computer) recordLoss(l recovery.Loss) bool {
+	plan, err := c.Recovery.PlanAgain(c.ctx, l.Event)
 	if err == nil {
 		_, err = c.tryCommit(plan)
 	}
@@ -330,7 +331,7 @@ func (c *computer) recordLoss(l dealer.Loss) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
 	byRules := ok && slices.Contains(ledger.Reasons, refused.Reason)
 	lockedOut := ok && c.Mail.KeyLog().LockedOut()
-	if code := fault.CodeOf(err); byRules || lockedOut || code == dealer.LossWaits || code == dealer.SoldAlready {
+	if code := fault.CodeOf(err); byRules || lockedOut || code == recovery.LossWaits || code == dealer.SoldAlready {
 		return false
 	}
 	noError(err)

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -25,13 +26,13 @@ const lossDigits = 8
 var errSomeNotRecorded = errors.New("some entries were not recorded again")
 
 type lossReport struct {
-	Recorded []string      `json:"recorded,omitempty"`
-	Planned  []cli.Preview `json:"planned,omitempty"` // by a dry run
-	Lost     []dealer.Loss `json:"lost"`              // one for each entry
+	Recorded []string        `json:"recorded,omitempty"`
+	Planned  []cli.Preview   `json:"planned,omitempty"` // by a dry run
+	Lost     []recovery.Loss `json:"lost"`              // one for each entry
 	// Notices name what removed computers have signed.
 	Notices []string `json:"notices,omitempty"`
 
-	rows  []dealer.Loss           // one for each shipment or list
+	rows  []recovery.Loss         // one for each shipment or list
 	tried map[ledger.EventID]bool // the lines of the shipments that were recorded
 }
 
@@ -78,17 +79,17 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 				l := chosen[i]
 				wasLockedOut := s.Mail.KeyLog().LockedOut()
 				if dismiss {
-					err = s.DismissLoss(l.Event)
+					err = s.Recovery.DismissLoss(l.Event)
 				} else if record && l.Needs == "" {
 					err = recordAgain(a, s, l, yes, report)
 				}
 				if record && err == nil && wasLockedOut && !s.Mail.KeyLog().LockedOut() {
-					var rest []dealer.Loss // which the node shows only to a key that it knows
-					if rest, err = s.FindLosses(a.Context()); len(ids) == 0 {
+					var rest []recovery.Loss // which the node shows only to a key that it knows
+					if rest, err = s.Recovery.FindLosses(a.Context()); len(ids) == 0 {
 						chosen = append(chosen[:i+1], rest...)
 					}
 				}
-				if fault.CodeOf(err) == dealer.LossWaits || errors.Is(err, client.ErrRefused) {
+				if fault.CodeOf(err) == recovery.LossWaits || errors.Is(err, client.ErrRefused) {
 					waits[l.Event.String()], err = "Not recorded: "+err.Error(), nil
 					a.AfterOutput = errSomeNotRecorded
 				}
@@ -98,10 +99,10 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 				}
 			}
 			if len(report.Recorded) > 0 {
-				_, _ = s.FindLosses(a.Context()) // reads what a removed computer signed; the next sync retries
+				_, _ = s.Recovery.FindLosses(a.Context()) // reads what a removed computer signed; the next sync retries
 			}
 			report.Notices = s.SignedAfterRemoval(math.MaxInt32)
-			report.rows, err = s.Losses()
+			report.rows, err = s.Recovery.Losses()
 			for i, l := range report.rows {
 				report.rows[i].Needs += waits[l.Event.String()]
 				for j, line := range l.Lines {
@@ -109,8 +110,8 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 					report.rows[i].Needs = words.Join(" ", report.rows[i].Needs, waits[line.Event.String()])
 				}
 			}
-			report.Lost = dealer.LostEntries(report.rows)
-			if slices.ContainsFunc(report.Lost, func(l dealer.Loss) bool { return report.tried[l.Event] }) {
+			report.Lost = recovery.LostEntries(report.rows)
+			if slices.ContainsFunc(report.Lost, func(l recovery.Loss) bool { return report.tried[l.Event] }) {
 				a.AfterOutput = cmp.Or(a.AfterOutput, errSomeNotRecorded)
 			}
 			return a.Show(report, err)
@@ -126,23 +127,23 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 }
 
 // chooseLosses returns the named losses, or all, in the order in which to record them.
-func chooseLosses(s *business.Service, ids []string) ([]dealer.Loss, error) {
-	all, err := s.Losses()
+func chooseLosses(s *business.Service, ids []string) ([]recovery.Loss, error) {
+	all, err := s.Recovery.Losses()
 	if err != nil || len(ids) == 0 {
 		return all, err
 	}
-	names := func(id string, l dealer.Loss) bool {
+	names := func(id string, l recovery.Loss) bool {
 		return len(id) >= lossDigits && strings.HasPrefix(l.Event.String(), id)
 	}
 	for _, id := range ids {
-		if !slices.ContainsFunc(slices.Concat(all, dealer.LostEntries(all)), func(l dealer.Loss) bool { return names(id, l) }) {
+		if !slices.ContainsFunc(slices.Concat(all, recovery.LostEntries(all)), func(l recovery.Loss) bool { return names(id, l) }) {
 			return nil, fmt.Errorf("%.70q is not one of the ids that 'custody book lost' lists", id)
 		}
 	}
-	unnamed := func(l dealer.Loss) bool {
+	unnamed := func(l recovery.Loss) bool {
 		return !slices.ContainsFunc(ids, func(id string) bool { return names(id, l) })
 	}
-	var chosen []dealer.Loss
+	var chosen []recovery.Loss
 	for _, l := range all {
 		if !unnamed(l) || l.Lines != nil && !slices.ContainsFunc(l.Lines, unnamed) {
 			chosen = append(chosen, l)
@@ -153,9 +154,9 @@ func chooseLosses(s *business.Service, ids []string) ([]dealer.Loss, error) {
 	return chosen, nil
 }
 
-func recordAgain(a *cli.App, s *business.Service, l dealer.Loss, yes bool, report *lossReport) error {
+func recordAgain(a *cli.App, s *business.Service, l recovery.Loss, yes bool, report *lossReport) error {
 	done, err := s.Execute(a.Context(), dealer.Operation{
-		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.PlanAgain(a.Context(), l.Event)) },
+		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.Recovery.PlanAgain(a.Context(), l.Event)) },
 		Decide:       func(b *dealer.Batch) error { return confirmAgain(a, b.Plans[0], yes) },
 		LedgerJudges: true,
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -36,7 +37,7 @@ type inboxSection struct {
 type inboxLine struct {
 	key  any
 	Text string
-	Loss dealer.Loss // zero unless the line is a lost entry
+	Loss recovery.Loss // zero unless the line is a lost entry
 }
 
 func (s *inboxSection) add(key any, text string) {

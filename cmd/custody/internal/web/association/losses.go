@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -27,7 +28,7 @@ func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
 			"Check those of other computers yourself, and tell your members to open their inboxes: a removed computer may work again.")
 	}
 	lost := &inboxSection{Title: "Lost entries", Waits: true, Alarm: true}
-	losses, err := d.service.Dealer.FindLosses(ctx)
+	losses, err := d.service.Dealer.Recovery.FindLosses(ctx)
 	if err != nil {
 		lost.add("", "What was lost could not be checked: "+err.Error())
 	}
@@ -41,18 +42,18 @@ func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
 	return []*inboxSection{recovered, lost}
 }
 
-func (d *desk) lossText(l dealer.Loss) string {
+func (d *desk) lossText(l recovery.Loss) string {
 	return telling.Capital(d.service.Dealer.Named(strings.TrimPrefix(l.Text, "Countersign: ")))
 }
 
 // loss returns the form's lost entry, and a review that names it.
-func (t *task) loss() (l dealer.Loss, r site.Review, err error) {
+func (t *task) loss() (l recovery.Loss, r site.Review, err error) {
 	event := site.Parsed(t, "event", ledger.ParseEventID)
-	losses, err := t.Dealer.Losses()
+	losses, err := t.Dealer.Recovery.Losses()
 	if err != nil {
 		return l, r, err
 	}
-	at := slices.IndexFunc(losses, func(l dealer.Loss) bool { return l.Event == event })
+	at := slices.IndexFunc(losses, func(l recovery.Loss) bool { return l.Event == event })
 	if at < 0 {
 		return l, r, fault.New(fault.Invalid, "", "this entry is not missing any more")
 	}
@@ -69,11 +70,11 @@ func decideAgain(t *task) error {
 	if l.Joint {
 		r.Lines = []string{"The other association must sign it again. You can follow that under To sign."}
 	}
-	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) { return t.Dealer.PlanJointAgain(t.Ctx, l.Event) })
+	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) { return t.Dealer.Recovery.PlanJointAgain(t.Ctx, l.Event) })
 	if err != nil || !l.Joint {
 		return err
 	}
-	return t.Dealer.DismissLoss(l.Event) // the inbox has its draft from now on
+	return t.Dealer.Recovery.DismissLoss(l.Event) // the inbox has its draft from now on
 }
 
 func dropLoss(t *task) error {
@@ -86,5 +87,5 @@ func dropLoss(t *task) error {
 		return err
 	}
 	t.Text = "It is off the list."
-	return t.Dealer.DismissLoss(l.Event)
+	return t.Dealer.Recovery.DismissLoss(l.Event)
 }

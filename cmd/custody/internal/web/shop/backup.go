@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -63,7 +64,7 @@ func (v *visit) Backup() string {
 
 type backupPage struct {
 	booksync.Status
-	Losses  []dealer.Loss
+	Losses  []recovery.Loss
 	Nodes   []string // addresses
 	Reading meter.Reading
 }
@@ -74,7 +75,7 @@ func (v *visit) showBackup() (err error) {
 	if p.Status, err = v.Dealer.BookStatus(); err != nil {
 		return err
 	}
-	if p.Losses, err = v.Dealer.Losses(); err != nil {
+	if p.Losses, err = v.Dealer.Recovery.Losses(); err != nil {
 		return err
 	}
 	return v.Render("backup", "Backup", p)
@@ -82,7 +83,7 @@ func (v *visit) showBackup() (err error) {
 
 func planAgain(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	t.ToBackup = true
-	return t.Dealer.PlanAgain(t.Ctx, site.Parsed(t, "event", ledger.ParseEventID))
+	return t.Dealer.Recovery.PlanAgain(t.Ctx, site.Parsed(t, "event", ledger.ParseEventID))
 }
 
 func dismissLoss(t *task) error {
@@ -91,7 +92,7 @@ func dismissLoss(t *task) error {
 		return t.Invalid
 	}
 	t.Text, t.ToBackup = "It is off the list.", true
-	return t.Dealer.DismissLoss(event)
+	return t.Dealer.Recovery.DismissLoss(event)
 }
 
 func dismissMissing(t *task) error {

@@ -1,10 +1,11 @@
-package dealer
+package recovery
 
 import (
 	"context"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -13,16 +14,16 @@ import (
 )
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
-func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*Plan, error) {
-	newIDs := s.ReplacedIDs(all)
+func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*dealer.Plan, error) {
+	newIDs := s.core.ReplacedIDs(all)
 	leftOut := map[ledger.EventID]string{}
-	var plans []*Plan
+	var plans []*dealer.Plan
 	for _, l := range g.lines {
 		p, err := s.planEventAgain(ctx, l, newIDs)
 		if err == nil && len(g.lines) > 1 {
 			err = s.checkLineAgain(ctx, p)
 		}
-		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == SoldAlready) {
+		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == dealer.SoldAlready) {
 			if first := openLossBefore(l, all); first != nil { // waiting keeps the shipment whole
 				told := s.describeLoss(*first)
 				return nil, fault.New(LossWaits, "", "%s", words.Join(" ", "This must be recorded first:", told.Text+".", told.Needs))
@@ -35,7 +36,7 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 		}
 		plans = append(plans, p)
 	}
-	if err := s.RenewOffers(ctx, g.shipment, plans); err != nil {
+	if err := s.core.RenewOffers(ctx, g.shipment, plans); err != nil {
 		return nil, err
 	}
 	p, err := s.joinLines(g, plans, leftOut)
@@ -61,11 +62,11 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 }
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
-func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
-	if err := s.CheckNotSold(p.Item); err != nil || !slices.Contains(WarningCodes(p), ChangedSince) {
+func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
+	if err := s.core.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
 		return err
 	}
-	current, err := s.StartPlan(ctx, Target{Item: p.Item})
+	current, err := s.core.StartPlan(ctx, dealer.Target{Item: p.Item})
 	if err != nil {
 		return err
 	}
@@ -74,14 +75,14 @@ func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
 	switch offer, _ := p.Body().(*custodyv1.Offer); {
 	case offer == nil: // a withdrawal
 		fits = len(goods.View.OpenOffers) > 0
-	case CheckPart(goods, offer.Part) != nil:
+	case dealer.CheckPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == Out && OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
-	case goods.State == Borrowed || goods.State == InRepair:
+		fits = goods.State == dealer.Out && dealer.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
+	case goods.State == dealer.Borrowed || goods.State == dealer.InRepair:
 		fits = !wire.MovesTitle(offer.Mode)
 	default:
-		fits = goods.State == InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
+		fits = goods.State == dealer.InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if !fits {
 		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status)
@@ -90,14 +91,14 @@ func (s *Service) checkLineAgain(ctx context.Context, p *Plan) error {
 }
 
 // planAnswerAgain accepts and declines the lines of a shipment as the business did before.
-func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*Plan, error) {
-	b, leftOut, err := s.RenewAnswers(ctx, g.lines, g.answers)
+func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*dealer.Plan, error) {
+	b, leftOut, err := s.core.RenewAnswers(ctx, g.lines, g.answers)
 	if err != nil {
 		return nil, err
 	}
 	p, err := s.joinLines(g, b.Plans, leftOut)
 	if err == nil {
-		p.Adopt(&Plan{Warnings: b.Warnings})
+		p.Adopt(&dealer.Plan{Warnings: b.Warnings})
 	}
 	return p, err
 }

@@ -1,4 +1,4 @@
-package dealer
+package recovery
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
@@ -19,17 +20,17 @@ func keyLossID(c keylog.Change) ledger.EventID {
 }
 
 func (s *Service) describeKeyLoss(c keylog.Change) Loss {
-	l := Loss{Event: keyLossID(c), Text: "Add " + s.ComputerName(c.Key), Revocation: c.Revoked}
+	l := Loss{Event: keyLossID(c), Text: "Add " + s.core.ComputerName(c.Key), Revocation: c.Revoked}
 	if c.Revoked {
-		l.Text = "Remove " + s.ComputerName(c.Key)
+		l.Text = "Remove " + s.core.ComputerName(c.Key)
 	}
 	switch {
-	case s.MayPost():
+	case s.core.MayPost():
 		l.Needs = "Change the keys again with the association's recovery sheet."
-	case c.Revoked && (c.Key == s.Mail.KeyLog().Own || CheckScopes(s.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
+	case c.Revoked && (c.Key == s.core.Mail.KeyLog().Own || dealer.CheckScopes(s.core.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
 		l.Needs = "Tell the owner at once: this computer cannot record that."
 	case c.Revoked || s.resendable(c.Event) != nil:
-	case s.IsFirstKey(c.Key):
+	case s.core.IsFirstKey(c.Key):
 		l.Text = "Your admission"
 		l.Needs = "Ask your association to record it again, or for a new invitation. You keep your party id and your book."
 	default:
@@ -39,7 +40,7 @@ func (s *Service) describeKeyLoss(c keylog.Change) Loss {
 }
 
 // planKeyChange signs a revocation anew. An addition needs the new key's signature too, so it is sent as it was.
-func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
+func (s *Service) planKeyChange(c keylog.Change) (*dealer.Plan, error) {
 	told := s.describeKeyLoss(c)
 	if told.Needs != "" {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
@@ -55,7 +56,7 @@ func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
 	} else if c.Intruder {
 		body.Reason = custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED
 	} else {
-		p.Warn(Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
+		p.Warn(dealer.Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
 			"so the ledger will call its key lost. " + format.LinksOfSalesRemain})
 	}
 	p.SetBody(body)
@@ -64,13 +65,13 @@ func (s *Service) planKeyChange(c keylog.Change) (*Plan, error) {
 }
 
 // resendable returns an event that the ledger can still record as it was signed, or nil.
-func (s *Service) resendable(signed *ledger.SignedEvent) *ReceivedDraft {
+func (s *Service) resendable(signed *ledger.SignedEvent) *dealer.ReceivedDraft {
 	if signed == nil || len(signed.Signatures) == 0 {
 		return nil
 	}
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, *signed)
-	if rejection != nil || uint64(s.Now().UnixMilli()) > event.NotAfter {
+	if rejection != nil || uint64(s.core.Now().UnixMilli()) > event.NotAfter {
 		return nil
 	}
-	return &ReceivedDraft{Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures}}
+	return &dealer.ReceivedDraft{Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures}}
 }

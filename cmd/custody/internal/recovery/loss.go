@@ -1,4 +1,4 @@
-package dealer
+package recovery
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -46,7 +47,7 @@ func LostEntries(losses []Loss) []Loss {
 // Losses returns the losses that are neither recorded again nor dismissed: changes of keys, then the others,
 // oldest first. A shipment or an imported list is one loss. It asks no node.
 func (s *Service) Losses() (open []Loss, err error) {
-	for _, c := range s.Mail.KeyLog().Lost() {
+	for _, c := range s.core.Mail.KeyLog().Lost() {
 		open = append(open, s.describeKeyLoss(c))
 	}
 	groups, err := s.lossGroups()
@@ -59,7 +60,7 @@ func (s *Service) Losses() (open []Loss, err error) {
 // FindLosses is Losses after comparing the book with the ledger. A computer whose own key is lost learns of its
 // other entries once that is recorded again.
 func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
-	if err := s.CheckLedger(ctx); err != nil {
+	if err := s.core.CheckLedger(ctx); err != nil {
 		return nil, err
 	}
 	return s.Losses()
@@ -71,8 +72,8 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 	case l.Imported:
 		told.Needs = "Import its list again."
 	case event.GetPartyAdmit() != nil:
-		told.Text = s.Named(told.Text)
-		if s.resendable(s.Book.SignedEvent(l)) == nil {
+		told.Text = s.core.Named(told.Text)
+		if s.resendable(s.core.Book.SignedEvent(l)) == nil {
 			told.Needs = "Send the business a new invitation. It keeps its party id and its book."
 		}
 	case isVote(event):
@@ -94,20 +95,20 @@ func isVote(event *custodyv1.Event) bool {
 
 // DismissLoss stops naming a loss, on all computers. The book keeps what it has on it.
 func (s *Service) DismissLoss(event ledger.EventID) error {
-	for _, c := range s.Mail.KeyLog().Lost() {
+	for _, c := range s.core.Mail.KeyLog().Lost() {
 		switch {
 		case keyLossID(c) != event:
 		case c.Revoked:
 			return fault.New(fault.Invalid, "", "a removed key stays out; record the removal again, then invite the computer anew")
 		default:
-			return s.Mail.KeyLog().ForgetAddition(c.Key)
+			return s.core.Mail.KeyLog().ForgetAddition(c.Key)
 		}
 	}
 	g, err := s.lossGroup(event)
 	if g == nil {
 		return err
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for _, l := range g.lines {
 			t.DismissLoss(l.Event)
 		}
@@ -117,10 +118,10 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 
 // SettleLosses finds the losses that ordinary work has made good: imported and received goods that are in stock again.
 func (s *Service) SettleLosses() error {
-	if err := s.SettleAnswers(); err != nil {
+	if err := s.core.SettleAnswers(); err != nil {
 		return err
 	}
-	all, err := s.Book.Losses()
+	all, err := s.core.Book.Losses()
 	var changes []func(*book.Tx)
 	for _, l := range all {
 		var change func(*book.Tx)
@@ -138,7 +139,7 @@ func (s *Service) SettleLosses() error {
 	if len(changes) == 0 || err != nil {
 		return err
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for _, change := range changes {
 			change(t)
 		}
@@ -147,11 +148,11 @@ func (s *Service) SettleLosses() error {
 }
 
 func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
-	private, err := s.Book.PrivateOf(l.Item)
+	private, err := s.core.Book.PrivateOf(l.Item)
 	if private.Stock == "" {
 		return nil, err
 	}
-	rows, err := s.Book.Rows(book.WithStock(private.Stock))
+	rows, err := s.core.Book.Rows(book.WithStock(private.Stock))
 	for _, row := range rows {
 		if row.ID != l.Item && row.Place != book.Gone {
 			return func(t *book.Tx) { t.ReplaceImport(l, row.ID, row.Entry) }, nil
@@ -161,16 +162,16 @@ func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
 }
 
 func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
-	rows, err := s.Book.Rows(book.WithID(l.Item))
-	if len(rows) == 0 || rows[0].Place == book.Gone || rows[0].Place == book.Offered || !s.Holds(rows[0].View) ||
-		slices.ContainsFunc(rows[0].View.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }) {
+	rows, err := s.core.Book.Rows(book.WithID(l.Item))
+	if len(rows) == 0 || rows[0].Place == book.Gone || rows[0].Place == book.Offered || !s.core.Holds(rows[0].View) ||
+		slices.ContainsFunc(rows[0].View.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.core.IsMe(o.To) }) {
 		return nil, err
 	}
-	purchases, err := s.Book.TradesOf(l.Item, book.Purchases)
+	purchases, err := s.core.Book.TradesOf(l.Item, book.Purchases)
 	var offer ledger.EventID
 	copy(offer[:], book.LostEvent(l).GetAccept().Offer)
 	old := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == offer })
-	if old >= 0 && !s.Owns(rows[0].View) { // it is still on memo
+	if old >= 0 && !s.core.Owns(rows[0].View) { // it is still on memo
 		return nil, err
 	}
 	return func(t *book.Tx) {
@@ -185,7 +186,7 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 }
 
 // LossWarnings names the open losses.
-func (s *Service) LossWarnings() ([]Warning, error) {
+func (s *Service) LossWarnings() ([]dealer.Warning, error) {
 	const shownMax = 10
 	losses, err := s.Losses()
 	if len(losses) == 0 {
@@ -199,5 +200,5 @@ func (s *Service) LossWarnings() ([]Warning, error) {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
 	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(LostEntries(losses)), strings.Join(texts, "; "))
-	return []Warning{{Code: EntriesLost, Message: message}}, err
+	return []dealer.Warning{{Code: dealer.EntriesLost, Message: message}}, err
 }

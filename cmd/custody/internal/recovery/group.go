@@ -1,4 +1,4 @@
-package dealer
+package recovery
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -21,15 +22,15 @@ import (
 type lossGroup struct {
 	id       ledger.EventID
 	lines    []book.Loss
-	shipment string      // the id of the lost one; may be empty
-	number   string      // from its manifest
-	answers  LostAnswers // of all groups
+	shipment string             // the id of the lost one; may be empty
+	number   string             // from its manifest
+	answers  dealer.LostAnswers // of all groups
 }
 
 // lossGroups returns the groups in the order of their first entries.
 func (s *Service) lossGroups() (groups []*lossGroup, err error) {
-	all, allErr := s.Book.Losses()
-	answers, err := s.LostAnswers()
+	all, allErr := s.core.Book.Losses()
+	answers, err := s.core.LostAnswers()
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
 	}
@@ -46,7 +47,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 		}
 		g := &lossGroup{id: l.Event, lines: []book.Loss{l}, shipment: shipment, answers: answers}
 		if shipment != "" {
-			if g.number, err = s.NumberOf(shipment); err != nil {
+			if g.number, err = s.core.NumberOf(shipment); err != nil {
 				return nil, err
 			}
 		}
@@ -57,7 +58,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 }
 
 // groupKey returns what the losses of a group share, and their shipment's id if that is known. answer may be nil.
-func groupKey(l book.Loss, answer *LostAnswer) (key, shipment string) {
+func groupKey(l book.Loss, answer *dealer.LostAnswer) (key, shipment string) {
 	switch event := book.LostEvent(l); {
 	case l.Imported:
 		return "list " + l.Source, ""
@@ -124,19 +125,19 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 	case first.Imported:
 		what = "Register an imported list"
 	case event.GetOffer() != nil:
-		what = "Send " + name + " to " + s.PartyName(wire.PartyID(event.GetOffer().To))
+		what = "Send " + name + " to " + s.core.PartyName(wire.PartyID(event.GetOffer().To))
 	case event.GetWithdraw() != nil:
 		what = "Withdraw " + name
 	case event.GetDecline() != nil:
 		what = "Decline " + name
 	default:
-		what = "Receive " + name + " from " + s.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
+		what = "Receive " + name + " from " + s.core.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
-	all, _ := s.Book.Losses() // without them an id will do for a name
-	newIDs := s.ReplacedIDs(all)
+	all, _ := s.core.Book.Losses() // without them an id will do for a name
+	newIDs := s.core.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {
-		names = append(names, s.ItemName(CurrentID(l.Item, newIDs)))
+		names = append(names, s.core.ItemName(dealer.CurrentID(l.Item, newIDs)))
 	}
 	if more := len(lines) - namedMax; more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))
@@ -145,7 +146,7 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 }
 
 // joinLines makes one plan of those of a group's lines. leftOut says, by lost event, why each other line cannot go.
-func (s *Service) joinLines(g *lossGroup, plans []*Plan, leftOut map[ledger.EventID]string) (*Plan, error) {
+func (s *Service) joinLines(g *lossGroup, plans []*dealer.Plan, leftOut map[ledger.EventID]string) (*dealer.Plan, error) {
 	var going []book.Loss
 	titles := map[string][]string{}
 	for _, l := range g.lines {

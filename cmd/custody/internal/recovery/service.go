@@ -1,0 +1,15 @@
+// Package recovery lists the entries that a restored ledger has lost, and plans recording them again.
+// The core finds them, as part of each sync.
+package recovery
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+
+// Service repairs lost entries.
+type Service struct {
+	core *dealer.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service) *Service {
+	return &Service{core: core}
+}
