@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -55,7 +56,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		{owner, "sell A --price 9EUR --paid cash=10EUR", 0, dealer.PaymentMismatch},
 		{owner, "sell A", 2, ""},
 		{owner, register + "C --origin BW --mine " + strings.Repeat("m", 65), 1, ""},
-		{owner, "shipment send B --kind memo --until 5d" + to, 0, dealer.NoPrice},
+		{owner, "shipment send B --kind memo --until 5d" + to, 0, shipping.NoPrice},
 		{holder, "shipment accept SHIPMENT --yes", 0, ""},
 		{holder, "shipment settle SHIPMENT --keep rest", 0, ""},
 	} {

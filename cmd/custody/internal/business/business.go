@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
@@ -23,6 +24,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Shipping  *shipping.Service
 	Recovery  *recovery.Service
 	Registry  *registry.Service
 	Documents *documents.Service
@@ -46,7 +48,8 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
-	s.Recovery = recovery.New(core)
+	s.Shipping = shipping.New(core)
+	s.Recovery = recovery.New(core, s.Shipping)
 	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
@@ -58,15 +61,15 @@ func New(core *dealer.Service) *Service {
 	core.Connect(dealer.Hooks{
 		CheckUnreserved: s.CheckNotSold,
 		MarkReserved:    s.MarkWaitingSales,
-		Enclose:         s.Manifests,
-		StoreEnclosure:  dealer.StoreManifest,
-		AfterRecord:     s.FillAccepted,
-		Post:            s.Post,
-		CopyEvent:       s.KeepShipped,
+		Enclose:         s.Shipping.Manifests,
+		StoreEnclosure:  shipping.StoreManifest,
+		AfterRecord:     s.Shipping.FillAccepted,
+		Post:            s.Shipping.Post,
+		CopyEvent:       s.Shipping.KeepShipped,
 		AfterMerge:      s.Recovery.SettleLosses,
-		AfterSync:       s.Exchange,
-		AfterCopyWrites: s.KeepAgain,
-		Notices:         s.ShipmentNotices,
+		AfterSync:       s.Shipping.Exchange,
+		AfterCopyWrites: s.Shipping.KeepAgain,
+		Notices:         s.Shipping.ShipmentNotices,
 		Warnings:        s.Recovery.LossWarnings,
 	})
 	return s

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -18,17 +19,17 @@ import (
 )
 
 // Planned returns an Operation.Plan for an action on a shipment.
-func Planned(p *dealer.ShipmentPlan) func() (*dealer.Batch, error) {
-	return func() (*dealer.Batch, error) { return dealer.OfShipment(p, nil) }
+func Planned(p *shipping.ShipmentPlan) func() (*dealer.Batch, error) {
+	return func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
 }
 
 // Stones registers stones with the numbers N-1, N-2 and so on.
-func (m Market) Stones(s *Shop, count int, price string) (lines []dealer.LineRequest) {
+func (m Market) Stones(s *Shop, count int, price string) (lines []shipping.LineRequest) {
 	Must(0, s.Book.Update(func(t *book.Tx) error {
 		for i := range count {
 			event := m.Register(Must(s.Signer()).Author)
 			m.Record(event)
-			lines = append(lines, dealer.LineRequest{Item: client.RegisteredItem(event)})
+			lines = append(lines, shipping.LineRequest{Item: client.RegisteredItem(event)})
 			t.Add(book.Item{ID: lines[i].Item, Private: book.Private{Stock: fmt.Sprint("N-", i+1), Price: money.Stored(price)}})
 		}
 		return nil
@@ -37,27 +38,29 @@ func (m Market) Stones(s *Shop, count int, price string) (lines []dealer.LineReq
 }
 
 // CarryOut records an action on a shipment.
-func (s *Shop) CarryOut(p *dealer.ShipmentPlan, err error) dealer.Outcome {
+func (s *Shop) CarryOut(p *shipping.ShipmentPlan, err error) dealer.Outcome {
 	return Must(s.Execute(context.Background(), dealer.Operation{Plan: Planned(Must(p, err)), Decide: dealer.AcceptAll}))
 }
 
 // Ship sends a shipment, and returns its id.
-func (s *Shop) Ship(kind dealer.ShipmentKind, to *Shop, lines ...dealer.LineRequest) string {
-	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: lines}
-	if kind == dealer.MemoShipment {
+func (s *Shop) Ship(kind shipping.ShipmentKind, to *Shop, lines ...shipping.LineRequest) string {
+	r := shipping.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: lines}
+	if kind == shipping.MemoShipment {
 		r.Until = s.Now().AddDate(0, 0, 30)
 	}
-	return s.CarryOut(s.PlanShipment(context.Background(), r)).Shipment
+	return s.CarryOut(s.Shipping.PlanShipment(context.Background(), r)).Shipment
 }
 
 // AcceptAll accepts all lines of a shipment.
-func (s *Shop) AcceptAll(id string) *dealer.Shipment {
-	s.CarryOut(s.PlanAnswer(context.Background(), dealer.ShipmentAnswer{Shipment: id, All: true}))
+func (s *Shop) AcceptAll(id string) *shipping.Shipment {
+	s.CarryOut(s.Shipping.PlanAnswer(context.Background(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 	return s.SyncedShipment(id)
 }
 
 // SyncedShipment syncs, and returns a shipment.
-func (s *Shop) SyncedShipment(id string) *dealer.Shipment { return Must(s.Fresh().Shipment(id)) }
+func (s *Shop) SyncedShipment(id string) *shipping.Shipment {
+	return Must(s.Fresh().Shipping.Shipment(id))
+}
 
 // Attention syncs, and returns the notices of the inbox.
 func (s *Shop) Attention() string { return strings.Join(Must(s.Fresh().Unsettled()), "\n") }
@@ -87,6 +90,6 @@ func (m Market) Melee(s *Shop, discreet bool) ledger.ItemID {
 }
 
 // PartOf returns a line for a part of an item.
-func PartOf(item ledger.ItemID, part string) dealer.LineRequest {
-	return dealer.LineRequest{Item: item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("400 USD/ct")}
+func PartOf(item ledger.ItemID, part string) shipping.LineRequest {
+	return shipping.LineRequest{Item: item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("400 USD/ct")}
 }

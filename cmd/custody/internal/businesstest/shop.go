@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -42,8 +43,8 @@ func (s *Shop) Stone(number string, ids ...*custodyv1.OutsideId) dealer.Target {
 }
 
 // MemoTo returns the terms of a memo to a shop.
-func MemoTo(s *Shop, days int) dealer.Sending {
-	return dealer.Sending{OfferTerms: client.OfferTerms{To: s.Book.Party, Mode: custodyv1.Mode_MODE_MEMO, Until: s.Now().AddDate(0, 0, days)}}
+func MemoTo(s *Shop, days int) shipping.Sending {
+	return shipping.Sending{OfferTerms: client.OfferTerms{To: s.Book.Party, Mode: custodyv1.Mode_MODE_MEMO, Until: s.Now().AddDate(0, 0, days)}}
 }
 
 // Order is a made-up sale.

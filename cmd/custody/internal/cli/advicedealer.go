@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 )
 
@@ -30,8 +31,8 @@ var dealerAdvice = advice{
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
 	dealer.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again when the node answers. A sale to a member counts once it is received.",
 
-	dealer.UnknownShipment: "'custody shipment list' shows your shipments.",
-	dealer.SoldAlready:     "If that sale is off: custody shipment cancel-sale $item",
+	shipping.UnknownShipment: "'custody shipment list' shows your shipments.",
+	dealer.SoldAlready:       "If that sale is off: custody shipment cancel-sale $item",
 
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",

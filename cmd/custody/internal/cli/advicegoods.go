@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
 var goodsAdvice = advice{
@@ -12,8 +13,8 @@ var goodsAdvice = advice{
 	registry.NotCorrectable:  "See the other flags, and 'custody reweigh' for a mass.",
 	registry.HolderOutside:   "; leave out --draft",
 	registry.ItemOutside:     "; 'custody reenter' brings it back",
-	dealer.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
-	dealer.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
+	shipping.NotADisclosure:  "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
+	shipping.WrongDisclosure: "Nothing was signed. Ask the sender for the right file.",
 
 	dealer.AllPiecesGo:      "'custody sell ITEM --part 1' sells one of them.",
 	registry.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",

@@ -8,11 +8,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
 // CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
-func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*business.Service) (*dealer.ShipmentPlan, error)) error {
+func (c *Action) CommitShipment(a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error)) error {
 	done, err := c.ExecuteShipment(a, shown, plan)
 	if err != nil {
 		return err
@@ -28,7 +29,7 @@ func (c *Action) CommitShipment(a *App, shown func(*dealer.ShipmentPlan) Result,
 
 // ExecuteShipment is CommitShipment without the output.
 func (c *Action) ExecuteShipment(
-	a *App, shown func(*dealer.ShipmentPlan) Result, plan func(*business.Service) (*dealer.ShipmentPlan, error),
+	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error),
 ) (dealer.Outcome, error) {
 	s, op, err := c.operation(a)
 	if err != nil {
@@ -41,13 +42,13 @@ func (c *Action) ExecuteShipment(
 		if isLockedOut(a.AfterOutput) { // nothing that this book notes would reach anybody
 			return nil, a.AfterOutput
 		}
-		return dealer.OfShipment(plan(s))
+		return shipping.OfShipment(plan(s))
 	}
-	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, dealer.PlanOf(b), shown) }
+	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, shipping.PlanOf(b), shown) }
 	return s.Execute(a.Context(), op)
 }
 
-func (c *Action) confirmShipment(a *App, p *dealer.ShipmentPlan, shown func(*dealer.ShipmentPlan) Result) error {
+func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*shipping.ShipmentPlan) Result) error {
 	if c.asks(a) {
 		if a.DryRun {
 			return nil

@@ -153,7 +153,7 @@ func TestSeveralPlansAreAllOrNone(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	terms := MemoTo(m.Open(m.Dealer()), 5)
-	memo := func(item dealer.Target) *dealer.Plan { return Must(s.PlanOffer(t.Context(), item, terms)) }
+	memo := func(item dealer.Target) *dealer.Plan { return Must(s.Shipping.PlanOffer(t.Context(), item, terms)) }
 	first := s.Stone("A-1")
 	second := s.Stone("A-2")
 	if _, err := s.Commit(t.Context(), "", memo(first), memo(second), memo(first)); fault.CodeOf(err) != dealer.NamedTwice {

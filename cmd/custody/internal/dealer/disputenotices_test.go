@@ -10,6 +10,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,8 +25,8 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 		"dismissed": custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED,
 	} {
 		item := vendor.Stone("Z-" + word)
-		vendor.Do(vendor.PlanOffer(ctx, item, dealer.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
-		shop.Fresh().Do(shop.PlanReceipt(ctx, item, dealer.Receipt{}))
+		vendor.Do(vendor.Shipping.PlanOffer(ctx, item, shipping.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+		shop.Fresh().Do(shop.Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
 		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		dispute := Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event
 		if text := vendor.Attention() + shop.Attention(); strings.Contains(text, word) {
@@ -49,8 +50,8 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	vendor, shop, buyer := m.Trader("Vendor"), m.Trader("Shop"), m.Trader("Buyer")
-	lines := append(m.Stones(vendor, 3, "100 USD"), dealer.LineRequest{Item: m.Melee(vendor, false)})
-	shop.AcceptAll(vendor.Fresh().Ship(dealer.SaleShipment, shop, lines...))
+	lines := append(m.Stones(vendor, 3, "100 USD"), shipping.LineRequest{Item: m.Melee(vendor, false)})
+	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	single, shipped, clean, lot := lines[0].Item, lines[1].Item, lines[2].Item, lines[3].Item
 	for _, item := range []ledger.ItemID{single, shipped, lot} {
 		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
@@ -62,26 +63,26 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 			t.Errorf("%s: want %d upheld disputes, got %s", step, want, text)
 		}
 	}
-	sale := dealer.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
+	sale := shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
 
 	warned("selling other goods", Must(shop.Fresh().PlanSale(ctx, dealer.Target{Item: clean}, dealer.Sale{})).Warnings, 0)
 	warned("selling", Must(shop.PlanSale(ctx, dealer.Target{Item: single}, dealer.Sale{})).Warnings, 1)
-	offer := Must(shop.PlanOffer(ctx, dealer.Target{Item: single}, sale))
+	offer := Must(shop.Shipping.PlanOffer(ctx, dealer.Target{Item: single}, sale))
 	warned("offering", offer.Warnings, 1)
 	shop.Do(offer, nil)
-	warned("receiving", Must(buyer.Fresh().PlanReceipt(ctx, dealer.Target{Item: single}, dealer.Receipt{})).Warnings, 1)
+	warned("receiving", Must(buyer.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
 
-	invoice := Must(shop.Fresh().PlanShipment(ctx, dealer.ShipmentRequest{
-		Kind: dealer.SaleShipment, To: buyer.Book.Party, Lines: []dealer.LineRequest{{Item: shipped}, {Item: clean}, PartOf(lot, "2ct/100")},
+	invoice := Must(shop.Fresh().Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: shipped}, {Item: clean}, PartOf(lot, "2ct/100")},
 	}))
 	warned("sending an invoice", invoice.Warnings, 2)
 	id := shop.CarryOut(invoice, nil).Shipment
-	warned("accepting an invoice", Must(buyer.Fresh().PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
+	warned("accepting an invoice", Must(buyer.Fresh().Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
 
 	// The part is a new item, which inherits the ruling.
 	part := buyer.AcceptAll(id).Lines[2].Received
-	buyer.Do(buyer.PlanOffer(ctx, dealer.Target{Item: part}, dealer.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
-	warned("receiving a part of a disputed lot", Must(shop.Fresh().PlanReceipt(ctx, dealer.Target{Item: part}, dealer.Receipt{})).Warnings, 1)
+	buyer.Do(buyer.Shipping.PlanOffer(ctx, dealer.Target{Item: part}, shipping.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+	warned("receiving a part of a disputed lot", Must(shop.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {
@@ -89,7 +90,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	vendor, shop := m.Trader("Vendor"), m.Trader("Shop")
 	lines := m.Stones(vendor, 2, "100 USD")
-	shop.AcceptAll(vendor.Fresh().Ship(dealer.SaleShipment, shop, lines...))
+	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	dispute := func(by *Shop, item ledger.ItemID, event []byte) ledger.EventID {
 		m.Backend.Advance(time.Minute)
 		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event}))

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
@@ -31,7 +32,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 		rings = append(rings, Must(maker.Commit(ctx, "", plan))[0].Made()[0])
 	}
 	last := rings[count-1]
-	shop.AcceptAll(maker.Ship(dealer.SaleShipment, shop, dealer.LineRequest{Item: last}))
+	shop.AcceptAll(maker.Ship(shipping.SaleShipment, shop, shipping.LineRequest{Item: last}))
 
 	d := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{}))
 	WantEqual(t, "declared and omitted", fmt.Sprint(d.Counts.Items, len(d.Omitted)), "1 0")

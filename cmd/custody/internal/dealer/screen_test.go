@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -57,7 +58,7 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
-	lent := shop.AcceptAll(owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)).Lines[0].Item
+	lent := shop.AcceptAll(owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)).Lines[0].Item
 	foreign := owner.Stone("N-2").Item
 	items := []ledger.ItemID{shop.Stone("A-1").Item, lent, shop.Stone("A-2").Item, foreign, shop.Stone("A-3").Item}
 	voided := shop.Do(shop.Registry.PlanVoid(ctx, shop.Stone("A-4"), 0)).Item

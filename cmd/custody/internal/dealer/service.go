@@ -63,17 +63,14 @@ type Service struct {
 	syncerOnce sync.Once
 	syncer     *booksync.Syncer
 
-	mailing    sync.Mutex // held while manifests are fetched
-	posting    sync.Mutex
-	mailPaused sync.Map // by party: the time until which its mailbox is left alone
-	syncing    sync.Mutex
-	synced     uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
-	marks      marks  // guarded by syncing
-	reading    sync.Mutex
-	shelf      shelf         // guarded by reading
-	table      tableCache    // guarded by reading
-	purchases  purchaseCache // guarded by reading
-	lists      listCache
+	syncing   sync.Mutex
+	synced    uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+	marks     marks  // guarded by syncing
+	reading   sync.Mutex
+	shelf     shelf         // guarded by reading
+	table     tableCache    // guarded by reading
+	purchases purchaseCache // guarded by reading
+	lists     listCache
 
 	summarizing sync.Mutex
 	setup       atomic.Pointer[screeningSetup]

@@ -13,6 +13,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -43,17 +44,17 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		var a *dealer.Plan
 		switch choice := random.IntN(10); choice {
 		case 0, 1, 2: // sale, return, memo to sale
-			a, _ = s.PlanOffer(ctx, item, dealer.Sending{OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]}})
+			a, _ = s.Shipping.PlanOffer(ctx, item, shipping.Sending{OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]}})
 		case 3:
-			a, _ = s.PlanOffer(ctx, item, MemoTo(other, 5))
+			a, _ = s.Shipping.PlanOffer(ctx, item, MemoTo(other, 5))
 		case 4:
-			a, _ = s.PlanDecline(ctx, item, 0)
+			a, _ = s.Shipping.PlanDecline(ctx, item, 0)
 		case 5:
-			a, _ = s.PlanWithdrawal(ctx, item)
+			a, _ = s.Shipping.PlanWithdrawal(ctx, item)
 		case 6:
 			a, _ = s.Registry.PlanVoid(ctx, item, 0)
 		default:
-			a, _ = s.PlanReceipt(ctx, item, dealer.Receipt{})
+			a, _ = s.Shipping.PlanReceipt(ctx, item, shipping.Receipt{})
 		}
 		if a == nil {
 			continue
@@ -73,23 +74,23 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 	owner, s := m.Open(m.Dealer()), m.Open(m.Dealer())
 	long, short := owner.Stone("A-1"), owner.Stone("A-2")
 	for window, item := range []dealer.Target{long, short} {
-		owner.Do(owner.PlanOffer(ctx, item, MemoTo(s, 10-5*window)))
+		owner.Do(owner.Shipping.PlanOffer(ctx, item, MemoTo(s, 10-5*window)))
 		Must(0, s.Number(window, Must(s.Fresh().Inbox())))
 	}
 	first, second := Must(s.ResolveTarget(ctx, 0, "1")), Must(s.ResolveTarget(ctx, 1, "1"))
 	if first.Item != long.Item || second.Item != short.Item {
 		t.Fatal("one window has changed the numbers of another")
 	}
-	owner.Do(owner.PlanWithdrawal(ctx, long))
-	owner.Do(owner.PlanOffer(ctx, long, MemoTo(s, 30)))
-	if _, err := s.PlanReceipt(ctx, first, dealer.Receipt{}); !wire.RefusedFor(err, ledger.UnknownOffer) {
+	owner.Do(owner.Shipping.PlanWithdrawal(ctx, long))
+	owner.Do(owner.Shipping.PlanOffer(ctx, long, MemoTo(s, 30)))
+	if _, err := s.Shipping.PlanReceipt(ctx, first, shipping.Receipt{}); !wire.RefusedFor(err, ledger.UnknownOffer) {
 		t.Errorf("terms that were never shown: %v", err)
 	}
 	s.Stone("1")
 	if _, err := s.Fresh().ResolveTarget(ctx, 1, "1"); err == nil {
 		t.Error("it chose between a line and a stock number")
 	}
-	s.Do(s.PlanReceipt(ctx, second, dealer.Receipt{}))
+	s.Do(s.Shipping.PlanReceipt(ctx, second, shipping.Receipt{}))
 	owner.Fresh().Now = func() time.Time { return m.Now().AddDate(0, 0, 6) }
 	if top := Must(owner.Stock(dealer.Query{})).Lines[0]; top.Label != "A-2" || !top.Late || Must(owner.Inbox())[0].Kind != dealer.Late {
 		t.Errorf("the first line is %s, %s", top.Label, top.Standing())

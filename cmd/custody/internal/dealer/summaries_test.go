@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -38,7 +39,7 @@ func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 	if !checkCached(t, seller, stone.Item).At.IsZero() {
 		t.Error("a plain item has a stored summary")
 	}
-	seller.Do(seller.PlanOffer(t.Context(), stone, dealer.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+	seller.Do(seller.Shipping.PlanOffer(t.Context(), stone, shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
 	Must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
 	checkCached(t, seller, stone.Item)
 	checkCached(t, buyer, stone.Item)
@@ -107,9 +108,9 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 	m := NewMarket(t)
 	s, holder := m.Open(m.Dealer()), m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	s.Do(s.PlanOffer(t.Context(), stone, MemoTo(holder, 5)))
+	s.Do(s.Shipping.PlanOffer(t.Context(), stone, MemoTo(holder, 5)))
 	read := checkCached(t, s, stone.Item).At
-	holder.Do(holder.PlanReceipt(t.Context(), stone, dealer.Receipt{}))
+	holder.Do(holder.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	Must(0, s.SyncCopy(t.Context()))
 	if got := Must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked || got[0].At != uint64(read.UnixMilli()) {
 		t.Errorf("concerns: %+v", got)

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -40,8 +41,8 @@ func TestEqualPiecesGoByCount(t *testing.T) {
 	for line, left := range map[string]uint64{"silver 925 form=part count=5": 0, "silver 925 10g form=part count=5": 8_000_000} {
 		chains := s.Do(s.PlanGoods("form=piece count=5", line))
 		terms := client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE, Part: &custodyv1.Portion{Count: 2}}
-		s.Do(s.PlanOffer(ctx, chains, dealer.Sending{OfferTerms: terms}))
-		buyer.Do(buyer.PlanReceipt(ctx, chains, dealer.Receipt{Part: &custodyv1.Portion{Count: 1}}))
+		s.Do(s.Shipping.PlanOffer(ctx, chains, shipping.Sending{OfferTerms: terms}))
+		buyer.Do(buyer.Shipping.PlanReceipt(ctx, chains, shipping.Receipt{Part: &custodyv1.Portion{Count: 1}}))
 		if got := s.Matter(chains); got.Count != 4 || got.Micrograms != left {
 			t.Errorf("%s: left with %v", line, got)
 		}
@@ -60,12 +61,12 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	p := Must(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed"))}))
 	WantWarnings(t, p, registry.LessValuable)
 	s.Do(p, nil)
-	s.Do(s.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
+	s.Do(s.Shipping.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
 	notice := Must(buyer.Fresh().Inbox())[0]
 	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
 		t.Errorf("the inbox has %s: %s", notice.Stone, notice.Text)
 	}
-	if question := Must(buyer.PlanReceipt(ctx, ring, dealer.Receipt{})).Question; !strings.Contains(question, "ruby dyed and heated") {
+	if question := Must(buyer.Shipping.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question, "ruby dyed and heated") {
 		t.Errorf("the buyer is asked %q", question)
 	}
 }
@@ -85,7 +86,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != documents.NoSuchFiling {
 		t.Errorf("a copy that the laboratory cannot read: %v", err)
 	}
-	s.Do(s.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
+	s.Do(s.Shipping.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
 	p := Must(lab.Documents.PlanReview(ctx, ruby, denial))
 	WantWarnings(t, p, dealer.PublicWord, documents.OtherIssuer)
 	lab.Do(p, nil)

@@ -7,24 +7,25 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-func (c counter) carryOut(p *dealer.ShipmentPlan, err error) string {
+func (c counter) carryOut(p *shipping.ShipmentPlan, err error) string {
 	c.t.Helper()
 	noError(c.t, err)
-	plan := func() (*dealer.Batch, error) { return dealer.OfShipment(p, nil) }
+	plan := func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
 	return must(c.Execute(c.t.Context(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})).Shipment
 }
 
 // deliver ships an item for 100 EUR, and has it accepted.
-func (c counter) deliver(kind dealer.ShipmentKind, to counter, item ledger.ItemID) {
-	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []dealer.LineRequest{{Item: item, Price: money.Stored("100 EUR")}}}
-	if kind == dealer.MemoShipment {
+func (c counter) deliver(kind shipping.ShipmentKind, to counter, item ledger.ItemID) {
+	r := shipping.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []shipping.LineRequest{{Item: item, Price: money.Stored("100 EUR")}}}
+	if kind == shipping.MemoShipment {
 		r.Until = c.Now().AddDate(0, 0, 30)
 	}
-	id := c.carryOut(c.PlanShipment(c.t.Context(), r))
-	to.carryOut(to.PlanAnswer(c.t.Context(), dealer.ShipmentAnswer{Shipment: id, All: true}))
+	id := c.carryOut(c.Shipping.PlanShipment(c.t.Context(), r))
+	to.carryOut(to.Shipping.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 }
 
 func (g *guild) shop() counter {
@@ -55,19 +56,19 @@ func TestLostMemoSale(t *testing.T) {
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, shop := g.shop(), g.shop()
 	item := owner.stone("A").Item
-	owner.deliver(dealer.MemoShipment, shop, item)
+	owner.deliver(shipping.MemoShipment, shop, item)
 	syncBooks(shop)
 	restore := g.backUp()
-	shop.carryOut(shop.PlanMemoSale(ctx, item, saleWithDeposit))
-	owner.deliver(dealer.MemoSaleShipment, shop, item)
+	shop.carryOut(shop.Shipping.PlanMemoSale(ctx, item, saleWithDeposit))
+	owner.deliver(shipping.MemoSaleShipment, shop, item)
 	shop.wantStock()
 	restore()
 	syncBooks(shop)
-	if codes := must(shop.PlanMemoSale(ctx, item, dealer.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
+	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, dealer.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
 		t.Errorf("a second sale has only the warnings %v", codes)
 	}
 	owner.recordAgain(1)
-	shop.do(shop.PlanReceipt(ctx, dealer.Target{Item: item}, dealer.Receipt{}))
+	shop.do(shop.Shipping.PlanReceipt(ctx, dealer.Target{Item: item}, shipping.Receipt{}))
 	syncBooks(shop)
 	shop.recordAgain(1)
 	shop.wantUnpaid("800 EUR")
@@ -99,14 +100,14 @@ func TestLostInvoiceOutlivesItsComputer(t *testing.T) {
 	seller, buyer := g.counter(a), g.shop()
 	stone := seller.stone("A")
 	restore := g.backUp()
-	seller.deliver(dealer.SaleShipment, buyer, stone.Item)
+	seller.deliver(shipping.SaleShipment, buyer, stone.Item)
 	syncBooks(seller, seller)
 	restore()
 	a = g.computer()
 	must(g.recoverOn(a, sheet))
 	seller = g.counter(a)
 	seller.recordAgain(1)
-	buyer.do(buyer.PlanReceipt(t.Context(), stone, dealer.Receipt{}))
+	buyer.do(buyer.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	seller.wantStock()
 	seller.wantUnpaid("100 EUR")
 }
@@ -116,9 +117,9 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 	owner, shop := g.shop(), g.shop()
 	stone := owner.stone("A")
 	restore := g.backUp()
-	owner.deliver(dealer.MemoShipment, shop, stone.Item)
+	owner.deliver(shipping.MemoShipment, shop, stone.Item)
 	syncBooks(shop)
-	shop.carryOut(shop.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+	shop.carryOut(shop.Shipping.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
 	restore()
 	wantClash := func(want dealer.SaleClash) {
 		syncBooks(shop)
@@ -128,9 +129,9 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 	}
 	wantClash(dealer.MemoLost)
 	owner.recordAgain(1)
-	shop.do(shop.PlanReceipt(ctx, stone, dealer.Receipt{}))
+	shop.do(shop.Shipping.PlanReceipt(ctx, stone, shipping.Receipt{}))
 	wantClash("")
-	owner.deliver(dealer.MemoSaleShipment, shop, stone.Item)
+	owner.deliver(shipping.MemoSaleShipment, shop, stone.Item)
 	shop.wantUnpaid("800 EUR")
 }
 
@@ -142,10 +143,10 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 			owner, shop := g.shop(), g.shop()
 			restores := []func(){g.backUp(), g.backUp()}
 			stone := owner.stone("A")
-			shop.acceptAll(owner.ship(dealer.MemoShipment, shop, stone))
+			shop.acceptAll(owner.ship(shipping.MemoShipment, shop, stone))
 			syncBooks(shop)
-			shop.carryOut(shop.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
-			var memo *dealer.Shipment
+			shop.carryOut(shop.Shipping.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
+			var memo *shipping.Shipment
 			for _, restore := range restores {
 				restore()
 				owner.recordAgain(2)
@@ -155,17 +156,17 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 				memo = owner.wantShipment("1 kept", "100 EUR")
 			}
 			item := memo.Lines[0].Received
-			_, err := shop.PlanMemoSale(ctx, item, dealer.Sale{})
+			_, err := shop.Shipping.PlanMemoSale(ctx, item, dealer.Sale{})
 			wantCode(t, err, dealer.SoldAlready)
 			must(shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: card("30")}))
 			if end == "cancel" {
-				must(shop.CancelMemoSale(ctx, item, ""))
+				must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				shop.wantShipment("1 held", "100 EUR")
 				owner.wantShipment("1 held", "100 EUR")
 				return
 			}
-			owner.carryOut(owner.PlanSettlement(ctx, memo.Proposed()))
-			shop.carryOut(shop.PlanSettlement(ctx, shop.wantShipment("1 invoiced", "100 EUR").Proposed()))
+			owner.carryOut(owner.Shipping.PlanSettlement(ctx, memo.Proposed()))
+			shop.carryOut(shop.Shipping.PlanSettlement(ctx, shop.wantShipment("1 invoiced", "100 EUR").Proposed()))
 			shop.wantStock()
 			shop.wantUnpaid("770 EUR")
 		})

@@ -10,32 +10,33 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ship sends stones as I-1, for 100 EUR each.
-func (c counter) ship(kind dealer.ShipmentKind, to counter, stones ...dealer.Target) string {
+func (c counter) ship(kind shipping.ShipmentKind, to counter, stones ...dealer.Target) string {
 	must(to.Signer()) // to read the manifest
-	r := dealer.ShipmentRequest{Kind: kind, To: to.Book.Party, Number: "I-1"}
+	r := shipping.ShipmentRequest{Kind: kind, To: to.Book.Party, Number: "I-1"}
 	for _, stone := range stones {
-		r.Lines = append(r.Lines, dealer.LineRequest{Item: stone.Item, Price: money.Stored("100 EUR")})
+		r.Lines = append(r.Lines, shipping.LineRequest{Item: stone.Item, Price: money.Stored("100 EUR")})
 	}
-	if kind == dealer.MemoShipment {
+	if kind == shipping.MemoShipment {
 		r.Until = c.Now().AddDate(0, 0, 30)
 	}
-	return c.carryOut(c.PlanShipment(c.t.Context(), r))
+	return c.carryOut(c.Shipping.PlanShipment(c.t.Context(), r))
 }
 
 func (c counter) acceptAll(id string) {
-	c.carryOut(c.PlanAnswer(c.t.Context(), dealer.ShipmentAnswer{Shipment: id, All: true}))
+	c.carryOut(c.Shipping.PlanAnswer(c.t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
 }
 
-func (c counter) wantShipment(status, total string) *dealer.Shipment {
+func (c counter) wantShipment(status, total string) *shipping.Shipment {
 	c.t.Helper()
 	syncBooks(c)
-	sh := must(c.FindShipment("I-1", nil))
+	sh := must(c.Shipping.FindShipment("I-1", nil))
 	if sh.Status() != status || !slices.Equal(sh.Total, []string{total}) {
 		c.t.Fatalf("I-1 has %s for %s, want %s for %s", sh.Status(), sh.Total, status, total)
 	}
@@ -51,7 +52,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			old := seller.stone("A")
 			restore := g.backUp()
 			resold := seller.stone("C")
-			buyer.acceptAll(seller.ship(dealer.SaleShipment, buyer, old, seller.stone("B"), resold))
+			buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, old, seller.stone("B"), resold))
 			buyer.do(buyer.PlanSale(ctx, resold, saleWithDeposit))
 			syncBooks(seller, buyer)
 			must(seller.Pay(ctx, dealer.PaymentRequest{Item: resold.Item, Payment: card("30")}))
@@ -68,7 +69,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 				buyer.acceptAll(sh.ID)
 			default:
 				for _, l := range sh.Lines {
-					buyer.do(buyer.PlanReceipt(ctx, dealer.Target{Item: l.Item}, dealer.Receipt{}))
+					buyer.do(buyer.Shipping.PlanReceipt(ctx, dealer.Target{Item: l.Item}, shipping.Receipt{}))
 				}
 			}
 			second := must(buyer.PlanSale(ctx, dealer.Target{Item: sh.Lines[2].Item}, dealer.Sale{}))
@@ -93,8 +94,8 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 	owner, shop := g.shop(), g.shop()
 	gone, held, declined := owner.stone("GONE"), owner.stone("B"), owner.stone("C")
 	restore := g.backUp()
-	id := owner.ship(dealer.MemoShipment, shop, gone, held, declined)
-	shop.carryOut(shop.PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
+	id := owner.ship(shipping.MemoShipment, shop, gone, held, declined)
+	shop.carryOut(shop.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
 	restore()
 	owner.do(owner.PlanSale(ctx, gone, dealer.Sale{}))
 	for i, name := range []string{"GONE", "S-0001"} {
@@ -112,7 +113,7 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 func TestLostAnswerToAShipmentThatRemains(t *testing.T) {
 	g := newGuild(t, honest)
 	seller, buyer := g.shop(), g.shop()
-	id := seller.ship(dealer.SaleShipment, buyer, seller.stone("A"), seller.stone("B"))
+	id := seller.ship(shipping.SaleShipment, buyer, seller.stone("A"), seller.stone("B"))
 	restore := g.backUp()
 	buyer.acceptAll(id)
 	restore()
@@ -131,10 +132,10 @@ func TestLostPartKeepsItsNumber(t *testing.T) {
 	goods.Count = 10
 	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	parcel := seller.do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods}))
-	line := dealer.LineRequest{Item: parcel.Item, Price: money.Stored("100 EUR"), Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
+	line := shipping.LineRequest{Item: parcel.Item, Price: money.Stored("100 EUR"), Part: &custodyv1.Portion{Count: 2, Micrograms: 40_000}}
 	beforeOffer := g.backUp()
-	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
-		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{line},
+	id := seller.carryOut(seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []shipping.LineRequest{line},
 	}))
 	beforeAnswer := g.backUp()
 	buyer.acceptAll(id)
@@ -156,10 +157,10 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	seller, buyer := g.shop(), g.shop()
 	stone := seller.stone("A")
 	restore := g.backUp()
-	buyer.acceptAll(seller.ship(dealer.SaleShipment, buyer, stone))
+	buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, stone))
 	restore()
-	id := seller.carryOut(seller.PlanShipment(ctx, dealer.ShipmentRequest{
-		Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []dealer.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
+	id := seller.carryOut(seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []shipping.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
 	}))
 	syncBooks(buyer)
 	_, err := buyer.Recovery.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)

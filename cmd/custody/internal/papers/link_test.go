@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -21,8 +21,8 @@ func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
 	if labels, _, err := owner.Fresh().Papers.Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
 		t.Errorf("labels = %+v", labels)
 	}
-	owner.Do(owner.PlanOffer(t.Context(), item, MemoTo(holder, 5)))
-	holder.Do(holder.PlanReceipt(t.Context(), item, dealer.Receipt{}))
+	owner.Do(owner.Shipping.PlanOffer(t.Context(), item, MemoTo(holder, 5)))
+	holder.Do(holder.Shipping.PlanReceipt(t.Context(), item, shipping.Receipt{}))
 	if _, _, err := holder.Fresh().Papers.Labels(t.Context(), request); fault.CodeOf(err) != papers.LabelCount {
 		t.Errorf("the holder's stock: %v", err)
 	}

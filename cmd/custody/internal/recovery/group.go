@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,15 +23,15 @@ import (
 type lossGroup struct {
 	id       ledger.EventID
 	lines    []book.Loss
-	shipment string             // the id of the lost one; may be empty
-	number   string             // from its manifest
-	answers  dealer.LostAnswers // of all groups
+	shipment string               // the id of the lost one; may be empty
+	number   string               // from its manifest
+	answers  shipping.LostAnswers // of all groups
 }
 
 // lossGroups returns the groups in the order of their first entries.
 func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 	all, allErr := s.core.Book.Losses()
-	answers, err := s.core.LostAnswers()
+	answers, err := s.shipping.LostAnswers()
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
 	}
@@ -47,7 +48,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 		}
 		g := &lossGroup{id: l.Event, lines: []book.Loss{l}, shipment: shipment, answers: answers}
 		if shipment != "" {
-			if g.number, err = s.core.NumberOf(shipment); err != nil {
+			if g.number, err = s.shipping.NumberOf(shipment); err != nil {
 				return nil, err
 			}
 		}
@@ -58,7 +59,7 @@ func (s *Service) lossGroups() (groups []*lossGroup, err error) {
 }
 
 // groupKey returns what the losses of a group share, and their shipment's id if that is known. answer may be nil.
-func groupKey(l book.Loss, answer *dealer.LostAnswer) (key, shipment string) {
+func groupKey(l book.Loss, answer *shipping.LostAnswer) (key, shipment string) {
 	switch event := book.LostEvent(l); {
 	case l.Imported:
 		return "list " + l.Source, ""

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -36,7 +37,7 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 		}
 		plans = append(plans, p)
 	}
-	if err := s.core.RenewOffers(ctx, g.shipment, plans); err != nil {
+	if err := s.shipping.RenewOffers(ctx, g.shipment, plans); err != nil {
 		return nil, err
 	}
 	p, err := s.joinLines(g, plans, leftOut)
@@ -75,10 +76,10 @@ func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
 	switch offer, _ := p.Body().(*custodyv1.Offer); {
 	case offer == nil: // a withdrawal
 		fits = len(goods.View.OpenOffers) > 0
-	case dealer.CheckPart(goods, offer.Part) != nil:
+	case shipping.CheckPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == dealer.Out && dealer.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
+		fits = goods.State == dealer.Out && shipping.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
 	case goods.State == dealer.Borrowed || goods.State == dealer.InRepair:
 		fits = !wire.MovesTitle(offer.Mode)
 	default:
@@ -92,7 +93,7 @@ func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
 
 // planAnswerAgain accepts and declines the lines of a shipment as the business did before.
 func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*dealer.Plan, error) {
-	b, leftOut, err := s.core.RenewAnswers(ctx, g.lines, g.answers)
+	b, leftOut, err := s.shipping.RenewAnswers(ctx, g.lines, g.answers)
 	if err != nil {
 		return nil, err
 	}

@@ -2,14 +2,18 @@
 // The core finds them, as part of each sync.
 package recovery
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+)
 
 // Service repairs lost entries.
 type Service struct {
-	core *dealer.Service
+	core     *dealer.Service
+	shipping *shipping.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+func New(core *dealer.Service, shipping *shipping.Service) *Service {
+	return &Service{core: core, shipping: shipping}
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -92,7 +93,7 @@ func (c *computer) restoreNode(withRecord bool) {
 }
 
 func (c *computer) harmMail(harm func(path string) error) {
-	c.ship(dealer.SaleShipment, c.partner(), c.goods())
+	c.ship(shipping.SaleShipment, c.partner(), c.goods())
 	c.syncBook()
 	c.host.stop()
 	paths := must(filepath.Glob(filepath.Join(c.host.config.DataDir, backup.MailFolder, "*.?-*")))

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -71,7 +72,7 @@ func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: parts[1:], Add: []string{"gold 18k 4g"}, Label: c.newLabel(),
 	})).Made()[0]
 	requireStop(c, ring)
-	c.ship(dealer.SaleShipment, buyer, ring)
+	c.ship(shipping.SaleShipment, buyer, ring)
 	requireStop(buyer.look(), ring)
 	buyer.acceptAll()
 	buyer.sellBy(func(terms dealer.Sale) {

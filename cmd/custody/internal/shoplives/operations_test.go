@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -29,8 +30,8 @@ var operations = []action{
 	{"import", 2, (*computer).importList},
 	{"make a few rings", 1, func(c *computer) { c.makeRings(3) }},
 	{"make a long run of rings", 1, func(c *computer) { c.makeRings(66) }},
-	{"send an invoice", 2, func(c *computer) { c.ship(dealer.SaleShipment, c.partner(), c.goods()) }},
-	{"send a memo", 2, func(c *computer) { c.ship(dealer.MemoShipment, c.partner(), c.goods()) }},
+	{"send an invoice", 2, func(c *computer) { c.ship(shipping.SaleShipment, c.partner(), c.goods()) }},
+	{"send a memo", 2, func(c *computer) { c.ship(shipping.MemoShipment, c.partner(), c.goods()) }},
 	{"accept", 3, (*computer).accept},
 	{"settle a memo", 3, (*computer).settleMemo},
 	{"sell", 4, (*computer).sell},
@@ -101,7 +102,7 @@ func (c *computer) makeRings(count int) {
 		}))))[0].Made()[0]
 	}
 	buyer := c.partner()
-	c.ship(dealer.SaleShipment, buyer, ring)
+	c.ship(shipping.SaleShipment, buyer, ring)
 	buyer.acceptAll()
 	buyer.checkDeclaration()
 }
@@ -128,22 +129,22 @@ func (c *computer) memoGoods() ledger.ItemID {
 	c.syncBook()
 	for len(c.unsold(dealer.Borrowed)) == 0 {
 		owner := c.partner()
-		owner.ship(dealer.MemoShipment, c, owner.goods(), owner.register(1))
+		owner.ship(shipping.MemoShipment, c, owner.goods(), owner.register(1))
 		c.acceptAll()
 	}
 	return pick(c.world, c.unsold(dealer.Borrowed)).ID
 }
 
-func (c *computer) ship(kind dealer.ShipmentKind, to *computer, items ...ledger.ItemID) {
-	r := dealer.ShipmentRequest{Kind: kind, To: to.party}
-	if kind == dealer.MemoShipment {
+func (c *computer) ship(kind shipping.ShipmentKind, to *computer, items ...ledger.ItemID) {
+	r := shipping.ShipmentRequest{Kind: kind, To: to.party}
+	if kind == shipping.MemoShipment {
 		r.Until = time.Now().AddDate(0, 0, 30)
 	}
 	for _, item := range items {
-		r.Lines = append(r.Lines, dealer.LineRequest{Item: item, Price: money.Stored(c.newSale().price)})
+		r.Lines = append(r.Lines, shipping.LineRequest{Item: item, Price: money.Stored(c.newSale().price)})
 	}
-	for i, result := range c.commitShipment(c.PlanShipment(c.ctx, r)).Results {
-		if kind == dealer.SaleShipment {
+	for i, result := range c.commitShipment(c.Shipping.PlanShipment(c.ctx, r)).Results {
+		if kind == shipping.SaleShipment {
 			c.sales[r.Lines[i].Price.String()].offer = result.Receipt.Event
 		}
 	}
@@ -152,7 +153,7 @@ func (c *computer) ship(kind dealer.ShipmentKind, to *computer, items ...ledger.
 func (c *computer) accept() {
 	if !c.acceptAll() {
 		seller := c.partner()
-		seller.ship(dealer.SaleShipment, c, seller.goods())
+		seller.ship(shipping.SaleShipment, c, seller.goods())
 		require(c.acceptAll(), "the invoice has not arrived")
 	}
 }
@@ -160,15 +161,15 @@ func (c *computer) accept() {
 // acceptAll reports whether anything was waiting.
 func (c *computer) acceptAll() (accepted bool) {
 	c.syncBook()
-	for _, sh := range must(c.Shipments(0)) {
-		if !sh.Incoming || len(sh.In(dealer.LineOpen)) == 0 {
+	for _, sh := range must(c.Shipping.Shipments(0)) {
+		if !sh.Incoming || len(sh.In(shipping.LineOpen)) == 0 {
 			continue
 		}
-		plan, err := c.PlanAnswer(c.ctx, dealer.ShipmentAnswer{Shipment: sh.ID, All: true})
-		if len(must(c.Shipment(sh.ID)).In(dealer.LineOpen)) > 0 { // a sync accepts what the shop has agreed to buy
+		plan, err := c.Shipping.PlanAnswer(c.ctx, shipping.ShipmentAnswer{Shipment: sh.ID, All: true})
+		if len(must(c.Shipping.Shipment(sh.ID)).In(shipping.LineOpen)) > 0 { // a sync accepts what the shop has agreed to buy
 			c.commitShipment(plan, err)
 		}
-		for _, l := range sh.In(dealer.LineOpen) {
+		for _, l := range sh.In(shipping.LineOpen) {
 			c.shopOf(sh.Partner).accepted(l.Offer)
 		}
 		accepted = true
@@ -183,26 +184,26 @@ func (w *world) shopOf(party ledger.PartyID) *shop {
 // settleMemo keeps or returns a line, and has the owner agree.
 func (c *computer) settleMemo() {
 	item := c.memoGoods()
-	memo, _, err := c.MemoOf(item)
+	memo, _, err := c.Shipping.MemoOf(item)
 	require(memo != nil, "%s is borrowed, but on no memo: %v", c.ItemName(item), err)
-	r := dealer.Settlement{Shipment: memo.ID, Keep: []ledger.ItemID{item}}
+	r := shipping.Settlement{Shipment: memo.ID, Keep: []ledger.ItemID{item}}
 	if c.coin() {
-		r = dealer.Settlement{Shipment: memo.ID, Return: r.Keep}
+		r = shipping.Settlement{Shipment: memo.ID, Return: r.Keep}
 	}
-	c.commitShipment(c.PlanSettlement(c.ctx, r))
+	c.commitShipment(c.Shipping.PlanSettlement(c.ctx, r))
 	pick(c.world, c.shopOf(memo.Partner).computers).agree()
 }
 
 // agree invoices what the holders of the shop's memos keep, and takes back what they return.
 func (c *computer) agree() {
 	c.syncBook()
-	for _, sh := range must(c.Shipments(0)) {
+	for _, sh := range must(c.Shipping.Shipments(0)) {
 		r := sh.Proposed()
 		if sh.Incoming || len(r.Keep)+len(r.Return) == 0 {
 			continue
 		}
-		for _, result := range c.commitShipment(c.PlanSettlement(c.ctx, r)).Results {
-			for _, l := range sh.In(dealer.LineKept) {
+		for _, result := range c.commitShipment(c.Shipping.PlanSettlement(c.ctx, r)).Results {
+			for _, l := range sh.In(shipping.LineKept) {
 				if l.Received == result.Item && l.Price.String() != "" {
 					c.sales[l.Price.String()].offer = result.Receipt.Event
 				}
@@ -217,7 +218,7 @@ func (c *computer) sell() {
 }
 
 func (c *computer) sellFromMemo(item ledger.ItemID) {
-	c.open().sellBy(func(terms dealer.Sale) { c.commitShipment(c.PlanMemoSale(c.ctx, item, terms)) })
+	c.open().sellBy(func(terms dealer.Sale) { c.commitShipment(c.Shipping.PlanMemoSale(c.ctx, item, terms)) })
 }
 
 // completeMemoSale has a sale recorded, while it still waits on the other computer.
@@ -276,7 +277,7 @@ func (c *computer) pay() {
 func (c *computer) cancelSale() {
 	r := c.pickSale(func(r dealer.SaleRecord) bool { return r.Waiting != "" }, func() { c.sellFromMemo(c.memoGoods()) })
 	c.log("cancel the sale at %s", r.Price)
-	c.request(func() { must(c.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
+	c.request(func() { must(c.Shipping.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
 	s := c.sales[r.Price]
 	s.state = canceled
 	for _, p := range r.Payments {

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
@@ -237,9 +238,9 @@ func (c *computer) commit(p *dealer.Plan, err error) (result *dealer.Result) {
 	return result
 }
 
-func (c *computer) commitShipment(p *dealer.ShipmentPlan, err error) (result dealer.Outcome) {
+func (c *computer) commitShipment(p *shipping.ShipmentPlan, err error) (result dealer.Outcome) {
 	c.log("%s", must(p, err).Question)
-	plan := func() (*dealer.Batch, error) { return dealer.OfShipment(p, nil) }
+	plan := func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
 	c.request(func() { result = must(c.Execute(c.ctx, dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})) })
 	return result
 }

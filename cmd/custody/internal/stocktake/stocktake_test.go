@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -90,8 +91,8 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	}
 	sell := func(number string) { s.Do(s.PlanSale(ctx, items[number], dealer.Sale{Country: "BE"})) }
 	lend := func(from, to *Shop, item dealer.Target) {
-		from.Do(from.PlanOffer(ctx, item, MemoTo(to, 5)))
-		to.Do(to.Fresh().PlanReceipt(ctx, item, dealer.Receipt{}))
+		from.Do(from.Shipping.PlanOffer(ctx, item, MemoTo(to, 5)))
+		to.Do(to.Fresh().Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
 	}
 	sell("SOLD")
 	lend(s, other, items["LENT"])

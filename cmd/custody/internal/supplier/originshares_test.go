@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -38,8 +38,8 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 	s.Do(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
 	want(declaration.Stated, 0)
 
-	s.Do(s.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
-	lab.Do(lab.Fresh().PlanReceipt(ctx, ruby, dealer.Receipt{}))
+	s.Do(s.Shipping.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
+	lab.Do(lab.Fresh().Shipping.PlanReceipt(ctx, ruby, shipping.Receipt{}))
 	if held := Must(lab.Fresh().Supplier.OriginShares()); held.Items != 0 {
 		t.Errorf("goods on memo count as the holder's: %+v", held)
 	}

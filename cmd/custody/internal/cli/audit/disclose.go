@@ -13,7 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -86,8 +86,8 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	case signed == nil:
 		return errors.New("the node shows contents to its own machine only, and the file needs the event: ask a node of this machine")
 	}
-	d := &dealer.Disclosure{
-		Format: dealer.DisclosureFormat, Ledger: c.LedgerID().String(), Event: id.String(), Field: words.Of(field),
+	d := &shipping.Disclosure{
+		Format: shipping.DisclosureFormat, Ledger: c.LedgerID().String(), Event: id.String(), Field: words.Of(field),
 		Salt: hex.EncodeToString(opening.Salt[:]), Value: opening.Value, Signed: signed.Event, Signatures: signed.Signatures, Proof: string(state.Proof.Text),
 	}
 	_, event, err := d.Check()

@@ -2,11 +2,11 @@ package audit
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
-func verifyDisclosure(d *dealer.Disclosure, trust proof.Trust) (cli.Result, error) {
+func verifyDisclosure(d *shipping.Disclosure, trust proof.Trust) (cli.Result, error) {
 	signed, event, err := d.Check()
 	if err != nil {
 		return nil, err

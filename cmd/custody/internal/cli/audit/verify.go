@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -82,7 +82,7 @@ the members that this computer knows.`,
 			case bytes.HasPrefix(file, []byte("custody-bundle/")):
 				r, err = verifyBundle(args[0], file, trust, documents)
 			case bytes.HasPrefix(file, []byte("{")):
-				if shown, ok, readErr := dealer.ParseDisclosure(file); ok {
+				if shown, ok, readErr := shipping.ParseDisclosure(file); ok {
 					if err = readErr; err == nil {
 						r, err = verifyDisclosure(shown, trust)
 					}

@@ -22,7 +22,7 @@ func Decline(a *cli.App) *cobra.Command {
 		Short: "Decline an item that was sent to you",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-				return s.PlanDecline(cmd.Context(), t, reason)
+				return s.Shipping.PlanDecline(cmd.Context(), t, reason)
 			})
 		},
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -54,7 +55,7 @@ gets a warning and goes on. 'custody screen --incoming' only looks.`,
 }
 
 func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags) (err error) {
-	receipt := dealer.Receipt{Part: flags.received, Cost: flags.cost, Invoice: flags.invoice}
+	receipt := shipping.Receipt{Part: flags.received, Cost: flags.cost, Invoice: flags.invoice}
 	if len(items) > 1 && (flags.received != nil || flags.label.Stock+flags.cost.String()+flags.disclosure != "") {
 		return cli.Usage(cmd, "--received, --stock, --cost and --disclosure are about one item; receive the items one by one")
 	}
@@ -69,16 +70,16 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	var last *dealer.Plan
 	err = flags.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 		if flags.disclosure != "" {
-			content, err := keyfile.ReadText(flags.disclosure, dealer.DisclosureBytesMax)
+			content, err := keyfile.ReadText(flags.disclosure, shipping.DisclosureBytesMax)
 			if err != nil {
 				return nil, err
 			}
 			receipt.Disclosure = append([]byte{}, content...) // not nil for an empty file
 		}
-		last, err = s.PlanReceipt(cmd.Context(), t, receipt)
+		last, err = s.Shipping.PlanReceipt(cmd.Context(), t, receipt)
 		return last, err
 	})
-	if fault.CodeOf(err) == dealer.WrongDisclosure {
+	if fault.CodeOf(err) == shipping.WrongDisclosure {
 		return &cli.ExitError{Code: cli.ExitTampered, Err: err}
 	}
 	if err == nil && last != nil && !flags.Yes && !a.DryRun {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -84,12 +85,12 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		return cli.Usage(cmd, "--from-memo is about one item; sell the items one by one")
 	}
 	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
-		return f.CommitShipment(a, nil, func(s *business.Service) (*dealer.ShipmentPlan, error) {
+		return f.CommitShipment(a, nil, func(s *business.Service) (*shipping.ShipmentPlan, error) {
 			item, err := s.ResolveItem(cmd.Context(), items[0], dealer.Borrowed)
 			if err != nil {
 				return nil, err
 			}
-			return s.PlanMemoSale(cmd.Context(), item, f.Sale)
+			return s.Shipping.PlanMemoSale(cmd.Context(), item, f.Sale)
 		})
 	}
 	f.TakesPart = f.Count > 0
@@ -107,6 +108,6 @@ func isOnMemo(a *cli.App, items []string) bool {
 	if err != nil {
 		return false
 	}
-	memo, _, _ := s.MemoOf(item)
+	memo, _, _ := s.Shipping.MemoOf(item)
 	return memo != nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -52,7 +53,7 @@ Of several equal pieces of jewelry, give the number alone: --part 2.`,
 
 type sendFlags struct {
 	cli.Action
-	terms     dealer.Sending
+	terms     shipping.Sending
 	to, agent string
 	price     string
 	mode      custodyv1.Mode
@@ -85,10 +86,12 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	flags.Scripted = func(sent *dealer.Result) string {
 		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
-	return flags.Run(ctx, a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) { return s.PlanOffer(ctx, t, terms) })
+	return flags.Run(ctx, a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+		return s.Shipping.PlanOffer(ctx, t, terms)
+	})
 }
 
-func (flags *sendFlags) read(a *cli.App, terms *dealer.Sending) (err error) {
+func (flags *sendFlags) read(a *cli.App, terms *shipping.Sending) (err error) {
 	if err := terms.Check(); err != nil {
 		return err
 	}

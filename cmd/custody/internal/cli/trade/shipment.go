@@ -11,8 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -41,7 +41,7 @@ func shipmentList(a *cli.App) *cobra.Command {
 		Use:   "list",
 		Short: "List the shipments that you sent and received, the latest first",
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
-			all, err := s.Shipments(limit)
+			all, err := s.Shipping.Shipments(limit)
 			return a.Show(shipments{all}, err)
 		}),
 	}
@@ -50,7 +50,7 @@ func shipmentList(a *cli.App) *cobra.Command {
 }
 
 type shipments struct {
-	Shipments []*dealer.Shipment `json:"shipments"`
+	Shipments []*shipping.Shipment `json:"shipments"`
 }
 
 func (r shipments) Text(w io.Writer) {
@@ -69,14 +69,14 @@ func shipmentShow(a *cli.App) *cobra.Command {
 		Use:   "show SHIPMENT",
 		Short: "Show a shipment's lines, prices and documents; of one that waits for you also origin and screening",
 		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
-			sh, err := s.FindShipment(args[0], nil)
+			sh, err := s.Shipping.FindShipment(args[0], nil)
 			if err != nil {
 				return err
 			}
 			if !awaitsAnswer(sh) {
 				return a.Print(shipmentView{Shipment: sh})
 			}
-			in, err := s.Incoming(cmd.Context(), sh.ID)
+			in, err := s.Shipping.Incoming(cmd.Context(), sh.ID)
 			if err != nil {
 				return err
 			}
@@ -85,10 +85,12 @@ func shipmentShow(a *cli.App) *cobra.Command {
 	}
 }
 
-func awaitsAnswer(sh *dealer.Shipment) bool { return sh.Incoming && len(sh.In(dealer.LineOpen)) > 0 }
+func awaitsAnswer(sh *shipping.Shipment) bool {
+	return sh.Incoming && len(sh.In(shipping.LineOpen)) > 0
+}
 
 type shipmentView struct {
-	*dealer.Shipment
+	*shipping.Shipment
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -106,7 +108,7 @@ func (r shipmentView) Text(w io.Writer) {
 		if r.Incoming && l.SenderStock != "" && l.SenderStock != label {
 			label += " (their " + l.SenderStock + ")"
 		}
-		if l.Part != "" && l.State == dealer.LineOpen {
+		if l.Part != "" && l.State == shipping.LineOpen {
 			goods += " (part of a lot)"
 		}
 		price := words.Join(" ", l.Price.String(), words.After("at ", l.Rate.String()))
@@ -130,7 +132,7 @@ func (r shipmentView) Text(w io.Writer) {
 	}
 }
 
-func writeLineDetails(w io.Writer, l *dealer.ShipmentLine, planned bool) {
+func writeLineDetails(w io.Writer, l *shipping.ShipmentLine, planned bool) {
 	detail := func(label, text string) {
 		if text != "" {
 			fmt.Fprintf(w, "      %s%s\n", label, text)
@@ -168,19 +170,19 @@ func shipmentWithdraw(a *cli.App) *cobra.Command {
 		Use:   "withdraw SHIPMENT",
 		Short: "Take back all lines of a shipment that have no answer yet",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-			return action.CommitShipment(a, shown, func(s *business.Service) (*dealer.ShipmentPlan, error) {
-				sh, err := s.FindShipment(args[0], (*dealer.Shipment).CanWithdraw)
+			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
+			return action.CommitShipment(a, shown, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+				sh, err := s.Shipping.FindShipment(args[0], (*shipping.Shipment).CanWithdraw)
 				if err != nil {
 					return nil, err
 				}
-				return s.PlanShipmentWithdrawal(cmd.Context(), sh.ID)
+				return s.Shipping.PlanShipmentWithdrawal(cmd.Context(), sh.ID)
 			})
 		},
 	}
 	return action.AddFlags(a, cmd)
 }
 
-func totalText(sh *dealer.Shipment) string {
+func totalText(sh *shipping.Shipment) string {
 	return words.Join(", ", strings.Join(sh.Total, " and "), sh.NotInTotal())
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -21,7 +22,7 @@ import (
 
 type shipmentSendFlags struct {
 	cli.Action
-	request               dealer.ShipmentRequest
+	request               shipping.ShipmentRequest
 	to, kind, list, price string
 	parts, with, without  []string
 }
@@ -48,9 +49,9 @@ and go only with --with. --dry-run shows what would go.`,
 			if len(args) == 0 && flags.list == "" {
 				return cli.Usage(cmd, "name the goods, or give a --list")
 			}
-			plan := func(s *business.Service) (*dealer.ShipmentPlan, error) { return flags.plan(a, s, args) }
+			plan := func(s *business.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
 			if !a.DryRun {
-				return flags.CommitShipment(a, func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
+				return flags.CommitShipment(a, func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
 			}
 			flags.Yes = true // released scripts get the warnings in the output, with exit code 0
 			done, err := flags.ExecuteShipment(a, nil, plan)
@@ -58,7 +59,7 @@ and go only with --with. --dry-run shows what would go.`,
 			if err != nil || preview.Duplicate {
 				return a.Show(preview, err)
 			}
-			p := dealer.PlanOf(done.Planned)
+			p := shipping.PlanOf(done.Planned)
 			return a.Print(shipmentPreview{shipmentView{p.Shipment, cli.Advised(p.Warnings)}, preview})
 		},
 	}
@@ -83,25 +84,25 @@ type shipmentPreview struct {
 
 func (r shipmentPreview) Text(w io.Writer) { r.shipmentView.Text(w) }
 
-func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []string) (_ *dealer.ShipmentPlan, err error) {
+func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []string) (_ *shipping.ShipmentPlan, err error) {
 	r := flags.request
-	r.Kind = dealer.ShipmentKind(flags.kind)
+	r.Kind = shipping.ShipmentKind(flags.kind)
 	if flags.to != "" {
 		if r.To, err = a.Party(flags.to); err != nil {
 			return nil, err
 		}
 	}
-	var typed []dealer.TypedLine
+	var typed []shipping.TypedLine
 	for _, arg := range args {
 		item, price, _ := strings.Cut(arg, "=")
-		typed = append(typed, dealer.TypedLine{Item: item, Price: price})
+		typed = append(typed, shipping.TypedLine{Item: item, Price: price})
 	}
 	if flags.list != "" {
-		content, err := keyfile.ReadLimited(flags.list, dealer.LineListBytesMax)
+		content, err := keyfile.ReadLimited(flags.list, shipping.LineListBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		listed, err := dealer.ReadLineList(content)
+		listed, err := shipping.ReadLineList(content)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", flags.list, err)
 		}
@@ -110,7 +111,7 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []str
 	for i := range typed {
 		typed[i].Price = cmp.Or(typed[i].Price, flags.price)
 	}
-	if r.Lines, err = s.ResolveLines(a.Context(), typed); err != nil {
+	if r.Lines, err = s.Shipping.ResolveLines(a.Context(), typed); err != nil {
 		return nil, err
 	}
 	if err := flags.addParts(a, s, r.Lines); err != nil {
@@ -119,14 +120,14 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []str
 	if r.Documents, err = flags.ticks(s, r.Lines); err != nil {
 		return nil, err
 	}
-	return s.PlanShipment(a.Context(), r)
+	return s.Shipping.PlanShipment(a.Context(), r)
 }
 
-func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines []dealer.LineRequest) error {
+func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines []shipping.LineRequest) error {
 	for _, text := range flags.parts {
 		name, part, _ := strings.Cut(text, "=")
 		item, err := s.ResolveItem(a.Context(), name, dealer.InStock, dealer.Borrowed)
-		at := slices.IndexFunc(lines, func(l dealer.LineRequest) bool { return l.Item == item })
+		at := slices.IndexFunc(lines, func(l shipping.LineRequest) bool { return l.Item == item })
 		if err != nil || at < 0 || part == "" {
 			return fault.New(fault.Invalid, "part", "%.60q: expected one of the shipment's items and its part, such as M-7=2.5ct/10", text)
 		}
@@ -137,10 +138,10 @@ func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines 
 	return nil
 }
 
-func (flags *shipmentSendFlags) ticks(s *business.Service, lines []dealer.LineRequest) (map[string]bool, error) {
+func (flags *shipmentSendFlags) ticks(s *business.Service, lines []shipping.LineRequest) (map[string]bool, error) {
 	ticks := map[string]bool{}
 	for i, name := range slices.Concat(flags.with, flags.without) {
-		files, err := s.LineFiles(lines)
+		files, err := s.Shipping.LineFiles(lines)
 		if err != nil {
 			return nil, err
 		}
@@ -155,9 +156,9 @@ func (flags *shipmentSendFlags) ticks(s *business.Service, lines []dealer.LineRe
 
 // linesNamed returns the goods of the lines that texts name: by own number, the sender's number, report or id,
 // or as line:N. The word all stands for the lines in some states.
-func linesNamed(sh *dealer.Shipment, texts []string, all ...dealer.LineState) (items []ledger.ItemID, err error) {
+func linesNamed(sh *shipping.Shipment, texts []string, all ...shipping.LineState) (items []ledger.ItemID, err error) {
 	for _, text := range texts {
-		found := slices.DeleteFunc(slices.Clone(sh.Lines), func(l *dealer.ShipmentLine) bool {
+		found := slices.DeleteFunc(slices.Clone(sh.Lines), func(l *shipping.ShipmentLine) bool {
 			names := []string{l.Label, l.SenderStock, l.Report, l.Item.String(), l.Received.String()}
 			return text == "" || !slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, text) })
 		})
@@ -185,12 +186,12 @@ func without(items, others []ledger.ItemID) []ledger.ItemID {
 func shipmentAccept(a *cli.App) *cobra.Command {
 	var only, except []string
 	var action cli.Action
-	cmd, answer := answerShipmentCommand(a, &action, func(sh *dealer.Shipment) ([]ledger.ItemID, error) {
+	cmd, answer := answerShipmentCommand(a, &action, func(sh *shipping.Shipment) ([]ledger.ItemID, error) {
 		if len(only) == 0 {
 			only = []string{"all"}
 		}
-		accepted, acceptedErr := linesNamed(sh, only, dealer.LineOpen)
-		declined, err := linesNamed(sh, except, dealer.LineOpen)
+		accepted, acceptedErr := linesNamed(sh, only, shipping.LineOpen)
+		declined, err := linesNamed(sh, except, shipping.LineOpen)
 		return without(accepted, declined), cmp.Or(acceptedErr, err)
 	})
 	action.AddStrict(cmd)
@@ -207,19 +208,19 @@ Name a line by the sender's stock number, its report, or as line:N.`
 }
 
 func shipmentDecline(a *cli.App) *cobra.Command {
-	cmd, answer := answerShipmentCommand(a, &cli.Action{}, func(*dealer.Shipment) ([]ledger.ItemID, error) { return nil, nil })
+	cmd, answer := answerShipmentCommand(a, &cli.Action{}, func(*shipping.Shipment) ([]ledger.ItemID, error) { return nil, nil })
 	cmd.Use = "decline SHIPMENT"
 	cmd.Short = "Decline all lines of a shipment"
 	cli.Choice(cmd, &answer.Reason, "reason", "why")
 	return cmd
 }
 
-func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*dealer.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *dealer.ShipmentAnswer) {
-	answer := &dealer.ShipmentAnswer{}
+func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*shipping.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *shipping.ShipmentAnswer) {
+	answer := &shipping.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
-		shown := func(p *dealer.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-		return action.CommitShipment(a, shown, func(s *business.Service) (*dealer.ShipmentPlan, error) {
-			sh, err := s.FindShipment(args[0], awaitsAnswer)
+		shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
+		return action.CommitShipment(a, shown, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+			sh, err := s.Shipping.FindShipment(args[0], awaitsAnswer)
 			if err != nil {
 				return nil, err
 			}
@@ -227,7 +228,7 @@ func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*dealer
 			if answer.Accept, err = accepted(sh); err != nil {
 				return nil, err
 			}
-			return s.PlanAnswer(cmd.Context(), *answer)
+			return s.Shipping.PlanAnswer(cmd.Context(), *answer)
 		})
 	}}
 	return action.AddFlags(a, cmd), answer
@@ -250,8 +251,8 @@ key is unlocked. Otherwise the holder settles once more, without naming lines.`,
 		Example: `  custody shipment settle MEMO-0001 --keep AL-101,AL-107 --return rest
   custody shipment settle MEMO-0001`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.CommitShipment(a, nil, func(s *business.Service) (*dealer.ShipmentPlan, error) {
-				sh, err := s.FindShipment(args[0], func(sh *dealer.Shipment) bool { return !sh.Settled() })
+			return action.CommitShipment(a, nil, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+				sh, err := s.Shipping.FindShipment(args[0], func(sh *shipping.Shipment) bool { return !sh.Settled() })
 				if err != nil {
 					return nil, err
 				}
@@ -260,7 +261,7 @@ key is unlocked. Otherwise the holder settles once more, without naming lines.`,
 					return nil, err
 				}
 				r.Number = number
-				return s.PlanSettlement(cmd.Context(), r)
+				return s.Shipping.PlanSettlement(cmd.Context(), r)
 			})
 		},
 	}
@@ -271,13 +272,13 @@ key is unlocked. Otherwise the holder settles once more, without naming lines.`,
 	return action.AddFlags(a, cmd)
 }
 
-func settlementOf(sh *dealer.Shipment, back, kept []string) (r dealer.Settlement, err error) {
+func settlementOf(sh *shipping.Shipment, back, kept []string) (r shipping.Settlement, err error) {
 	if r = sh.Proposed(); len(back)+len(kept) == 0 {
 		return r, nil
 	}
-	returnable, keepable := dealer.LineHeld, []dealer.LineState{dealer.LineHeld, dealer.LineKept, dealer.LineInvoiced}
+	returnable, keepable := shipping.LineHeld, []shipping.LineState{shipping.LineHeld, shipping.LineKept, shipping.LineInvoiced}
 	if !sh.Incoming {
-		returnable, keepable = dealer.LineReturning, keepable[:2]
+		returnable, keepable = shipping.LineReturning, keepable[:2]
 	}
 	if r.Return, err = linesNamed(sh, back, returnable); err != nil {
 		return r, err
@@ -305,7 +306,7 @@ func shipmentCancelSale(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			done, err := s.CancelMemoSale(cmd.Context(), item, sale)
+			done, err := s.Shipping.CancelMemoSale(cmd.Context(), item, sale)
 			return a.Show(shipmentDone{Done: done}, err)
 		}),
 	}

@@ -11,20 +11,20 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 func shipmentPrint(a *cli.App) *cobra.Command {
 	var packingList bool
-	cmd := shipmentFileCommand(a, ".html", nil, func(s *business.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
+	cmd := shipmentFileCommand(a, ".html", nil, func(s *business.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
 		what := sh.Title()
 		if packingList {
 			what = "the packing list of " + what
 		}
-		return what, s.PrintShipment(w, sh.ID, packingList)
+		return what, s.Shipping.PrintShipment(w, sh.ID, packingList)
 	})
 	cmd.Use = "print SHIPMENT"
 	cmd.Short = "Write a shipment's invoice, memo or packing list, to print from a browser"
@@ -33,9 +33,9 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 }
 
 func shipmentExport(a *cli.App) *cobra.Command {
-	sent := func(sh *dealer.Shipment) bool { return !sh.Incoming }
-	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *business.Service, w io.Writer, sh *dealer.Shipment) (string, error) {
-		return sh.Title(), s.ExportShipment(a.Context(), w, sh.ID)
+	sent := func(sh *shipping.Shipment) bool { return !sh.Incoming }
+	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *business.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
+		return sh.Title(), s.Shipping.ExportShipment(a.Context(), w, sh.ID)
 	})
 	cmd.Use = "export SHIPMENT"
 	cmd.Short = "Write a shipment's prices and documents as a file that only its receiver can open"
@@ -46,12 +46,12 @@ in with 'custody shipment import'.`
 }
 
 // shipmentWriter writes a file about a shipment, and says what it wrote.
-type shipmentWriter func(*business.Service, io.Writer, *dealer.Shipment) (string, error)
+type shipmentWriter func(*business.Service, io.Writer, *shipping.Shipment) (string, error)
 
-func shipmentFileCommand(a *cli.App, suffix string, prefer func(*dealer.Shipment) bool, write shipmentWriter) *cobra.Command {
+func shipmentFileCommand(a *cli.App, suffix string, prefer func(*shipping.Shipment) bool, write shipmentWriter) *cobra.Command {
 	var path string
 	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
-		sh, err := s.FindShipment(args[0], prefer)
+		sh, err := s.Shipping.FindShipment(args[0], prefer)
 		if err != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func shipmentImport(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sh, err := s.ImportShipment(cmd.Context(), file, info.Size())
+			sh, err := s.Shipping.ImportShipment(cmd.Context(), file, info.Size())
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
@@ -98,11 +98,11 @@ func shipmentImport(a *cli.App) *cobra.Command {
 
 // shipmentItems returns the goods of a shipment that can be declared, and warns of the others.
 func shipmentItems(a *cli.App, s *business.Service, number string) ([]ledger.ItemID, error) {
-	sh, err := s.FindShipment(number, nil)
+	sh, err := s.Shipping.FindShipment(number, nil)
 	if err != nil {
 		return nil, err
 	}
-	items, leftOut, err := s.ShipmentItems(sh.ID)
+	items, leftOut, err := s.Shipping.ShipmentItems(sh.ID)
 	if err == nil && len(leftOut) > 0 {
 		a.Warn(fmt.Errorf("the declaration leaves out %s: only an owner can prove goods, and a part of a parcel only its buyer",
 			words.Some(leftOut, 12, "and")))

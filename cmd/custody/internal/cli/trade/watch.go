@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -282,7 +283,7 @@ func (w *watcher) complete(update *watched) error {
 			continue
 		}
 		if err == nil && update.Shipment == nil {
-			update.Shipment, err = w.shop.ShipmentOf(item, update.offer)
+			update.Shipment, err = w.shop.Shipping.ShipmentOf(item, update.offer)
 		}
 		if err != nil {
 			return err
@@ -365,9 +366,9 @@ type watched struct {
 	Inbox      *inboxLine `json:"inbox,omitempty"` // the item's line now
 
 	// Key is the same if an update is repeated: its event, or else a digest of what it says.
-	Key      string               `json:"key"`
-	Concerns []dealer.ItemConcern `json:"concerns"` // that the items have now
-	Shipment *dealer.ShipmentRef  `json:"shipment,omitempty"`
+	Key      string                `json:"key"`
+	Concerns []dealer.ItemConcern  `json:"concerns"` // that the items have now
+	Shipment *shipping.ShipmentRef `json:"shipment,omitempty"`
 
 	offer ledger.EventID // that it is about, if any
 }

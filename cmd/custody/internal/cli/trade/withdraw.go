@@ -20,7 +20,7 @@ func Withdraw(a *cli.App) *cobra.Command {
 		Long:  "Take back an item that you sent and that is not received yet. If the goods had\nleft already, you state that you have them back.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-				return s.PlanWithdrawal(cmd.Context(), t)
+				return s.Shipping.PlanWithdrawal(cmd.Context(), t)
 			})
 		},
 	}

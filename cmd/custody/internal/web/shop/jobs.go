@@ -6,6 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -51,7 +52,7 @@ type prompt struct {
 	Preview  *importPreview
 	Answer   *answerReview
 	Orders   *ordersView
-	Shipment *dealer.ShipmentPlan
+	Shipment *shipping.ShipmentPlan
 }
 
 // choice asks whether to go on despite warnings.

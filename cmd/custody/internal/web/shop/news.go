@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -36,7 +37,7 @@ func readTopics(shop *business.Service) (map[string]site.Topic, error) {
 	}
 	var d day
 	loose, err := d.groupShipments(shop, notices)
-	answers, answersErr := shop.ShipmentNotices()
+	answers, answersErr := shop.Shipping.ShipmentNotices()
 	rulings, rulingsErr := shop.RulingNotices()
 	topics := map[string]site.Topic{}
 	for _, text := range slices.Concat(rulings, answers) {
@@ -44,7 +45,7 @@ func readTopics(shop *business.Service) (map[string]site.Topic, error) {
 	}
 	for _, sh := range d.Shipments {
 		title := telling.Capital(sh.Title())
-		switch open := len(sh.In(dealer.LineOpen)); {
+		switch open := len(sh.In(shipping.LineOpen)); {
 		case sh.WaitsForAnswer():
 			topics[sh.ID] = site.Topic{Waits: true, Came: title + " waits for your answer."}
 		case !sh.Incoming && open > 0:

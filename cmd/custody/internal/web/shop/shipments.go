@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -23,7 +24,7 @@ func (v *visit) showShipments() error {
 	v.Sync(site.PagePatience)
 	limit, _ := strconv.Atoi(v.R.FormValue("latest"))
 	limit = max(limit, shipmentsMax)
-	all, err := v.Dealer.Shipments(limit + 1)
+	all, err := v.Dealer.Shipping.Shipments(limit + 1)
 	if err != nil {
 		return err
 	}
@@ -36,7 +37,7 @@ func (v *visit) showShipments() error {
 
 // shipmentPage is one shipment, with what the business can do about it.
 type shipmentPage struct {
-	*dealer.Shipment
+	*shipping.Shipment
 	Warnings []dealer.Warning
 	Problem  string // why origin and screening are missing
 	Reasons  site.Field
@@ -44,7 +45,7 @@ type shipmentPage struct {
 
 func (v *visit) showShipment() error {
 	v.Sync(site.PagePatience)
-	sh, err := v.Dealer.Shipment(v.R.PathValue("id"))
+	sh, err := v.Dealer.Shipping.Shipment(v.R.PathValue("id"))
 	if err != nil {
 		return err
 	}
@@ -52,7 +53,7 @@ func (v *visit) showShipment() error {
 	if p.IsToAnswer() {
 		ctx, cancel := context.WithTimeout(v.R.Context(), 3*site.NodePatience)
 		defer cancel()
-		if incoming, err := v.Dealer.Incoming(ctx, sh.ID); err != nil {
+		if incoming, err := v.Dealer.Shipping.Incoming(ctx, sh.ID); err != nil {
 			p.Problem = v.Explain(err).String()
 		} else {
 			p.Shipment, p.Warnings = incoming.Shipment, incoming.Warnings
@@ -62,27 +63,27 @@ func (v *visit) showShipment() error {
 }
 
 // IsToAnswer reports whether the shipment has lines to accept or decline.
-func (p *shipmentPage) IsToAnswer() bool { return p.Incoming && len(p.In(dealer.LineOpen)) > 0 }
+func (p *shipmentPage) IsToAnswer() bool { return p.Incoming && len(p.In(shipping.LineOpen)) > 0 }
 
 // Marks identify the warnings that the page shows.
 func (p *shipmentPage) Marks() []string { return warningMarks(p.Warnings) }
 
 // Tickable returns the lines that the page's form acts on.
-func (p *shipmentPage) Tickable() []*dealer.ShipmentLine {
+func (p *shipmentPage) Tickable() []*shipping.ShipmentLine {
 	switch {
 	case p.IsToAnswer():
-		return p.In(dealer.LineOpen)
+		return p.In(shipping.LineOpen)
 	case p.Incoming:
-		return p.In(dealer.LineHeld, dealer.LineKept)
-	case p.Kind == dealer.MemoShipment:
-		return p.In(dealer.LineHeld)
+		return p.In(shipping.LineHeld, shipping.LineKept)
+	case p.Kind == shipping.MemoShipment:
+		return p.In(shipping.LineHeld)
 	}
 	return nil
 }
 
 // shipmentRow is a line as the table shows it.
 type shipmentRow struct {
-	*dealer.ShipmentLine
+	*shipping.ShipmentLine
 	Link         string // id of the item's page
 	Box, Checked bool
 }
@@ -97,7 +98,7 @@ func (p *shipmentPage) Rows() []shipmentRow {
 	return rows
 }
 
-func rowsOf(sh *dealer.Shipment) []shipmentRow {
+func rowsOf(sh *shipping.Shipment) []shipmentRow {
 	rows := make([]shipmentRow, len(sh.Lines))
 	for i, l := range sh.Lines {
 		rows[i] = shipmentRow{ShipmentLine: l, Link: cmp.Or(l.Received, l.Item).String()}
@@ -121,9 +122,9 @@ func (p *shipmentPage) Proposal() string {
 	return words.After(p.PartnerName+" ", words.Join(" and ", lines(len(r.Return), "sends back"), lines(len(r.Keep), kept)))
 }
 
-var lineStateWords = map[dealer.LineState]string{
-	dealer.LineOpen: "not answered yet", dealer.LineHeld: "not settled yet", dealer.LineKept: "kept, not invoiced yet",
-	dealer.LineInvoiced: "invoiced, not accepted yet", dealer.LineReturning: "on its way back", dealer.LineEnded: "lapsed",
+var lineStateWords = map[shipping.LineState]string{
+	shipping.LineOpen: "not answered yet", shipping.LineHeld: "not settled yet", shipping.LineKept: "kept, not invoiced yet",
+	shipping.LineInvoiced: "invoiced, not accepted yet", shipping.LineReturning: "on its way back", shipping.LineEnded: "lapsed",
 }
 
 // Standing is the line's state in a shop's words.
@@ -140,7 +141,7 @@ func (r shipmentRow) Standing() string {
 
 func (v *visit) sendShipmentPaper() error {
 	var page bytes.Buffer
-	if err := v.Dealer.PrintShipment(&page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
+	if err := v.Dealer.Shipping.PrintShipment(&page, v.R.PathValue("id"), v.R.URL.Query().Has("packing")); err != nil {
 		return err
 	}
 	return v.Send("text/html; charset=utf-8", page.Bytes())
@@ -148,14 +149,14 @@ func (v *visit) sendShipmentPaper() error {
 
 func (v *visit) sendShipmentFile() error {
 	var file bytes.Buffer
-	if err := v.Dealer.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
+	if err := v.Dealer.Shipping.ExportShipment(v.R.Context(), &file, v.R.PathValue("id")); err != nil {
 		return err
 	}
 	return v.Download(fmt.Sprintf("%.8s.custodymail", v.R.PathValue("id")), "application/octet-stream", file.Bytes())
 }
 
 func (v *visit) declareShipment() error {
-	items, _, err := v.Dealer.ShipmentItems(v.R.PathValue("id"))
+	items, _, err := v.Dealer.Shipping.ShipmentItems(v.R.PathValue("id"))
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -24,7 +25,7 @@ import (
 var (
 	shipmentID  = site.Field{Name: "shipment", Type: "hidden", Required: true}
 	tickedLines = site.Field{Name: "line", Type: "lines", Long: true}
-	shipKinds   = []string{string(dealer.SaleShipment), string(dealer.MemoShipment), string(dealer.ServiceShipment), string(dealer.ReturnShipment)}
+	shipKinds   = []string{string(shipping.SaleShipment), string(shipping.MemoShipment), string(shipping.ServiceShipment), string(shipping.ReturnShipment)}
 	shipFields  = []site.Field{
 		{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
 		{Name: "number", Label: "Own number", Example: "INV-0042"},
@@ -67,7 +68,7 @@ type shippingRow struct {
 	Divisible  bool
 	Problem    string // with what was typed
 
-	request dealer.LineRequest
+	request shipping.LineRequest
 }
 
 func newShippingRow(l *dealer.Line) shippingRow {
@@ -149,29 +150,29 @@ func completeShipping(v *visit, f *filled) error {
 		f.Shipping = append(f.Shipping, row)
 	}
 	if f.Values["kind"] == "" && len(f.Shipping) > 0 && f.Shipping[0].State == dealer.Borrowed {
-		f.Values["kind"] = string(dealer.ReturnShipment)
+		f.Values["kind"] = string(shipping.ReturnShipment)
 	}
-	kind, currency := dealer.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
+	kind, currency := shipping.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
 	locale := v.Dealer.Locale()
 	for i := range f.Shipping {
-		if err := f.Shipping[i].read(kind == dealer.SaleShipment || kind == dealer.MemoShipment, currency, locale); err != nil {
+		if err := f.Shipping[i].read(kind == shipping.SaleShipment || kind == shipping.MemoShipment, currency, locale); err != nil {
 			f.Shipping[i].Problem = site.Sentence(err.Error())
 		}
 	}
 	return nil
 }
 
-func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
-	r = dealer.ShipmentRequest{
-		Kind: dealer.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
+func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
+	r = shipping.ShipmentRequest{
+		Kind: shipping.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
 		To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue),
 	}
 	if t.Values["list"] != "" {
-		typed, err := dealer.ReadLineList(t.Upload)
+		typed, err := shipping.ReadLineList(t.Upload)
 		if err := cmp.Or(fault.At("list", err), t.Dealer.Sync(t.Ctx)); err != nil {
 			return r, err
 		}
-		r.Lines, err = t.Dealer.ResolveLines(t.Ctx, typed)
+		r.Lines, err = t.Dealer.Shipping.ResolveLines(t.Ctx, typed)
 		return r, cmp.Or(t.Invalid, fault.At("list", err))
 	}
 	if len(t.Shipping) == 0 {
@@ -191,12 +192,12 @@ func (t *task) shipmentRequest() (r dealer.ShipmentRequest, err error) {
 
 // sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
 func sendShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
 		r, err := t.shipmentRequest()
 		if err != nil {
 			return nil, nil, err
 		}
-		shown, err := t.Dealer.PlanShipment(t.Ctx, r)
+		shown, err := t.Dealer.Shipping.PlanShipment(t.Ctx, r)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -212,20 +213,20 @@ func sendShipment(t *task) error {
 				r.Documents[f.SHA256] = slices.Contains(answer["document"], f.SHA256)
 			}
 		}
-		plan, err := t.Dealer.PlanShipment(t.Ctx, r)
+		plan, err := t.Dealer.Shipping.PlanShipment(t.Ctx, r)
 		if err != nil {
 			return nil, nil, err
 		}
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
-			unseen = append(unseen, dealer.Warning{Code: dealer.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
+			unseen = append(unseen, dealer.Warning{Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
 		}
 		return plan, unseen, nil
 	})
 }
 
 // shipmentPlanner returns a plan, and the warnings that the person has yet to confirm.
-type shipmentPlanner func() (*dealer.ShipmentPlan, []dealer.Warning, error)
+type shipmentPlanner func() (*shipping.ShipmentPlan, []dealer.Warning, error)
 
 // commitShipment executes what plan returns, and then shows the shipment.
 func (t *task) commitShipment(plan shipmentPlanner) error {
@@ -235,7 +236,7 @@ func (t *task) commitShipment(plan shipmentPlanner) error {
 		Plan: func() (*dealer.Batch, error) {
 			p, warnings, err := plan()
 			unseen = warnings
-			return dealer.OfShipment(p, err)
+			return shipping.OfShipment(p, err)
 		},
 		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, unseen...) },
 	})
@@ -273,8 +274,8 @@ func (t *task) ticked() (items []ledger.ItemID, err error) {
 }
 
 func answerShipment(t *task) error {
-	return t.commitShipment(func() (_ *dealer.ShipmentPlan, _ []dealer.Warning, err error) {
-		a := dealer.ShipmentAnswer{
+	return t.commitShipment(func() (_ *shipping.ShipmentPlan, _ []dealer.Warning, err error) {
+		a := shipping.ShipmentAnswer{
 			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "", Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
 		}
 		if t.Values["do"] == "accept" {
@@ -282,7 +283,7 @@ func answerShipment(t *task) error {
 				return nil, nil, cmp.Or[error](err, fault.New(fault.Missing, "", "no line is ticked; tick what you accept, or decline all"))
 			}
 		}
-		plan, err := t.Dealer.PlanAnswer(t.Ctx, a)
+		plan, err := t.Dealer.Shipping.PlanAnswer(t.Ctx, a)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -295,27 +296,27 @@ func answerShipment(t *task) error {
 }
 
 func settleShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
-		sh, err := t.Dealer.Shipment(t.Values["shipment"])
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+		sh, err := t.Dealer.Shipping.Shipment(t.Values["shipment"])
 		ticked, tickedErr := t.ticked()
 		if err := cmp.Or(err, tickedErr); err != nil {
 			return nil, nil, err
 		}
-		r := dealer.Settlement{Shipment: sh.ID, Keep: ticked}
+		r := shipping.Settlement{Shipment: sh.ID, Keep: ticked}
 		switch t.Values["do"] {
 		case "agree":
 			r = sh.Proposed()
 		case "return":
 			r.Keep, r.Return = nil, ticked
 		case "keep-and-return":
-			for _, l := range sh.In(dealer.LineHeld) {
+			for _, l := range sh.In(shipping.LineHeld) {
 				if !slices.Contains(ticked, l.Received) {
 					r.Return = append(r.Return, l.Received)
 				}
 			}
 		}
 		r.Number = t.Values["number"]
-		plan, err := t.Dealer.PlanSettlement(t.Ctx, r)
+		plan, err := t.Dealer.Shipping.PlanSettlement(t.Ctx, r)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -324,8 +325,8 @@ func settleShipment(t *task) error {
 }
 
 func withdrawShipment(t *task) error {
-	return t.commitShipment(func() (*dealer.ShipmentPlan, []dealer.Warning, error) {
-		plan, err := t.Dealer.PlanShipmentWithdrawal(t.Ctx, t.Values["shipment"])
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+		plan, err := t.Dealer.Shipping.PlanShipmentWithdrawal(t.Ctx, t.Values["shipment"])
 		if err != nil {
 			return nil, nil, err
 		}
@@ -334,7 +335,7 @@ func withdrawShipment(t *task) error {
 }
 
 func importShipment(t *task) error {
-	sh, err := t.Dealer.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
+	sh, err := t.Dealer.Shipping.ImportShipment(t.Ctx, bytes.NewReader(t.Upload), int64(len(t.Upload)))
 	if err == nil {
 		t.Text, t.Shipment = "The prices and documents of "+sh.Title()+" are in your book.", sh.ID
 	}
@@ -347,7 +348,9 @@ func sellMemoGoods(t *task) error {
 		return err
 	}
 	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
-		Plan:   func() (*dealer.Batch, error) { return dealer.OfShipment(t.Dealer.PlanMemoSale(t.Ctx, t.Line.ID, sale)) },
+		Plan: func() (*dealer.Batch, error) {
+			return shipping.OfShipment(t.Dealer.Shipping.PlanMemoSale(t.Ctx, t.Line.ID, sale))
+		},
 		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
 	})
 	t.Text = done.Text
@@ -355,6 +358,6 @@ func sellMemoGoods(t *task) error {
 }
 
 func cancelMemoSale(t *task) (err error) {
-	t.Text, err = t.Dealer.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
+	t.Text, err = t.Dealer.Shipping.CancelMemoSale(t.Ctx, t.Line.ID, cmp.Or(t.Values["waiting"], t.Values["sale"]))
 	return err
 }

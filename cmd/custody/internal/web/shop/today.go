@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,8 +32,8 @@ type day struct {
 	Drafts     []*dealer.PostedDraft
 	Unsettled  []string
 	Unanswered []supplier.Unanswered
-	Shipments  []*dealer.Shipment                 // of several lines, which the sections leave out
-	Single     map[ledger.ItemID]*dealer.Shipment // the others, by their item
+	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
+	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
 	Sections   []*section
 	Chart      chartState
 	Stock      *listing
@@ -75,17 +76,17 @@ func (v *visit) readDay() (d day, err error) {
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
 func (d *day) groupShipments(shop *business.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
-	open, err := shop.OpenShipments(notices)
+	open, err := shop.Shipping.OpenShipments(notices)
 	grouped := map[ledger.ItemID]bool{}
-	d.Single = map[ledger.ItemID]*dealer.Shipment{}
+	d.Single = map[ledger.ItemID]*shipping.Shipment{}
 	for _, sh := range open {
-		if len(sh.Lines) == 1 && !(sh.WaitsForAnswer() && sh.Lines[0].State == dealer.LineKept) {
+		if len(sh.Lines) == 1 && !(sh.WaitsForAnswer() && sh.Lines[0].State == shipping.LineKept) {
 			d.Single[cmp.Or(sh.Lines[0].Received, sh.Lines[0].Item)] = sh
 			continue
 		}
 		d.Shipments = append(d.Shipments, sh)
 		for _, l := range sh.Lines {
-			grouped[cmp.Or(l.Received, l.Item)] = l.State != dealer.LineDeclined
+			grouped[cmp.Or(l.Received, l.Item)] = l.State != shipping.LineDeclined
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(notices), func(n dealer.Notice) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -21,13 +22,13 @@ import (
 type planner func(*task, dealer.Target) (*dealer.Plan, error)
 
 func planReceipt(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanReceipt(t.Ctx, item, dealer.Receipt{
+	return t.Dealer.Shipping.PlanReceipt(t.Ctx, item, shipping.Receipt{
 		Label: t.label(), Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	})
 }
 
 func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
+	return t.Dealer.Shipping.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
 }
 
 func (t *task) sale() (dealer.Sale, error) {
@@ -69,7 +70,7 @@ func (t *task) parsePrice(text string) (money.Price, error) {
 
 func planOffer(mode custodyv1.Mode) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
-		return t.Dealer.PlanOffer(t.Ctx, item, dealer.Sending{
+		return t.Dealer.Shipping.PlanOffer(t.Ctx, item, shipping.Sending{
 			OfferTerms: client.OfferTerms{Mode: mode, To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue)},
 			Price:      site.Parsed(t, "price", t.parsePrice),
 			Invoice:    t.Values["invoice"],
@@ -78,7 +79,7 @@ func planOffer(mode custodyv1.Mode) planner {
 }
 
 func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanWithdrawal(t.Ctx, item)
+	return t.Dealer.Shipping.PlanWithdrawal(t.Ctx, item)
 }
 
 func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -31,7 +32,7 @@ func keepDocumentKind(t *book.Tx, body *custodyv1.Attest) {
 }
 
 // withSetItems returns an item and all that is set in it.
-func withSetItems(f *Fetched) []ledger.ItemID {
+func withSetItems(f *dealer.Fetched) []ledger.ItemID {
 	items := []ledger.ItemID{f.ID}
 	for _, part := range f.Parts {
 		items = append(items, withSetItems(part)...)
@@ -41,18 +42,18 @@ func withSetItems(f *Fetched) []ledger.ItemID {
 
 // listContents adds documents to the manifest's lines of offers, and returns
 // for each plan the documents that could go. ticks is as in ShipmentRequest.
-func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
+func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
 	var items []ledger.ItemID
 	for _, p := range plans {
 		items = append(items, withSetItems(p.Fetched())...)
 	}
-	kept, err := s.Book.FilesByItem(items)
+	kept, err := s.core.Book.FilesByItem(items)
 	if err != nil {
 		return nil, err
 	}
 	var kinds map[string]string
 	if len(kept) > 0 {
-		if kinds, err = s.Book.Notes(book.DocumentKind); err != nil {
+		if kinds, err = s.core.Book.Notes(book.DocumentKind); err != nil {
 			return nil, err
 		}
 	}
@@ -90,12 +91,12 @@ func (s *Service) listContents(ctx context.Context, plans []*Plan, ticks map[str
 
 // listDescriptions opens the sealed descriptions of goods for their receiver. PlanOffer does not: its
 // sender discloses a description by hand.
-func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
-	sealed, err := s.Book.Notes(book.Sealed)
+func (s *Service) listDescriptions(ctx context.Context, plans []*dealer.Plan) error {
+	sealed, err := s.core.Book.Notes(book.Sealed)
 	if err != nil || len(sealed) == 0 {
 		return err
 	}
-	opened, err := s.Book.OpeningsOf(fieldDescription)
+	opened, err := s.core.Book.OpeningsOf(fieldDescription)
 	if err != nil {
 		return err
 	}
@@ -105,7 +106,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 			return nil
 		}
 		passedOn := &manifestOpening{}
-		if found, err := s.Book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
+		if found, err := s.core.Book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
 			listingOf(p).Sealed = passedOn
 			return err
 		}
@@ -113,7 +114,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*Plan) error {
 		if !ok {
 			return nil
 		}
-		for entry, err := range s.Client.History(ctx, p.Item, client.Linearizable) {
+		for entry, err := range s.core.Client.History(ctx, p.Item, client.Linearizable) {
 			if err == nil && entry.Event.ID == o.Event {
 				listingOf(p).Sealed = &manifestOpening{Field: o.Field, Salt: o.Salt[:], Value: o.Value, Event: &entry.Event.Signed}
 			}

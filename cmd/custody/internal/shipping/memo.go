@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -73,7 +74,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 		return nil, err
 	}
 	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
-		return nil, fault.New(NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
+		return nil, fault.New(dealer.NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
 	}
 	p := &ShipmentPlan{service: s, Shipment: sh}
 	if sh.Incoming {
@@ -131,7 +132,7 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 		}
 		for _, l := range open {
 			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
-				p.Warnings = append(p.Warnings, Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
+				p.Warnings = append(p.Warnings, dealer.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
 					l.Label, next.Title(), cmp.Or(l.Price.String(), "no price"), cmp.Or(agreed[l.Item].String(), "no price"))})
 			}
 		}
@@ -211,9 +212,9 @@ func keepNotes(o *book.Offer, keep bool) []book.Note {
 
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
 func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
-	offers, err := s.Book.OffersOn(item)
+	offers, err := s.core.Book.OffersOn(item)
 	for _, o := range slices.Backward(offers) {
-		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.IsMe(o.To) || o.Received != item {
+		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.core.IsMe(o.To) || o.Received != item {
 			continue
 		}
 		sh, err := s.Shipment(o.Shipment)
@@ -232,23 +233,23 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
-func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sale) (*ShipmentPlan, error) {
+func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale dealer.Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
-	if err := cmp.Or(err, s.CheckNotSold(item)); err != nil {
+	if err := cmp.Or(err, s.core.CheckNotSold(item)); err != nil {
 		return nil, err
 	}
-	plans, err := s.PlansFromCopy(ctx, []ledger.ItemID{item})
+	plans, err := s.core.PlansFromCopy(ctx, []ledger.ItemID{item})
 	if err != nil {
 		return nil, err
 	}
 	line := plans[0]
 	switch {
-	case sh == nil || !s.Holds(line.Line.View):
-		return nil, fault.New(NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
+	case sh == nil || !s.core.Holds(line.Line.View):
+		return nil, fault.New(dealer.NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
 	case sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
-	waiting, paid, err := s.PlanWaitingSale(ctx, line, l.Offer, sale)
+	waiting, paid, err := s.core.PlanWaitingSale(ctx, line, l.Offer, sale)
 	if err != nil {
 		return nil, err
 	}
@@ -256,15 +257,15 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale Sal
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price.String()))
 	return &ShipmentPlan{
 		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
-		Warnings: append(line.Warnings, Warning{Code: SaleWaits, Routine: true, Message: buying}),
+		Warnings: append(line.Warnings, dealer.Warning{Code: dealer.SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), waiting.Note()),
 		paid:     paid,
 	}, nil
 }
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
-func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*Plan, err error) {
-	sales, err := s.WaitingSales()
+func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*dealer.Plan, err error) {
+	sales, err := s.core.WaitingSales()
 	for _, sale := range sales {
 		if sale.Canceled || len(sales.Of(sale.Item)) > 1 { // a person decides
 			continue
@@ -272,8 +273,8 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*P
 		if unasked && (sale.Memo() == nil || !sale.Memo().KeptHere) { // two computers would sign two sales
 			continue
 		}
-		p, err := s.StartPlan(ctx, Target{Item: sale.Item})
-		if err != nil || p.Line.State != InStock || s.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
+		p, err := s.core.StartPlan(ctx, dealer.Target{Item: sale.Item})
+		if err != nil || p.Line.State != dealer.InStock || s.core.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
 			continue
 		}
 		sale.Release(p)
@@ -287,7 +288,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 	if len(plans) == 0 || err != nil {
 		return "", err
 	}
-	done, err := s.Execute(ctx, Operation{Plan: Planned(plans...), Decide: AcceptAll})
+	done, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...), Decide: dealer.AcceptAll})
 	var texts []string
 	for _, r := range done.Results {
 		texts = append(texts, r.Text)
@@ -298,8 +299,8 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 // finishKept accepts the title of goods that this computer agreed to buy, and records the sales that waited for it.
 // It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
 func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
-	offers, err := s.Book.OffersNoted(book.Keeping)
-	if len(offers) == 0 || err != nil || s.Secret == nil || s.DryRun {
+	offers, err := s.core.Book.OffersNoted(book.Keeping)
+	if len(offers) == 0 || err != nil || s.core.Secret == nil || s.core.DryRun {
 		return false, err
 	}
 	memos := map[string]bool{}
@@ -325,28 +326,28 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
 			return !slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer && o.KeptHere })
 		})
-		if len(agreed) == 0 || s.Secret() == nil || s.UpdateSummaries(ctx) != nil {
+		if len(agreed) == 0 || s.core.Secret() == nil || s.core.UpdateSummaries(ctx) != nil {
 			continue
 		}
 		p := &ShipmentPlan{service: s, Shipment: sh}
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
-		if _, err := s.Execute(ctx, Operation{Plan: Planned(p.plans...), Decide: AcceptAll}); err != nil {
+		if _, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p.plans...), Decide: dealer.AcceptAll}); err != nil {
 			return signed, err
 		}
 		signed, saleIsDue = true, true
 	}
-	if saleIsDue && s.Secret() != nil {
+	if saleIsDue && s.core.Secret() != nil {
 		text, err := s.releaseWaiting(ctx, true)
 		if signed = signed || text != ""; err != nil {
 			return signed, err
 		}
 	}
-	return signed, s.WriteNotes(done...)
+	return signed, s.core.WriteNotes(done...)
 }
 
-func needsPerson(w Warning) bool { return w.Code != MixedCurrencies }
+func needsPerson(w dealer.Warning) bool { return w.Code != MixedCurrencies }
 
 // declinedShown is for how long the inbox shows what a receiver declined.
 const declinedShown = 7 * 24 * time.Hour
@@ -354,28 +355,28 @@ const declinedShown = 7 * 24 * time.Hour
 // ShipmentNotices returns a sentence for each thing about shipments that the inbox should show: what was
 // declined, what a holder keeps, sales that wait, numbers used twice, and mail that was refused or could not be sent.
 func (s *Service) ShipmentNotices() (notices []string, err error) {
-	n := s.Namer()
-	declined, declinedErr := s.Book.DeclinedSince(n.At.Add(-declinedShown))
+	n := s.core.Namer()
+	declined, declinedErr := s.core.Book.DeclinedSince(n.At.Add(-declinedShown))
 	byPartner := map[ledger.PartyID][]string{}
 	for _, o := range declined {
-		if !s.IsMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
-			byPartner[wire.PartyID(o.To)] = append(byPartner[wire.PartyID(o.To)], s.ItemName(wire.ItemID(o.Item.Item)))
+		if !s.core.IsMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
+			byPartner[wire.PartyID(o.To)] = append(byPartner[wire.PartyID(o.To)], s.core.ItemName(wire.ItemID(o.Item.Item)))
 		}
 	}
 	for partner, labels := range byPartner {
 		notices = append(notices, n.PartyName(partner)+" declined "+words.Some(labels, 12, "and")+".")
 	}
-	told, toldErr := s.Book.Notes(book.KeptByHolder)
+	told, toldErr := s.core.Book.Notes(book.KeptByHolder)
 	for id, text := range told {
 		var notice keepNotice
-		if json.Unmarshal([]byte(text), &notice) != nil || !s.Book.AnyStillLent(notice.Offers) {
+		if json.Unmarshal([]byte(text), &notice) != nil || !s.core.Book.AnyStillLent(notice.Offers) {
 			continue
 		}
 		if sh, err := s.Shipment(id); err == nil && len(sh.In(LineKept)) > 0 {
 			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
 		}
 	}
-	sales, err := s.WaitingSaleNotices()
+	sales, err := s.core.WaitingSaleNotices()
 	mail, mailErr := s.mailNotices()
 	clashes, clashesErr := s.numberNotices()
 	notices = slices.Concat(notices, sales, mail, clashes)
@@ -385,13 +386,13 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 
 // KeepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
 func (s *Service) KeepAgain(ctx context.Context) error {
-	sales, err := s.WaitingSales()
+	sales, err := s.core.WaitingSales()
 	var notes []book.Note
 	for _, sale := range sales {
 		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
 			continue
 		}
-		kept, keptErr := s.Book.Note(book.Keeping, sale.Memo().Event.ID.String())
+		kept, keptErr := s.core.Book.Note(book.Keeping, sale.Memo().Event.ID.String())
 		_, line, err := s.MemoOf(sale.Item)
 		if err := cmp.Or(keptErr, err); err != nil {
 			return err
@@ -401,7 +402,7 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 		}
 	}
 	if len(notes) > 0 {
-		err = s.WriteNotes(notes...)
+		err = s.core.WriteNotes(notes...)
 		s.Post(ctx)
 	}
 	return err
@@ -410,7 +411,7 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 // CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
 // If the item has several, which names the buyer, the invoice or the id of one.
 func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
-	text, err := s.CancelWaitingSale(item, which, keepNotes)
+	text, err := s.core.CancelWaitingSale(item, which, keepNotes)
 	if err == nil {
 		s.Post(ctx)
 	}

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -77,12 +77,12 @@ func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(con
 // Post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
 // the next call retries.
 func (s *Service) Post(ctx context.Context) {
-	if s.Mail == nil || s.DryRun {
+	if s.core.Mail == nil || s.core.DryRun {
 		return
 	}
 	s.posting.Lock()
 	defer s.posting.Unlock()
-	queued, _ := s.Book.Notes(book.Unposted)
+	queued, _ := s.core.Book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
 	_ = meter.Each(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
@@ -90,25 +90,25 @@ func (s *Service) Post(ctx context.Context) {
 		return nil
 	})
 	if len(names) > 0 {
-		s.Step("posted")
+		s.core.Step("posted")
 	}
 }
 
 func (s *Service) postOne(ctx context.Context, name, text string) {
 	replace := func(next string) (err error) {
 		if next != text {
-			err = s.Book.ReplaceNote(book.Unposted, name, text, next)
+			err = s.core.Book.ReplaceNote(book.Unposted, name, text, next)
 			text = next
 		}
 		return err
 	}
 	var p posting
-	if json.Unmarshal([]byte(text), &p) != nil || s.Now().Sub(p.Since) > postedFor {
+	if json.Unmarshal([]byte(text), &p) != nil || s.core.Now().Sub(p.Since) > postedFor {
 		_ = replace("")
 		return
 	}
 	id, isKeep := strings.CutSuffix(name, keepSuffix)
-	offers, err := s.Book.OffersOf(id)
+	offers, err := s.core.Book.OffersOf(id)
 	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
 		return
 	}
@@ -142,7 +142,7 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 }
 
 func (s *Service) needsManifest(o *book.Offer) bool {
-	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < s.Now().UnixMilli()
+	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < s.core.Now().UnixMilli()
 	return o.Received != (ledger.ItemID{}) || o.Outcome == "" && !lapsed
 }
 
@@ -151,11 +151,11 @@ func (s *Service) sendLetters(ctx context.Context, letters []mail.Letter) (confi
 	for _, l := range letters {
 		var state mail.State
 		err = s.reach(ctx, l.To, func(ctx context.Context) (err error) {
-			state, err = s.Mail.Status(ctx, l)
+			state, err = s.core.Mail.Status(ctx, l)
 			return err
 		})
 		if err == nil && state != mail.Confirmed {
-			state, err = s.Mail.Send(ctx, l)
+			state, err = s.core.Mail.Send(ctx, l)
 		}
 		if err != nil {
 			return false, err
@@ -169,18 +169,18 @@ func (s *Service) sendLetters(ctx context.Context, letters []mail.Letter) (confi
 func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 	var last int64
 	id := offers[0].Shipment
-	_, lastErr := s.Book.DecodeNote(book.KeepSerial, id, &last)
-	keeping, err := s.Book.Notes(book.Keeping)
+	_, lastErr := s.core.Book.DecodeNote(book.KeepSerial, id, &last)
+	keeping, err := s.core.Book.Notes(book.Keeping)
 	if err := cmp.Or(lastErr, err); err != nil {
 		return nil, err
 	}
-	notice := &keepNotice{Shipment: id, Serial: max(last+1, s.Now().UnixMilli())}
+	notice := &keepNotice{Shipment: id, Serial: max(last+1, s.core.Now().UnixMilli())}
 	for _, o := range offers {
 		if keeping[o.Event.ID.String()] != "" {
 			notice.Offers = append(notice.Offers, o.Event.ID)
 		}
 	}
-	return notice, s.Book.SetNote(book.KeepSerial, id, book.JSONText(notice.Serial))
+	return notice, s.core.Book.SetNote(book.KeepSerial, id, book.JSONText(notice.Serial))
 }
 
 func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
@@ -189,10 +189,10 @@ func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
 // then its files in letters of about bytesMax. Each has the manifest as its body.
 func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 	m, err := s.manifestOf(id)
-	if m == nil || m.From != s.Book.Party {
+	if m == nil || m.From != s.core.Book.Party {
 		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment"))
 	}
-	kept, err := s.Book.Files()
+	kept, err := s.core.Book.Files()
 	sizes := map[string]int{}
 	for _, f := range kept {
 		sizes[f.SHA256] = f.Bytes
@@ -212,14 +212,14 @@ func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 			if size := sizes[f.SHA256]; size > 0 { // else it was added for an earlier line, or deleted
 				delete(sizes, f.SHA256)
 				add(f.SHA256, size, func() ([]byte, error) {
-					file, err := s.Book.File(f.SHA256)
+					file, err := s.core.Book.File(f.SHA256)
 					return file.Data, err
 				})
 			}
 		}
 		if l.Photo {
 			add(photoName(l.Offer), photoBytes, func() ([]byte, error) {
-				data, _, err := s.Book.Picture(l.Item)
+				data, _, err := s.core.Book.Picture(l.Item)
 				return data, err
 			})
 		}
@@ -236,15 +236,15 @@ func (s *Service) ExportShipment(ctx context.Context, w io.Writer, id string) er
 	if len(letters) > 2 {
 		return fault.New(mail.TooLarge, "", "this shipment has too many documents for one file")
 	}
-	return s.Mail.Seal(ctx, w, letters[len(letters)-1])
+	return s.core.Mail.Seal(ctx, w, letters[len(letters)-1])
 }
 
 // ImportShipment takes in a file that ExportShipment wrote, and returns its shipment. It syncs first.
 func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64) (*Shipment, error) {
-	if err := s.SyncLedger(ctx); err != nil {
+	if err := s.core.SyncLedger(ctx); err != nil {
 		return nil, err
 	}
-	message, err := s.Mail.Open(ctx, r, size)
+	message, err := s.core.Mail.Open(ctx, r, size)
 	if err != nil {
 		return nil, err
 	}
@@ -255,13 +255,13 @@ func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64)
 	if err != nil {
 		return nil, err
 	}
-	_ = s.reach(ctx, s.Book.Party, func(ctx context.Context) error { return s.Mail.Confirm(ctx, message.From, message.ID) })
+	_ = s.reach(ctx, s.core.Book.Party, func(ctx context.Context) error { return s.core.Mail.Confirm(ctx, message.From, message.ID) })
 	return s.Shipment(id)
 }
 
 // syncShipments fetches and posts mail, and finishes what waited for the other side. Trouble with mail fails no sync.
 func (s *Service) syncShipments(ctx context.Context) error {
-	if s.Book.Absent() || s.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
+	if s.core.Book.Absent() || s.core.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
 		return nil
 	}
 	s.mailing.Lock()
@@ -271,38 +271,38 @@ func (s *Service) syncShipments(ctx context.Context) error {
 	}
 	s.Post(ctx)
 	if signed, _ := s.finishKept(ctx); signed { // what it cannot finish stays in the inbox
-		return s.SyncLedger(ctx)
+		return s.core.SyncLedger(ctx)
 	}
 	return nil
 }
 
 func (s *Service) fetchMail(ctx context.Context) error {
 	var waiting []mail.Listed
-	err := s.reach(ctx, s.Book.Party, func(ctx context.Context) (err error) {
-		waiting, err = s.Mail.List(ctx)
+	err := s.reach(ctx, s.core.Book.Party, func(ctx context.Context) (err error) {
+		waiting, err = s.core.Mail.List(ctx)
 		return err
 	})
 	if err != nil || len(waiting) == 0 {
 		return nil
 	}
-	if err := s.SyncLedger(ctx); err != nil { // a letter is posted after its offers are recorded
+	if err := s.core.SyncLedger(ctx); err != nil { // a letter is posted after its offers are recorded
 		return err
 	}
 	for _, listed := range waiting {
-		message, err := s.Mail.Fetch(ctx, listed)
+		message, err := s.core.Mail.Fetch(ctx, listed)
 		if err == nil {
 			_, err = s.takeIn(message)
 		}
-		s.Step("fetched")
+		s.core.Step("fetched")
 		switch code := fault.CodeOf(err); {
-		case s.DryRun: // the letter stays in the mailbox
+		case s.core.DryRun: // the letter stays in the mailbox
 		case err == nil:
-			_ = s.Mail.Confirm(ctx, listed.From, listed.ID) // else it comes again, and changes nothing
+			_ = s.core.Mail.Confirm(ctx, listed.From, listed.ID) // else it comes again, and changes nothing
 		case errors.Is(err, errNoSuchOffers): // withdrawn before the business saw them
-			_ = s.Mail.Discard(ctx, listed.From, listed.ID)
+			_ = s.core.Mail.Discard(ctx, listed.From, listed.ID)
 		case slices.Contains(refusedMail, code):
 			s.noteRefusal(listed.From, err)
-			_ = s.Mail.Discard(ctx, listed.From, listed.ID)
+			_ = s.core.Mail.Discard(ctx, listed.From, listed.ID)
 		}
 	}
 	return s.afterMail(ctx)
@@ -310,7 +310,7 @@ func (s *Service) fetchMail(ctx context.Context) error {
 
 // afterMail reads again the goods whose description has come, and fills the book.
 func (s *Service) afterMail(ctx context.Context) error {
-	return cmp.Or(s.SyncLedger(ctx), s.FillAccepted())
+	return cmp.Or(s.core.SyncLedger(ctx), s.FillAccepted())
 }
 
 var refusedMail = []fault.Code{
@@ -327,21 +327,21 @@ type refusal struct {
 func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
-	if _, err := s.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil || last.Cause != text || s.Now().Sub(last.At) > noticeDays {
-		_ = s.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.Now(), text}))
+	if _, err := s.core.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil || last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
+		_ = s.core.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.core.Now(), text}))
 	}
 }
 
 func (s *Service) mailNotices() (notices []string, err error) {
-	n := s.Namer()
-	refused, refusedErr := s.Book.Notes(book.RefusedMail)
+	n := s.core.Namer()
+	refused, refusedErr := s.core.Book.Notes(book.RefusedMail)
 	for subject, text := range refused {
 		var r refusal
 		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
 			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
 		}
 	}
-	queued, err := s.Book.Notes(book.Unposted)
+	queued, err := s.core.Book.Notes(book.Unposted)
 	for name, text := range queued {
 		var p posting
 		id, isKeep := strings.CutSuffix(name, keepSuffix)
@@ -361,7 +361,7 @@ func (s *Service) mailNotices() (notices []string, err error) {
 
 // Exchange is the part of a sync that concerns shipments.
 func (s *Service) Exchange(ctx context.Context) error {
-	if err := s.syncShipments(ctx); err != nil || s.Book.Absent() {
+	if err := s.syncShipments(ctx); err != nil || s.core.Book.Absent() {
 		return err
 	}
 	if err := s.completeLines(ctx); !book.IsFull(err) {

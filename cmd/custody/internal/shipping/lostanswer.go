@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,9 +42,9 @@ func (all LostAnswers) renewedBy(offer []byte) *LostAnswer {
 }
 
 // replaceWith has an acceptance take over the purchase and the label. It does nothing if a is nil.
-func (a *LostAnswer) replaceWith(p *Plan) {
+func (a *LostAnswer) replaceWith(p *dealer.Plan) {
 	if a != nil {
-		p.Change().Replaces = &Replacement{Event: a.event, Receipt: &a.move}
+		p.Change().Replaces = &dealer.Replacement{Event: a.event, Receipt: &a.move}
 	}
 }
 
@@ -87,13 +88,13 @@ type answerMatcher struct {
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	m := &answerMatcher{
-		Service: s, newIDs: s.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: s.core.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
-	manifests, manifestsErr := s.Book.Notes(book.Manifest)
+	manifests, manifestsErr := s.core.Book.Notes(book.Manifest)
 	for _, text := range manifests {
 		of := &manifest{}
-		if json.Unmarshal([]byte(text), of) != nil || of.To != s.Book.Party {
+		if json.Unmarshal([]byte(text), of) != nil || of.To != s.core.Book.Party {
 			continue
 		}
 		for _, l := range of.Lines {
@@ -104,7 +105,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 			}
 		}
 	}
-	purchases, err := s.Book.Trades(book.Purchases)
+	purchases, err := s.core.Book.Trades(book.Purchases)
 	for _, p := range purchases {
 		m.bought[p.Event] = true
 	}
@@ -113,7 +114,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 
 // LostAnswers returns the open ones. It asks no node.
 func (s *Service) LostAnswers() (LostAnswers, error) {
-	all, err := s.Book.Losses()
+	all, err := s.core.Book.Losses()
 	open := slices.DeleteFunc(slices.Clone(all), func(l book.Loss) bool {
 		return l.Settled || book.LostEvent(l).GetAccept() == nil && book.LostEvent(l).GetDecline() == nil
 	})
@@ -136,7 +137,7 @@ func (m *answerMatcher) renewal(was receivedLine) (latest *book.Offer, err error
 			ids = append(ids, l.Offer)
 		}
 	}
-	offers, err := m.Book.OffersAmong(ids)
+	offers, err := m.core.Book.OffersAmong(ids)
 	for _, o := range offers {
 		if o.Event.ID == was.Offer {
 			return o, err
@@ -161,12 +162,12 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if o == nil || a.decline == nil && wire.MovesTitle(o.Mode) != m.bought[answered] {
 		return a, err
 	}
-	had := CurrentID(l.Item, m.newIDs)
+	had := dealer.CurrentID(l.Item, m.newIDs)
 	sameItem := had == wire.ItemID(o.Item.Item)
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
 	} else if !sameItem { // a sender's word must not take the label of goods that are still there
-		if line, err := m.Item(had); err == nil && line.Place != book.Gone {
+		if line, err := m.core.Item(had); err == nil && line.Place != book.Gone {
 			return a, nil
 		}
 	}
@@ -176,10 +177,10 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if price != was.Total {
 		a.move.NewPrice = price
 	}
-	goods, goodsErr := m.Book.Note(book.OfferedGoods, answered.String())
+	goods, goodsErr := m.core.Book.Note(book.OfferedGoods, answered.String())
 	a.same = price == was.Total && proto.Equal(event.GetAccept().GetReceived(), o.Part) && (sameItem || goods == o.Goods)
-	private, err := m.Book.PrivateOf(had)
-	if m.CheckLabel(had, Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {
+	private, err := m.core.Book.PrivateOf(had)
+	if m.core.CheckLabel(had, dealer.Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {
 		a.stock = private.Stock
 	}
 	return a, cmp.Or(goodsErr, err)
@@ -196,7 +197,7 @@ func (s *Service) SettleAnswers() error {
 	if len(answers) == 0 || err != nil {
 		return err
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for _, a := range answers {
 			t.DismissLoss(a.event)
 			if a.decline == nil {

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -50,12 +51,12 @@ func goodsText(row *book.Row, part *custodyv1.Portion) string {
 
 // completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
 func (s *Service) completeLines(ctx context.Context) error {
-	if s.Mail.CheckWrite() != nil {
+	if s.core.Mail.CheckWrite() != nil {
 		return nil
 	}
 	graded, err := s.nameLentParts()
 	if graded && err == nil {
-		err = s.SyncLedger(ctx)
+		err = s.core.SyncLedger(ctx)
 	}
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func (s *Service) completeLines(ctx context.Context) error {
 
 // fixGoods stores the description of the lines that have none yet, so that later changes to the goods leave it alone.
 func (s *Service) fixGoods() error {
-	offers, err := s.Book.UnfixedOffers()
+	offers, err := s.core.Book.UnfixedOffers()
 	if len(offers) == 0 || err != nil {
 		return err
 	}
@@ -73,7 +74,7 @@ func (s *Service) fixGoods() error {
 	for _, o := range offers {
 		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := s.Book.RowsByID(items)
+	rows, err := s.core.Book.RowsByID(items)
 	if err != nil {
 		return err
 	}
@@ -86,8 +87,8 @@ func (s *Service) fixGoods() error {
 			}
 		}
 		if row != nil {
-			l := &Line{Row: *row}
-			if err := s.Describe(l); err != nil {
+			l := &dealer.Line{Row: *row}
+			if err := s.core.Describe(l); err != nil {
 				return err
 			}
 			texts[o] = book.JSONText(sentGoods{goodsText(row, o.Part), row.Report, l.Treatments})
@@ -96,7 +97,7 @@ func (s *Service) fixGoods() error {
 	if len(texts) == 0 {
 		return nil
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for o, text := range texts {
 			t.FixGoods(o, text)
 		}
@@ -107,14 +108,14 @@ func (s *Service) fixGoods() error {
 // nameLentParts gives the parts that the business has lent the data of their parcels, as PlanTake would. It numbers
 // them in the order of their acceptance, so that all computers agree. It reports whether goods must be read again.
 func (s *Service) nameLentParts() (graded bool, err error) {
-	offers, err := s.Book.UnnamedParts()
+	offers, err := s.core.Book.UnnamedParts()
 	if len(offers) == 0 || err != nil {
 		return false, err
 	}
 	slices.SortStableFunc(offers, func(a, b *book.Offer) int { return a.Answered.Compare(b.Answered) })
 	var others, lent []*book.Offer
 	for _, o := range offers {
-		if s.IsMe(o.To) || !lends(o.Mode) {
+		if s.core.IsMe(o.To) || !lends(o.Mode) {
 			others = append(others, o)
 		} else {
 			lent = append(lent, o)
@@ -126,7 +127,7 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 			return graded, err
 		}
 	}
-	return graded, s.Book.Update(func(t *book.Tx) error {
+	return graded, s.core.Book.Update(func(t *book.Tx) error {
 		for _, o := range others {
 			t.SetPartNamed(o.Event.ID)
 		}
@@ -136,14 +137,14 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 
 func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	id := wire.ItemID(o.Item.Item)
-	rows, rowsErr := s.Book.RowsByID([]ledger.ItemID{id, o.Received})
-	sealed, err := s.Book.Note(book.Sealed, id.String())
+	rows, rowsErr := s.core.Book.RowsByID([]ledger.ItemID{id, o.Received})
+	sealed, err := s.core.Book.Note(book.Sealed, id.String())
 	parcel := rows[id]
 	if err := cmp.Or(rowsErr, err); err != nil || parcel == nil || rows[o.Received] == nil {
 		return false, err
 	}
 	private := parcel.Private
-	if private.Stock, err = s.PartNumber(parcel.Stock); err != nil {
+	if private.Stock, err = s.core.PartNumber(parcel.Stock); err != nil {
 		return false, err
 	}
 	if private.Price.Is(money.Total) { // a total is not the price of a part
@@ -153,7 +154,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	if sealed != "" {
 		kind = book.Sealed
 	}
-	return grades != "", s.Book.Update(func(t *book.Tx) error {
+	return grades != "", s.core.Book.Update(func(t *book.Tx) error {
 		t.SetPartNamed(o.Event.ID)
 		t.FillPrivate(o.Received, private)
 		t.CopyPicture(id, o.Received)

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -53,10 +54,10 @@ type ShipmentPlan struct {
 	// Shipment is what will be sent, or what is answered or settled.
 	*Shipment
 	Question, Text string
-	Warnings       []Warning
-	Concerns       []ItemConcern // of the goods that are sent, accepted or sold
+	Warnings       []dealer.Warning
+	Concerns       []dealer.ItemConcern // of the goods that are sent, accepted or sold
 
-	plans []*Plan
+	plans []*dealer.Plan
 	notes []book.Note // written with the events, or alone
 	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
 	// newNumber is the number of the shipment that the plan sends, if no other had it then.
@@ -74,9 +75,9 @@ func (p *ShipmentPlan) Codes() (codes []fault.Code) {
 }
 
 // add takes in the plan of one line, unless the ledger would refuse it.
-func (p *ShipmentPlan) add(line *Plan) error {
+func (p *ShipmentPlan) add(line *dealer.Plan) error {
 	p.plans = append(p.plans, line)
-	p.Warnings = WithWarnings(p.Warnings, line.Warnings)
+	p.Warnings = dealer.WithWarnings(p.Warnings, line.Warnings)
 	p.Concerns = append(p.Concerns, line.Concerns...)
 	return line.Obstacle
 }
@@ -86,11 +87,11 @@ func (p *ShipmentPlan) say(verb, past, rest string) {
 }
 
 // OfShipment returns the batch of an action on a shipment, or the planner's error.
-func OfShipment(p *ShipmentPlan, err error) (*Batch, error) {
+func OfShipment(p *ShipmentPlan, err error) (*dealer.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &Action{
+	return &dealer.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &dealer.Action{
 		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes,
 		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
 		Store:   p.storePayments,
@@ -99,7 +100,7 @@ func OfShipment(p *ShipmentPlan, err error) (*Batch, error) {
 }
 
 // PlanOf returns the plan of a batch that OfShipment made.
-func PlanOf(b *Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
+func PlanOf(b *dealer.Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
 
 func (p *ShipmentPlan) storePayments(t *book.Tx) {
 	for _, payment := range p.paid.Payments {
@@ -109,7 +110,7 @@ func (p *ShipmentPlan) storePayments(t *book.Tx) {
 
 func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
 	if p.newNumber != "" {
-		p.service.BackUp(ctx) // so that the other computers do not choose it
+		p.service.core.BackUp(ctx) // so that the other computers do not choose it
 	}
 	if p.completesSale {
 		sold, _ = p.service.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
@@ -124,11 +125,11 @@ var shipmentModes = map[ShipmentKind]custodyv1.Mode{
 
 // PlanShipment plans sending goods, all or none. It syncs first.
 func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*ShipmentPlan, error) {
-	if len(r.Lines) == 0 || len(r.Lines) > PlansMax {
-		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), PlansMax)
+	if len(r.Lines) == 0 || len(r.Lines) > dealer.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), dealer.PlansMax)
 	}
 	s.refreshNumbers(ctx)
-	if err := s.Sync(ctx); err != nil {
+	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
 	return s.planShipment(ctx, r, true)
@@ -147,11 +148,11 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	for i, l := range r.Lines {
 		items[i] = l.Item
 	}
-	plans, err := s.PlansFromCopy(ctx, items)
+	plans, err := s.core.PlansFromCopy(ctx, items)
 	if err != nil {
 		return nil, err
 	}
-	n := s.Namer()
+	n := s.core.Namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true}
 	p := &ShipmentPlan{service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
 	if p.Warnings = reused; len(reused) == 0 {
@@ -161,7 +162,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := s.CheckNotSold(items...); err != nil {
+	if err := s.core.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	for i, line := range plans {
@@ -215,16 +216,16 @@ func isPriced(mode custodyv1.Mode) bool {
 func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
 	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
 	if len(unpriced) > 0 && isPriced(mode) {
-		p.Warnings = append(p.Warnings, Warning{Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + "."})
+		p.Warnings = append(p.Warnings, dealer.Warning{Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + "."})
 	}
 	if total := totalOfLines(lines); len(total) > 1 {
-		p.Warnings = append(p.Warnings, Warning{
+		p.Warnings = append(p.Warnings, dealer.Warning{
 			Code: MixedCurrencies, Routine: true, Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
 		})
 	}
 }
 
-func (s *Service) planLine(ctx context.Context, n Namer, p *Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
+func (s *Service) planLine(ctx context.Context, n dealer.Namer, p *dealer.Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
 	if isWhole(r.Part, p.Line.View.GetMatter()) {
 		r.Part = nil
 	}
@@ -251,11 +252,11 @@ func (s *Service) planLine(ctx context.Context, n Namer, p *Plan, r LineRequest,
 		return nil, err
 	}
 	listingOf(p).Rate = l.Rate
-	if p.Obstacle == nil && p.Line.State == Sent {
-		s.Expect(ctx, p, ledger.OfferOpen, Sent)
+	if p.Obstacle == nil && p.Line.State == dealer.Sent {
+		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		return l, nil
 	}
-	return l, s.WarnFromCopy(ctx, p)
+	return l, s.core.WarnFromCopy(ctx, p)
 }

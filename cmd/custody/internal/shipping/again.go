@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -32,14 +33,14 @@ func (s *Service) NumberOf(shipment string) (string, error) {
 }
 
 // RenewOffers gives plans that replace the lost events of a shipment new deadlines, and their lines of its manifest.
-func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*Plan) error {
+func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*dealer.Plan) error {
 	m, err := s.manifestOf(shipment)
 	if err != nil {
 		return err
 	}
 	listed := m.byOffer()
-	now := s.Now()
-	var sealed []*Plan
+	now := s.core.Now()
+	var sealed []*dealer.Plan
 	for _, p := range plans {
 		if offer, ok := p.Body().(*custodyv1.Offer); ok {
 			renewDeadline(offer, now)
@@ -59,8 +60,8 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*Pla
 
 // RenewAnswers plans accepting and declining lines as the business did in the lost events.
 // leftOut says, by lost event, why each other line cannot be answered.
-func (s *Service) RenewAnswers(ctx context.Context, lost []book.Loss, answers LostAnswers) (_ *Batch, leftOut map[ledger.EventID]string, err error) {
-	if err := s.SyncLedger(ctx); err != nil {
+func (s *Service) RenewAnswers(ctx context.Context, lost []book.Loss, answers LostAnswers) (_ *dealer.Batch, leftOut map[ledger.EventID]string, err error) {
+	if err := s.core.SyncLedger(ctx); err != nil {
 		return nil, nil, err
 	}
 	leftOut = map[ledger.EventID]string{}
@@ -75,7 +76,7 @@ func (s *Service) RenewAnswers(ctx context.Context, lost []book.Loss, answers Lo
 		}
 	}
 	whole := &ShipmentPlan{}
-	var declines []*Plan
+	var declines []*dealer.Plan
 	for _, id := range shipments {
 		sh, err := s.Shipment(id)
 		if err != nil {
@@ -92,16 +93,16 @@ func (s *Service) RenewAnswers(ctx context.Context, lost []book.Loss, answers Lo
 				accepted = append(accepted, line)
 				continue
 			}
-			p, err := s.PlanDecline(ctx, Target{Item: line.Item, Offer: line.Offer}, a.decline.Reason)
+			p, err := s.PlanDecline(ctx, dealer.Target{Item: line.Item, Offer: line.Offer}, a.decline.Reason)
 			if err != nil {
 				return nil, nil, err
 			}
-			p.Change().Replaces = &Replacement{Event: a.event}
+			p.Change().Replaces = &dealer.Replacement{Event: a.event}
 			declines = append(declines, p)
 		}
 		if err := s.acceptLines(ctx, whole, sh, accepted, false); err != nil {
 			return nil, nil, err
 		}
 	}
-	return &Batch{Plans: append(whole.plans, declines...), Warnings: whole.Warnings}, leftOut, nil
+	return &dealer.Batch{Plans: append(whole.plans, declines...), Warnings: whole.Warnings}, leftOut, nil
 }

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -104,8 +105,8 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 		if row.Line <= header.Line {
 			continue
 		}
-		if len(lines) == PlansMax {
-			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, PlansMax)
+		if len(lines) == dealer.PlansMax {
+			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, dealer.PlansMax)
 		}
 		line, err := lineOfRow(row, columns, len(header.Cells))
 		if err := cmp.Or(err, checkUnread(header, row, unread)); err != nil {
@@ -170,10 +171,10 @@ func withCurrency(price, currency string) string {
 
 // ResolveLines reads typed lines. The caller syncs first.
 func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRequest, error) {
-	if len(typed) > PlansMax {
-		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), PlansMax)
+	if len(typed) > dealer.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), dealer.PlansMax)
 	}
-	rows, err := s.Book.Rows(book.In(book.Shelf, book.Busy).Brief())
+	rows, err := s.core.Book.Rows(book.In(book.Shelf, book.Busy).Brief())
 	if err != nil {
 		return nil, err
 	}
@@ -181,13 +182,13 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 	for _, row := range rows {
 		byStock[row.Stock] = append(byStock[row.Stock], row.ID)
 	}
-	lines, locale := make([]LineRequest, len(typed)), s.Locale()
+	lines, locale := make([]LineRequest, len(typed)), s.core.Locale()
 	for i, t := range typed {
 		var errs [3]error
 		if found := byStock[t.Item]; len(found) == 1 && t.Item != "" {
 			lines[i].Item = found[0]
 		} else {
-			lines[i].Item, errs[0] = s.ResolveItem(ctx, t.Item, InStock, Borrowed)
+			lines[i].Item, errs[0] = s.core.ResolveItem(ctx, t.Item, dealer.InStock, dealer.Borrowed)
 		}
 		if t.Part != "" {
 			lines[i].Part, errs[1] = stocklist.PortionOrCount(t.Part)
@@ -209,14 +210,14 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 	for _, l := range lines {
 		items = append(items, l.Item)
 	}
-	rows, err := s.Book.RowsByID(items)
+	rows, err := s.core.Book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range rows {
-		items = append(items, withSetItems(s.WithParts(row.Copy, 0))[1:]...)
+		items = append(items, withSetItems(s.core.WithParts(row.Copy, 0))[1:]...)
 	}
-	byItem, err := s.Book.FilesByItem(items)
+	byItem, err := s.core.Book.FilesByItem(items)
 	for _, kept := range byItem {
 		files = append(files, kept...)
 	}

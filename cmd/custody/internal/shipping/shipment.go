@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -196,7 +197,7 @@ func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
 // Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.
 // It asks no node, so the caller syncs first.
 func (s *Service) Shipments(limit int) ([]*Shipment, error) {
-	ids, err := s.Book.ShipmentIDs()
+	ids, err := s.core.Book.ShipmentIDs()
 	if err != nil {
 		return nil, err
 	}
@@ -223,8 +224,8 @@ func (s *Service) Shipment(id string) (*Shipment, error) {
 // FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
 // several it takes the only one that prefer accepts. prefer may be nil.
 func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
-	numbers, numbersErr := s.Book.ShipmentNumbers()
-	ids, err := s.Book.ShipmentIDs()
+	numbers, numbersErr := s.core.Book.ShipmentNumbers()
+	ids, err := s.core.Book.ShipmentIDs()
 	if err := cmp.Or(numbersErr, err); err != nil {
 		return nil, err
 	}
@@ -253,7 +254,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) == 0:
-		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", ErrUnknown, text)
+		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, text)
 	}
 	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s", text, len(found), words.Some(choices, 5, "or"))
 }
@@ -261,19 +262,19 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
 	*Service
-	names          Namer
+	names          dealer.Namer
 	keeping, kinds map[string]string
-	sales          WaitingSales
+	sales          dealer.WaitingSales
 	files          map[string]bool
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
-	r := &shipmentReader{Service: s, names: s.Namer(), files: map[string]bool{}}
+	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
 	var errs [3]error
-	r.keeping, errs[0] = s.Book.Notes(book.Keeping)
-	r.sales, errs[1] = s.WaitingSales()
-	r.kinds, errs[2] = s.Book.Notes(book.DocumentKind)
-	files, err := s.Book.Files()
+	r.keeping, errs[0] = s.core.Book.Notes(book.Keeping)
+	r.sales, errs[1] = s.core.WaitingSales()
+	r.kinds, errs[2] = s.core.Book.Notes(book.DocumentKind)
+	files, err := s.core.Book.Files()
 	for _, f := range files {
 		r.files[f.SHA256] = true
 	}
@@ -281,9 +282,9 @@ func (s *Service) shipmentReader() (*shipmentReader, error) {
 }
 
 func (r *shipmentReader) read(id string) (*Shipment, error) {
-	offers, err := r.Book.OffersOf(id)
+	offers, err := r.core.Book.OffersOf(id)
 	if err != nil || len(offers) == 0 {
-		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", ErrUnknown, id))
+		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, id))
 	}
 	m, err := r.manifestOf(id)
 	if err != nil {
@@ -294,7 +295,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	for _, o := range offers {
 		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := r.Book.RowsByID(items)
+	rows, err := r.core.Book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}
@@ -310,7 +311,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	sh.Total = totalOfLines(sh.Lines)
 	if !sh.Incoming {
 		var p posting
-		_, err = r.Book.DecodeNote(book.Unposted, id, &p)
+		_, err = r.core.Book.DecodeNote(book.Unposted, id, &p)
 		sh.Undelivered = p.reason()
 	}
 	return sh, err
@@ -321,9 +322,9 @@ func lends(mode custodyv1.Mode) bool {
 }
 
 // head returns a shipment without lines. m may be nil.
-func (s *Service) head(n Namer, o *book.Offer, m *manifest) *Shipment {
+func (s *Service) head(n dealer.Namer, o *book.Offer, m *manifest) *Shipment {
 	sh := &Shipment{
-		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.IsMe(o.To), Partner: wire.PartyID(o.To),
+		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.core.IsMe(o.To), Partner: wire.PartyID(o.To),
 		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
 	}
 	if sh.Incoming {
@@ -348,13 +349,13 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
 		State: r.stateOf(r.names, o, rows), Short: o.Outcome == book.AcceptedShort,
 	}
-	l.Label = fmt.Sprintf("%.*s", ShortDigits, l.Item)
+	l.Label = fmt.Sprintf("%.*s", dealer.ShortDigits, l.Item)
 	if o.Part != nil {
 		l.Part = format.Portion(o.Part)
 	}
 	offered := rows[l.Item]
 	row := cmp.Or(offered, rows[l.Received])
-	if received := rows[l.Received]; received != nil && (r.IsMe(o.To) || received.Stock != "") {
+	if received := rows[l.Received]; received != nil && (r.core.IsMe(o.To) || received.Stock != "") {
 		row = received
 	}
 	if row != nil {
@@ -362,14 +363,14 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
 		line := r.names.Line(row)
-		_ = r.Describe(line) // what was sent still has its treatments
+		_ = r.core.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
-		l.Label, l.HasPhoto = r.RowLabel(row), offered != nil && offered.HasPicture
+		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
 	}
 	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
 		l.Goods = sent.Goods
 		l.Report = sent.Report
-		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.IsCurrent(row) {
+		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.core.IsCurrent(row) {
 			l.Treatments = sent.Treatments
 		}
 	}
@@ -382,7 +383,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	return l
 }
 
-func (l *ShipmentLine) describe(line *Line, part *custodyv1.Portion) {
+func (l *ShipmentLine) describe(line *dealer.Line, part *custodyv1.Portion) {
 	row := &line.Row
 	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), goodsText(row, part), row.Report
 	l.Treatments = line.Treatments
@@ -393,7 +394,7 @@ func (l *ShipmentLine) describe(line *Line, part *custodyv1.Portion) {
 }
 
 // stateOf returns the state of an offer by itself.
-func (s *Service) stateOf(n Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+func (s *Service) stateOf(n dealer.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
 	switch o.Outcome {
 	case book.Accepted, book.AcceptedShort:
 		return LineAccepted
@@ -404,13 +405,13 @@ func (s *Service) stateOf(n Namer, o *book.Offer, rows map[ledger.ItemID]*book.R
 	}
 	row := rows[wire.ItemID(o.Item.Item)]
 	listed := func(open *custodyv1.OpenOffer) bool { return bytes.Equal(open.EventId, o.Event.ID[:]) }
-	copyIsOlder := row != nil && !s.IsMe(o.To) && row.View.LastIndex < o.Entry
+	copyIsOlder := row != nil && !s.core.IsMe(o.To) && row.View.LastIndex < o.Entry
 	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.At.UnixMilli()
 	if !lapsed && row != nil && (copyIsOlder || slices.ContainsFunc(row.View.OpenOffers, listed)) {
 		return LineOpen
 	}
 	// A node hides a withdrawal from a receiver that has no other right to see the item.
-	if s.IsMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
+	if s.core.IsMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
 		return LineWithdrawn
 	}
 	return LineEnded
@@ -418,7 +419,7 @@ func (s *Service) stateOf(n Namer, o *book.Offer, rows map[ledger.ItemID]*book.R
 
 // followLent finds out what became of lent goods, by the later offers of them.
 func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows map[ledger.ItemID]*book.Row) error {
-	offers, err := r.Book.OffersOn(items...)
+	offers, err := r.core.Book.OffersOn(items...)
 	if err != nil {
 		return err
 	}
@@ -427,12 +428,12 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 		later[wire.ItemID(o.Item.Item)] = append(later[wire.ItemID(o.Item.Item)], o)
 	}
 	var told keepNotice
-	if _, err := r.Book.DecodeNote(book.KeptByHolder, sh.ID, &told); err != nil {
+	if _, err := r.core.Book.DecodeNote(book.KeptByHolder, sh.ID, &told); err != nil {
 		return err
 	}
 	for _, l := range sh.In(LineAccepted) {
 		l.State = LineHeld
-		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale dealer.WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}
@@ -471,7 +472,7 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 func (s *Service) KeepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
 	switch body := event.Body.(type) {
 	case *custodyv1.Offer:
-		if event.Party == s.Book.Party || s.IsMe(body.To) {
+		if event.Party == s.core.Book.Party || s.core.IsMe(body.To) {
 			t.AddOffer(event, body, entry, atMs)
 		}
 	case *custodyv1.Accept:
@@ -508,21 +509,21 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 	for _, l := range sh.Lines {
 		all = append(all, l.now())
 	}
-	rows, err := s.Book.RowsByID(all)
+	rows, err := s.core.Book.RowsByID(all)
 	for _, l := range sh.Lines {
 		row, sale := rows[l.now()], wire.MovesTitle(l.offer.Mode)
 		switch {
 		case l.void():
 		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
 			leftOut = append(leftOut, l.Label)
-		case s.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
+		case s.core.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
 			items = append(items, l.now())
 		default:
 			leftOut = append(leftOut, l.Label)
 		}
 	}
 	if len(items) == 0 && err == nil {
-		err = fault.New(NothingToDeclare, "", "%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer",
+		err = fault.New(dealer.NothingToDeclare, "", "%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer",
 			telling.Capital(sh.Title()))
 	}
 	return items, leftOut, err

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -98,14 +99,14 @@ func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
 // manifestOf returns nil if the book has none.
 func (s *Service) manifestOf(shipment string) (*manifest, error) {
 	m := &manifest{}
-	if found, err := s.Book.DecodeNote(book.Manifest, shipment, m); !found {
+	if found, err := s.core.Book.DecodeNote(book.Manifest, shipment, m); !found {
 		return nil, err
 	}
 	return m, nil
 }
 
 // Manifests makes a manifest for each shipment among a request's offers.
-func (s *Service) Manifests(signed []Signed) (encoded []json.RawMessage, err error) {
+func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, err error) {
 	var all []*manifest
 	byID := map[string]*manifest{}
 	for _, e := range signed {
@@ -120,7 +121,7 @@ func (s *Service) Manifests(signed []Signed) (encoded []json.RawMessage, err err
 		}
 		id := book.ShipmentID(event, offer)
 		if byID[id] == nil {
-			sender, err := s.Book.Business()
+			sender, err := s.core.Book.Business()
 			if err != nil {
 				return nil, err
 			}
@@ -171,7 +172,7 @@ type listing struct {
 }
 
 // listingOf returns nil for a plan that is in no manifest.
-func listingOf(p *Plan) *listing {
+func listingOf(p *dealer.Plan) *listing {
 	l, _ := p.Attachment().(*listing)
 	return l
 }

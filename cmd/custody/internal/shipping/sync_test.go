@@ -1,4 +1,4 @@
-package dealer_test
+package shipping_test
 
 import (
 	"fmt"
@@ -10,11 +10,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func onPaper(sh *dealer.Shipment) string {
+func onPaper(sh *shipping.Shipment) string {
 	text := fmt.Sprintln(sh.Number, sh.Total)
 	for _, l := range sh.Lines {
 		text += fmt.Sprintln(l.SenderStock, l.Name, l.Goods, l.Report, l.Price, l.State, l.Short, l.Received)
@@ -28,12 +29,12 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 		m, ctx := NewMarket(t), t.Context()
 		seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 		parcel, lines := m.Melee(seller, discreet), m.Stones(seller, 2, "100 USD")
-		id := seller.Ship(dealer.SaleShipment, buyer, append(lines, PartOf(parcel, "2.37ct/118"))...)
-		buyer.CarryOut(buyer.PlanAnswer(ctx, dealer.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, parcel}}))
+		id := seller.Ship(shipping.SaleShipment, buyer, append(lines, PartOf(parcel, "2.37ct/118"))...)
+		buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, parcel}}))
 		issued, part := onPaper(seller.SyncedShipment(id)), buyer.SyncedShipment(id).Lines[2]
 		WantEqual(t, "goods", part.Goods, "118 round diamonds 2.37 ct G VS2")
 
-		buyer.AcceptAll(seller.Ship(dealer.SaleShipment, buyer, PartOf(parcel, "1ct/50")))
+		buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, PartOf(parcel, "1ct/50")))
 		Must(0, seller.SetLabel(lines[1].Item, dealer.Label{Name: "A later name"}))
 		second := m.OtherComputer(buyer)
 		for _, s := range []*Shop{seller, buyer, second, m.OtherComputer(seller)} {
@@ -50,7 +51,7 @@ func TestGoodsTextOfParts(t *testing.T) {
 		"3 pieces, 18 k gold 15.00 g in all": {Form: custodyv1.Form_FORM_PART, Material: custodyv1.Material_MATERIAL_METAL, Composition: gold},
 	} {
 		g.Count, g.Mass = 20, &custodyv1.Mass{Micrograms: 100_000_000}
-		WantEqual(t, "text", dealer.PartText(&book.Row{Copy: book.Copy{Goods: g}}, &custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
+		WantEqual(t, "text", shipping.PartText(&book.Row{Copy: book.Copy{Goods: g}}, &custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
 	}
 }
 
@@ -61,11 +62,11 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 		owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
 		cutter := m.Trader("Example Cutter")
 		parcel := m.Melee(cutter, discreet)
-		owner.AcceptAll(cutter.Ship(dealer.SaleShipment, owner, dealer.LineRequest{Item: parcel, Price: money.Stored("2000 USD")}))
+		owner.AcceptAll(cutter.Ship(shipping.SaleShipment, owner, shipping.LineRequest{Item: parcel, Price: money.Stored("2000 USD")}))
 		Must(0, owner.SetLabel(parcel, dealer.Label{Stock: "MEL", Price: money.Stored("4000 USD")}))
 		second := m.OtherComputer(owner)
 		for n := 1; n <= 3; n++ { // the order in which parcel and part are read depends on their ids
-			id := owner.Ship(dealer.MemoShipment, shop, PartOf(parcel, "0.5ct/25"))
+			id := owner.Ship(shipping.MemoShipment, shop, PartOf(parcel, "0.5ct/25"))
 			part := shop.AcceptAll(id).Lines[0].Received
 			for _, s := range []*Shop{second, owner} {
 				l := Must(s.Fresh().Item(part))
@@ -74,15 +75,15 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 				WantEqual(t, "discreet", Must(s.Book.Note(book.Sealed, part.String())) != "", discreet)
 			}
 			WantEqual(t, "price", Must(owner.Item(part)).Price.String(), "400 USD/ct")
-			shop.CarryOut(shop.PlanSettlement(ctx, dealer.Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
-			owner.CarryOut(owner.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+			shop.CarryOut(shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
+			owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 			for _, s := range []*Shop{owner, second, shop} {
 				sh := s.SyncedShipment(id)
 				WantEqual(t, "memo", fmt.Sprint(sh.Status(), " ", sh.Lines[0].Short), "1 returned false")
 			}
 			WantEqual(t, "number", owner.SyncedShipment(id).Number, fmt.Sprint("MEMO-000", n))
 		}
-		WantEqual(t, "next return", Must(shop.NextShipmentNumber(dealer.ReturnShipment)), "RET-0004")
+		WantEqual(t, "next return", Must(shop.Shipping.NextShipmentNumber(shipping.ReturnShipment)), "RET-0004")
 	}
 }
 
@@ -92,15 +93,15 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 	first, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(first, 6, "10 USD")
 	second := m.OtherComputer(first)
-	plan := func(s *Shop, line int, number string) (*dealer.ShipmentPlan, error) {
-		return s.PlanShipment(ctx, dealer.ShipmentRequest{Kind: dealer.SaleShipment, To: buyer.Book.Party, Number: number, Lines: lines[line : line+1]})
+	plan := func(s *Shop, line int, number string) (*shipping.ShipmentPlan, error) {
+		return s.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: number, Lines: lines[line : line+1]})
 	}
-	first.CarryOut(first.PlanShipmentWithdrawal(ctx, first.CarryOut(plan(first, 0, "")).Shipment))
+	first.CarryOut(first.Shipping.PlanShipmentWithdrawal(ctx, first.CarryOut(plan(first, 0, "")).Shipment))
 	WantEqual(t, "withdrawn number", fmt.Sprint(Must(plan(first, 0, "INV-0001")).Codes()), "[number-used]")
 	stale := Must(plan(first, 1, ""))
 	WantEqual(t, "after a withdrawal", first.SyncedShipment(first.CarryOut(plan(first, 0, "")).Shipment).Number, "INV-0002")
 	_, err := first.Execute(ctx, dealer.Operation{Plan: Planned(stale)})
-	WantEqual(t, "taken meanwhile", fault.CodeOf(err), dealer.NumberUsed)
+	WantEqual(t, "taken meanwhile", fault.CodeOf(err), shipping.NumberUsed)
 	WantEqual(t, "other computer", second.SyncedShipment(second.CarryOut(plan(second, 1, "")).Shipment).Number, "INV-0003")
 	_, err = plan(first, 2, "inv-0003")
 	WantEqual(t, "typed again", fault.CodeOf(err), fault.Invalid)
@@ -118,9 +119,9 @@ func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
 	m := NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(seller, 2, "10 USD")
-	kept, lost := seller.Ship(dealer.SaleShipment, buyer, lines[0]), seller.Ship(dealer.SaleShipment, buyer, lines[1])
+	kept, lost := seller.Ship(shipping.SaleShipment, buyer, lines[0]), seller.Ship(shipping.SaleShipment, buyer, lines[1])
 	for _, id := range []string{kept, lost} { // the node now shows the buyer neither
-		buyer.CarryOut(buyer.PlanAnswer(t.Context(), dealer.ShipmentAnswer{Shipment: id}))
+		buyer.CarryOut(buyer.Shipping.PlanAnswer(t.Context(), shipping.ShipmentAnswer{Shipment: id}))
 	}
 	second, offer := m.OtherComputer(buyer), Must(buyer.Book.OffersOf(lost))[0].Event.ID
 	Must(0, buyer.Book.Update(func(t *book.Tx) error {
@@ -138,11 +139,11 @@ func TestReceiverSeesAWithdrawal(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(seller, 2, "10 USD")
-	id := seller.Ship(dealer.SaleShipment, buyer, lines...)
+	id := seller.Ship(shipping.SaleShipment, buyer, lines...)
 	buyer.Fresh()
-	seller.CarryOut(seller.PlanShipmentWithdrawal(ctx, id))
+	seller.CarryOut(seller.Shipping.PlanShipmentWithdrawal(ctx, id))
 	WantEqual(t, "at once", buyer.SyncedShipment(id).Status(), "2 withdrawn")
-	buyer.AcceptAll(seller.Ship(dealer.SaleShipment, buyer, lines[0]))
+	buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, lines[0]))
 	WantEqual(t, "later", buyer.SyncedShipment(id).Status(), "2 withdrawn")
 	WantEqual(t, "other computer", m.OtherComputer(buyer).SyncedShipment(id).Status(), "2 withdrawn")
 }
@@ -151,16 +152,16 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
-	id := owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
+	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 	item := shop.AcceptAll(id).Lines[0].Item
 	sale := dealer.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}}}
-	shop.CarryOut(shop.PlanMemoSale(ctx, item, sale))
+	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, sale))
 	counter := m.OtherComputer(shop)
 	pay := func(s *Shop, amount string) {
 		Must(s.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
 	}
 	pay(shop, "200")
-	owner.CarryOut(owner.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
+	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 	WantEqual(t, "recorded sales", len(Must(shop.Fresh().TradesOf(item, book.Sales))), 1)
 	pay(counter, "50") // where the sale still waits
 

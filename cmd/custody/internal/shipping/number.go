@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -19,16 +20,16 @@ var firstNumbers = map[ShipmentKind]string{
 
 // refreshNumbers takes in what the other computers have sent, however recently the book was synced.
 func (s *Service) refreshNumbers(ctx context.Context) {
-	if syncer := s.BookSyncer(); syncer != nil {
+	if syncer := s.core.BookSyncer(); syncer != nil {
 		syncer.RefreshNow(ctx)
 	}
 }
 
 // sentNumbers returns the numbers of all shipments that the business has sent or is sending, oldest first.
 func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
-	numbers, numbersErr := s.Book.ShipmentNumbers()
+	numbers, numbersErr := s.core.Book.ShipmentNumbers()
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
-	requests, err := s.PendingRequests()
+	requests, err := s.core.PendingRequests()
 	for _, r := range requests {
 		for _, encoded := range r.Enclosures {
 			m, err := pendingManifest(encoded)
@@ -48,7 +49,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
 	}
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.Book.Notes(book.NumberSeries)
+	series, err := s.core.Book.Notes(book.NumberSeries)
 	if err := cmp.Or(numbersErr, err); err != nil {
 		return "", err
 	}
@@ -60,8 +61,8 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		}
 	}
 	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
-		sales, salesErr := s.Book.Trades(book.Sales)
-		sales, err = s.WithWaitingSales(sales)
+		sales, salesErr := s.core.Book.Trades(book.Sales)
+		sales, err = s.core.WithWaitingSales(sales)
 		if err := cmp.Or(salesErr, err); err != nil {
 			return "", err
 		}
@@ -76,7 +77,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 }
 
 // shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
-func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []Warning, err error) {
+func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []dealer.Warning, err error) {
 	if number = words.OneLine(typed); number == "" {
 		number, err = s.NextShipmentNumber(kind)
 		return number, nil, err
@@ -98,7 +99,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		case fault.CodeOf(err) != UnknownShipment:
 			return "", nil, err
 		}
-		reused = []Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
+		reused = []dealer.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
 	}
 	return number, reused, err
 }
@@ -123,7 +124,7 @@ const clashShown = 14 * 24 * time.Hour
 // numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
 func (s *Service) numberNotices() (notices []string, err error) {
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.Book.Notes(book.NumberSeries)
+	series, err := s.core.Book.Notes(book.NumberSeries)
 	byNumber := map[string][]string{}
 	for _, n := range numbers {
 		if series[n.Number] != "" { // single offers may share an invoice
@@ -142,7 +143,7 @@ func (s *Service) numberNotices() (notices []string, err error) {
 				titles = append(titles, fmt.Sprintf("%s (%.8s)", sh.Title(), id))
 				m, _ := s.manifestOf(id)
 				allAgain = allAgain && m != nil && len(m.Lines) > 0 && m.Lines[0].First != ledger.EventID{}
-				recent = recent || s.Now().Sub(sh.At) < clashShown
+				recent = recent || s.core.Now().Sub(sh.At) < clashShown
 			}
 		}
 		if slices.Sort(titles); len(titles) > 1 && recent && !allAgain {

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -44,7 +44,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	if err != nil {
 		return err
 	}
-	own, err := s.Book.Business()
+	own, err := s.core.Book.Business()
 	if err != nil {
 		return err
 	}
@@ -62,15 +62,15 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	var facts look.Facts
 	facts.Add("To", receiver.Name)
 	facts.Add("Address", receiver.Address)
-	facts.Add("Date", s.Locale().Day(sh.At.In(s.Now().Location())))
+	facts.Add("Date", s.core.Locale().Day(sh.At.In(s.core.Now().Location())))
 	if !sh.Until.IsZero() {
-		facts.Add("Due back", s.Locale().Day(sh.Until.UTC()))
+		facts.Add("Due back", s.core.Locale().Day(sh.Until.UTC()))
 	}
 	facts.Add("Total weight", totalWeight(lines))
 	facts.Add("Shipment", sh.ID[:8])
 	return look.Render(w, shipmentPage(), "shipment", map[string]any{
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
-		"Letterhead": look.Letterhead{Name: cmp.Or(sender.Name, s.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone},
+		"Letterhead": look.Letterhead{Name: cmp.Or(sender.Name, s.core.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone},
 		"Lines":      lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
 		"NotInTotal": sh.NotInTotal(),
 	})
@@ -78,7 +78,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 
 // addressOf returns the address in the latest letterhead that a member sent, or "".
 func (s *Service) addressOf(party ledger.PartyID) (string, error) {
-	numbers, err := s.Book.ShipmentNumbers()
+	numbers, err := s.core.Book.ShipmentNumbers()
 	for _, n := range slices.Backward(numbers) {
 		if n.Own {
 			continue

@@ -1,4 +1,4 @@
-package dealer_test
+package shipping_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
 // salesByCustomer returns each sale as its cash, its clash, and whether it waits.
@@ -30,13 +31,13 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m, ctx := NewMarket(t), t.Context()
 			owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
-			memo := owner.Ship(dealer.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
+			memo := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 			item := shop.AcceptAll(memo).Lines[0].Item
 			counter := m.OtherComputer(shop)
 			sell := func(s *Shop, customer, amount string) {
-				s.CarryOut(s.PlanMemoSale(ctx, item, dealer.Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
+				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, dealer.Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
 			}
-			invoice := func() { owner.CarryOut(owner.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
+			invoice := func() { owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
 			want := func(sales string) {
 				t.Helper()
 				m.SyncBooks(shop, counter, shop, shop, counter)
@@ -52,11 +53,11 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				invoice()
 				want("map[A:[700 USD],sold-twice,true B:[900 USD],sold-twice,true]")
 				WantEqual(t, "notices", len(Must(shop.WaitingSaleNotices())), 2)
-				_, err := shop.CancelMemoSale(ctx, item, "")
+				_, err := shop.Shipping.CancelMemoSale(ctx, item, "")
 				WantEqual(t, "canceling either", fault.CodeOf(err), dealer.SeveralSales)
 				_, err = shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("1")})
 				WantEqual(t, "paying either", fault.CodeOf(err), dealer.SeveralSales)
-				text := Must(shop.CancelMemoSale(ctx, item, "A"))
+				text := Must(shop.Shipping.CancelMemoSale(ctx, item, "A"))
 				for _, value := range []string{"to A", "700 USD", "to B"} {
 					WantEqual(t, value+" in "+text, strings.Contains(text, value), true)
 				}
@@ -66,7 +67,7 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				shop.Fresh()
 				sell(counter, "B", "900 USD")
 				want("map[A:[700 USD],,false B:[900 USD],sold-twice,true]")
-				Must(shop.CancelMemoSale(ctx, item, ""))
+				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[A:[700 USD],,false]")
 			case "record missing":
 				WantEqual(t, "marked as sold", Must(shop.Inbox())[0].SaleWaits, true)
@@ -82,17 +83,17 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				m.SyncBooks(shop, counter)
 				invoice()
 				shop.Fresh()
-				Must(counter.CancelMemoSale(ctx, item, ""))
+				Must(counter.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[A:[],recorded-after-cancel,false]")
 				WantEqual(t, "notices", len(Must(shop.WaitingSaleNotices())), 1)
 				Must(counter.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("700")}))
 				want("map[A:[700 USD],,false]")
 			case "canceled and paid":
 				m.SyncBooks(shop, counter)
-				Must(shop.CancelMemoSale(ctx, item, ""))
+				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				Must(counter.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("50")}))
 				want("map[:[50 USD],paid-after-cancel,true]")
-				Must(shop.CancelMemoSale(ctx, item, ""))
+				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[]")
 			}
 		})

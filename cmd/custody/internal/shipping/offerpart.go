@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -16,7 +17,7 @@ import (
 )
 
 // completePortion gives a number of equal pieces their mass, if that is known.
-func (s *Service) completePortion(ctx context.Context, p *Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
+func (s *Service) completePortion(ctx context.Context, p *dealer.Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
 	if part == nil || part.Micrograms != 0 {
 		return part, nil
 	}
@@ -29,7 +30,7 @@ func (s *Service) completePortion(ctx context.Context, p *Plan, field string, pa
 	case m.GetMicrograms() != 0:
 		return &custodyv1.Portion{Micrograms: m.Micrograms / uint64(m.Count) * uint64(min(part.Count, m.Count)), Count: part.Count}, nil
 	}
-	return part, s.NeedRules(ctx, ledger.RulesVersion3, "a part without a weight")
+	return part, s.core.NeedRules(ctx, ledger.RulesVersion3, "a part without a weight")
 }
 
 func isDivisible(m *custodyv1.MatterView) bool {
@@ -37,7 +38,7 @@ func isDivisible(m *custodyv1.MatterView) bool {
 }
 
 // CheckPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
-func CheckPart(l *Line, part *custodyv1.Portion) error {
+func CheckPart(l *dealer.Line, part *custodyv1.Portion) error {
 	m := l.View.GetMatter()
 	if part == nil || m.GetForm() == 0 {
 		return nil
@@ -47,7 +48,7 @@ func CheckPart(l *Line, part *custodyv1.Portion) error {
 		return nil
 	}
 	what := l.Title() + " " + problem + "."
-	return &Refusal{&client.Refused{Reason: ledger.PortionInvalid, Message: what}, fault.New(fault.Invalid, "part", "%s", what)}
+	return &dealer.Refusal{&client.Refused{Reason: ledger.PortionInvalid, Message: what}, fault.New(fault.Invalid, "part", "%s", what)}
 }
 
 func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -43,37 +44,37 @@ func (o Sending) Check() error {
 }
 
 // PlanOffer plans a sale, memo, return or other offer.
-func (s *Service) PlanOffer(ctx context.Context, t Target, o Sending) (*Plan, error) {
+func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*dealer.Plan, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlan(ctx, t)
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.CheckNotSold(t.Item), s.offer(ctx, s.Namer(), p, o)); err != nil {
+	if err := cmp.Or(s.core.CheckNotSold(t.Item), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
 		return nil, err
 	}
 	if p.Fetched() != nil {
-		if _, err := s.listContents(ctx, []*Plan{p}, nil); err != nil {
+		if _, err := s.listContents(ctx, []*dealer.Plan{p}, nil); err != nil {
 			return nil, err
 		}
-		photo, _, _ := s.Book.Picture(t.Item) // the goods can go without it
+		photo, _, _ := s.core.Book.Picture(t.Item) // the goods can go without it
 		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
 		return p, nil
 	}
-	if err := s.CheckTrade(ctx, p); err != nil {
+	if err := s.core.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	return s.FindDuplicates(ctx, p)
+	return s.core.FindDuplicates(ctx, p)
 }
 
 // offer makes p an offer. It asks a node only to explain an obstacle.
-func (s *Service) offer(ctx context.Context, n Namer, p *Plan, o Sending) (err error) {
+func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o Sending) (err error) {
 	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
-		if s.Expect(ctx, p, ledger.NotHolder, Gone); p.Obstacle != nil {
+		if s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone); p.Obstacle != nil {
 			return p.Obstacle
 		}
 		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
@@ -108,14 +109,14 @@ func (s *Service) offer(ctx context.Context, n Namer, p *Plan, o Sending) (err e
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
 	p.Obstacle = cmp.Or(checkTerm(n, o, p.Line), CheckPart(p.Line, o.Part))
-	s.Expect(ctx, p, ledger.NotHolder, Gone)
+	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
-		s.Expect(ctx, p, ledger.NotOwner, InRepair)
+		s.core.Expect(ctx, p, ledger.NotOwner, dealer.InRepair)
 	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
-		if o.To == s.Book.Party {
+		if o.To == s.core.Book.Party {
 			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
-			p.Obstacle = NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, NotOnMemo, what)
+			p.Obstacle = dealer.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, dealer.NotOnMemo, what)
 		}
 		if o.Price.IsZero() {
 			p.Text += " Your book has no price for this sale."
@@ -125,7 +126,7 @@ func (s *Service) offer(ctx context.Context, n Namer, p *Plan, o Sending) (err e
 	p.Attach(listed)
 	_, listed.Total = linePrice(o.Price, o.Part, &p.Line.Row)
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
-		s.Expect(ctx, p, ledger.OwnGoods, InStock, Out)
+		s.core.Expect(ctx, p, ledger.OwnGoods, dealer.InStock, dealer.Out)
 	} else {
 		listed.Name, listed.Photo = shortText(p.Line.Name, textBytesMax), p.Line.HasPicture
 	}
@@ -145,22 +146,22 @@ func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer 
 }
 
 // checkTerm tells apart what the ledger refuses under one reason.
-func checkTerm(n Namer, o Sending, l *Line) error {
+func checkTerm(n dealer.Namer, o Sending, l *dealer.Line) error {
 	refusal := func(what string, field string, code fault.Code) error {
-		return &Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, fault.New(code, field, "%s", what)}
+		return &dealer.Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
-		return refusal("Only memo goods may be given on.", "may-memo-on", NotAMemo)
+		return refusal("Only memo goods may be given on.", "may-memo-on", dealer.NotAMemo)
 	case o.Until.IsZero():
 	case o.Until.Before(n.At):
-		return refusal(ends+", which is in the past.", "until", DueTooEarly)
+		return refusal(ends+", which is in the past.", "until", dealer.DueTooEarly)
 	case o.Until.Sub(n.At) > ledger.MemoTermMax:
-		return refusal(ends+", more than five years from now.", "until", DueTooLate)
+		return refusal(ends+", more than five years from now.", "until", dealer.DueTooLate)
 	case o.Until.Before(o.ExpiresAt):
-		return refusal(ends+", before the time for an answer is over.", "expires", AnswerTooLate)
-	case l.State == Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
-		return refusal(ends+", but you have them "+l.Status+".", "until", DueTooLate)
+		return refusal(ends+", before the time for an answer is over.", "expires", dealer.AnswerTooLate)
+	case l.State == dealer.Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
+		return refusal(ends+", but you have them "+l.Status+".", "until", dealer.DueTooLate)
 	}
 	return nil
 }
@@ -181,7 +182,7 @@ func OtherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 
 // unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
 // For any other price it returns none.
-func unitPrice(l *Line) money.Price {
+func unitPrice(l *dealer.Line) money.Price {
 	switch m := l.View.GetMatter(); {
 	case l.Micrograms > 0:
 		return l.Price.Rate(money.PerCarat, l.Micrograms)

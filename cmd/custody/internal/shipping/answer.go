@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -20,7 +21,7 @@ import (
 type Incoming struct {
 	*Shipment
 	// Warnings are those of accepting all open lines. ShipmentAnswer may have fewer, never other codes.
-	Warnings []Warning `json:"-"`
+	Warnings []dealer.Warning `json:"-"`
 }
 
 // Incoming syncs, and returns a shipment with the origin, screening and next stock number of each open line.
@@ -37,7 +38,7 @@ func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
 }
 
 func (s *Service) syncedShipment(ctx context.Context, id string) (*Shipment, error) {
-	if err := s.Sync(ctx); err != nil {
+	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
 	return s.Shipment(id)
@@ -78,7 +79,7 @@ func (s *Service) ticked(sh *Shipment, items []ledger.ItemID, verb string, state
 	for _, item := range items {
 		l := byItem[item]
 		if l == nil {
-			return nil, fault.New(fault.Invalid, "lines", "%s is not on %s", s.ItemName(item), sh.Title())
+			return nil, fault.New(fault.Invalid, "lines", "%s is not on %s", s.core.ItemName(item), sh.Title())
 		}
 		if !slices.Contains(states, l.State) {
 			return nil, fault.New(fault.Invalid, "lines", "%s cannot be %s: its state on %s is %q", l.Label, verb, sh.Title(), l.State)
@@ -100,7 +101,7 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 	if err := s.acceptLines(ctx, p, sh, accepted, withOrigin); err != nil {
 		return nil, err
 	}
-	plans, err := s.PlansFromCopy(ctx, itemsOf(declined))
+	plans, err := s.core.PlansFromCopy(ctx, itemsOf(declined))
 	if err != nil {
 		return nil, err
 	}
@@ -145,13 +146,13 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	if len(lines) == 0 {
 		return nil
 	}
-	plans, plansErr := s.PlansFromCopy(ctx, itemsOf(lines))
+	plans, plansErr := s.core.PlansFromCopy(ctx, itemsOf(lines))
 	numbers, err := s.NextStockNumbers(len(lines))
 	lost, lostErr := s.LostAnswers()
 	if err := cmp.Or(plansErr, err, lostErr); err != nil {
 		return err
 	}
-	n, mode := s.Namer(), lines[0].offer.Mode
+	n, mode := s.core.Namer(), lines[0].offer.Mode
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
 		earlier := lost.renewedBy(l.Offer[:])
@@ -172,7 +173,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		earlier.replaceWith(line)
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
 		p.completesSale = p.completesSale || mode == custodyv1.Mode_MODE_MEMO_TO_SALE
-		if err := s.WarnFromCopy(ctx, line); err != nil {
+		if err := s.core.WarnFromCopy(ctx, line); err != nil {
 			return err
 		}
 		if err := p.add(line); err != nil {
@@ -184,14 +185,14 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	}
 	switch {
 	case !sh.HasManifest && isPriced(mode):
-		p.Warnings = append(p.Warnings, Warning{
+		p.Warnings = append(p.Warnings, dealer.Warning{
 			Code: NoManifest, Routine: true, Message: "No prices came with these goods. If they arrive later, they go into your book.",
 		})
 	case sh.HasManifest:
 		p.warnOfPrices(lines, mode)
 	}
 	if mode != custodyv1.Mode_MODE_RETURN {
-		screened, warnings := s.ScreenDelivery(ctx, plans, withOrigin)
+		screened, warnings := s.core.ScreenDelivery(ctx, plans, withOrigin)
 		for i, found := range screened {
 			lines[i].Origin = found.Origin
 			lines[i].Screening = found.Verdict
@@ -203,10 +204,10 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 }
 
 // nameSender puts the sender's own name into the address book, unless another business has it there.
-func (p *ShipmentPlan) nameSender(n Namer, sh *Shipment) {
+func (p *ShipmentPlan) nameSender(n dealer.Namer, sh *Shipment) {
 	for _, taken := range n.Known {
-		if SameBusiness(taken, sh.sender.Name) {
-			p.Warnings = append(p.Warnings, Warning{Code: NameTaken, Message: fmt.Sprintf(
+		if dealer.SameBusiness(taken, sh.sender.Name) {
+			p.Warnings = append(p.Warnings, dealer.Warning{Code: dealer.NameTaken, Message: fmt.Sprintf(
 				"The sender calls itself %q, but your address book has another business of that name. Call them before you accept or pay.", sh.sender.Name)})
 			return
 		}
@@ -220,13 +221,13 @@ func (p *ShipmentPlan) nameSender(n Namer, sh *Shipment) {
 // FillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
 // that a person has entered, and does not depend on whether the manifest or the acceptance came first.
 func (s *Service) FillAccepted() error {
-	offers, err := s.Book.UnfilledOffers()
+	offers, err := s.core.Book.UnfilledOffers()
 	if len(offers) == 0 || err != nil {
 		return err
 	}
 	manifests, lines := map[string]*manifest{}, map[ledger.EventID]manifestLine{}
 	for _, o := range offers {
-		if manifests[o.Shipment] != nil || !s.IsMe(o.To) {
+		if manifests[o.Shipment] != nil || !s.core.IsMe(o.To) {
 			continue
 		}
 		if manifests[o.Shipment], err = s.manifestOf(o.Shipment); err != nil {
@@ -236,7 +237,7 @@ func (s *Service) FillAccepted() error {
 			lines[offer] = line
 		}
 	}
-	return s.Book.Update(func(t *book.Tx) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		for _, o := range offers {
 			t.SetFilled(o.Event.ID)
 			if line, ok := lines[o.Event.ID]; ok {

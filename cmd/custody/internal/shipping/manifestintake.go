@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -20,7 +21,7 @@ const (
 	// bodyBytesMax is enough for PlansMax lines with long names and a few documents each.
 	bodyBytesMax = 8 << 20
 	// bodyObjectsMax bounds the memory that decoding takes.
-	bodyObjectsMax = 10 + PlansMax*(8+lineFilesMax)
+	bodyObjectsMax = 10 + dealer.PlansMax*(8+lineFilesMax)
 )
 
 var errNoSuchOffers = errors.New("the ledger shows no such offers between you and its sender; they may have been withdrawn")
@@ -28,7 +29,7 @@ var errNoSuchOffers = errors.New("the ledger shows no such offers between you an
 // parseLetter reads the body of a letter, and checks its limits.
 func parseLetter(data []byte) (b letterBody, err error) {
 	if len(data) > bodyBytesMax || bytes.Count(data, []byte("{")) > bodyObjectsMax {
-		return b, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines and %d MiB", PlansMax, bodyBytesMax>>20)
+		return b, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines and %d MiB", dealer.PlansMax, bodyBytesMax>>20)
 	}
 	text, ok := bytes.CutPrefix(data, []byte(letterFormat))
 	if !ok || json.Unmarshal(text, &b) != nil || (b.Manifest == nil) == (b.Keep == nil) {
@@ -37,9 +38,9 @@ func parseLetter(data []byte) (b letterBody, err error) {
 	tooLarge := func(l manifestLine) bool {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
-	if m := b.Manifest; m != nil && (len(m.Lines) > PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) || b.Keep != nil && len(b.Keep.Offers) > PlansMax {
+	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) || b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines with %d documents each",
-			PlansMax, lineFilesMax)
+			dealer.PlansMax, lineFilesMax)
 	}
 	return b, nil
 }
@@ -62,7 +63,7 @@ func (s *Service) takeIn(message *mail.Message) (string, error) {
 }
 
 func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*book.Offer, error) {
-	offers, err := s.Book.OffersOf(shipment)
+	offers, err := s.core.Book.OffersOf(shipment)
 	switch {
 	case err != nil:
 		return nil, err
@@ -75,22 +76,22 @@ func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*bo
 }
 
 func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) error {
-	if _, err := s.offersBetween(notice.Shipment, s.Book.Party, holder); err != nil {
+	if _, err := s.offersBetween(notice.Shipment, s.core.Book.Party, holder); err != nil {
 		return err
 	}
 	var last keepNotice
-	if _, err := s.Book.DecodeNote(book.KeptByHolder, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
+	if _, err := s.core.Book.DecodeNote(book.KeptByHolder, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
 		return err
 	}
-	return s.Book.SetNote(book.KeptByHolder, notice.Shipment, book.JSONText(notice))
+	return s.core.Book.SetNote(book.KeptByHolder, notice.Shipment, book.JSONText(notice))
 }
 
 func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
-	offers, err := s.offersBetween(m.Shipment, from, s.Book.Party)
+	offers, err := s.offersBetween(m.Shipment, from, s.core.Book.Party)
 	if err != nil {
 		return nil, err
 	}
-	if m.From != from || m.To != s.Book.Party {
+	if m.From != from || m.To != s.core.Book.Party {
 		return nil, fault.New(ManifestReplayed, "", "it was written for another sender or receiver")
 	}
 	switch known, err := s.manifestOf(m.Shipment); {
@@ -105,7 +106,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	for i, o := range offers {
 		items[i] = wire.ItemID(o.Item.Item)
 	}
-	rows, err := s.Book.RowsByID(items)
+	rows, err := s.core.Book.RowsByID(items)
 	if err == nil {
 		m, err = m.verified(offers, rows)
 	}
@@ -113,7 +114,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 		return nil, err
 	}
 	m.Digest = digest
-	return m, s.Book.Update(func(t *book.Tx) error {
+	return m, s.core.Book.Update(func(t *book.Tx) error {
 		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		for _, l := range m.Lines {
 			if l.Sealed != nil {
@@ -135,7 +136,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 	if len(message.Files) == 0 {
 		return nil
 	}
-	offers, err := s.Book.OffersOf(m.Shipment)
+	offers, err := s.core.Book.OffersOf(m.Shipment)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 		}
 	}
 	var batch []func(*book.Tx)
-	size, supplier := 0, cmp.Or(s.Contacts()[m.From], m.Sender.Name)
+	size, supplier := 0, cmp.Or(s.core.Contacts()[m.From], m.Sender.Name)
 	for i, info := range message.Files {
 		name, photoOf := names[info.Name], photos[info.Name]
 		if name == "" && photoOf == nil {
@@ -171,7 +172,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 		if size += len(data); size < filesBatchBytes && i < len(message.Files)-1 {
 			continue
 		}
-		err = s.Book.Update(func(t *book.Tx) error {
+		err = s.core.Book.Update(func(t *book.Tx) error {
 			for _, store := range batch {
 				store(t)
 			}

@@ -1,20 +1,21 @@
-package dealer
+package shipping
 
 import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // OpenShipments returns the unsettled shipments that the items of notices are on, oldest first. It leaves out a
 // return or invoice that only settles lines of a memo among them. It asks no node.
-func (s *Service) OpenShipments(notices []Notice) ([]*Shipment, error) {
+func (s *Service) OpenShipments(notices []dealer.Notice) ([]*Shipment, error) {
 	items := make([]ledger.ItemID, len(notices))
 	for i, n := range notices {
 		items[i] = n.ID
 	}
-	offers, err := s.Book.OffersOn(items...)
+	offers, err := s.core.Book.OffersOn(items...)
 	if len(offers) == 0 || err != nil {
 		return nil, err
 	}
@@ -62,13 +63,13 @@ type ShipmentRef struct {
 
 // ShipmentOf returns the shipment of an offer of an item; nil if the book has no such offer. It asks no node.
 func (s *Service) ShipmentOf(item ledger.ItemID, offer ledger.EventID) (*ShipmentRef, error) {
-	offers, err := s.Book.OffersOn(item)
+	offers, err := s.core.Book.OffersOn(item)
 	at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == offer })
 	if at < 0 {
 		return nil, err
 	}
 	found := &ShipmentRef{ID: offers[at].Shipment}
-	numbers, err := s.Book.ShipmentNumbers()
+	numbers, err := s.core.Book.ShipmentNumbers()
 	for _, n := range numbers {
 		if n.Shipment == found.ID {
 			found.Number = n.Number

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ const seriesSample = 50
 // NextStockNumbers returns count unused stock numbers that continue the book's series. It reserves nothing.
 func (s *Service) NextStockNumbers(count int) ([]string, error) {
 	var used []string
-	err := s.Book.Items(func(i book.Item) error {
+	err := s.core.Book.Items(func(i book.Item) error {
 		if i.Stock != "" {
 			used = append(used, i.Stock)
 		}

@@ -1,4 +1,4 @@
-package dealer
+package shipping
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -20,18 +21,18 @@ import (
 
 // Receipt is what the shop says of goods that it receives.
 type Receipt struct {
-	Label
+	dealer.Label
 	Part       *custodyv1.Portion // what arrived, if not all
 	Cost       money.Price        // of a purchase; for the book
 	Invoice    string             // of a purchase; for the book
 	Disclosure []byte             // the sender's file that opens a sealed description; nil if there is none
 	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
-	Screen   ScreenOptions
+	Screen   dealer.ScreenOptions
 	Screened bool
 }
 
 // PlanReceipt plans the acceptance of an offer.
-func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, error) {
+func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (*dealer.Plan, error) {
 	if r.Disclosure != nil {
 		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
 			return nil, err
@@ -41,16 +42,16 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.CheckLabel(t.Item, r.Label); err != nil {
+	if err := s.core.CheckLabel(t.Item, r.Label); err != nil {
 		return nil, err
 	}
 	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
-	if err := s.CheckTrade(ctx, p); err != nil {
+	if err := s.core.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	if err := s.accept(s.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
+	if err := s.accept(s.core.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
 		return nil, err
 	}
 	lost, err := s.LostAnswers()
@@ -59,13 +60,13 @@ func (s *Service) PlanReceipt(ctx context.Context, t Target, r Receipt) (*Plan, 
 	}
 	lost.renewedBy(offer.EventId).replaceWith(p)
 	if !r.Screened && p.Obstacle == nil {
-		s.ScreenReceipt(ctx, p, r.Screen)
+		s.core.ScreenReceipt(ctx, p, r.Screen)
 	}
-	return s.FindDuplicates(ctx, p)
+	return s.core.FindDuplicates(ctx, p)
 }
 
 // accept makes p the acceptance of an offer.
-func (s *Service) accept(n Namer, p *Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
 	part := cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
@@ -82,7 +83,7 @@ func (s *Service) accept(n Namer, p *Plan, offer *custodyv1.OpenOffer, from ledg
 		p.Text += " Treatments: " + treated + "."
 	}
 	p.SetBody(&custodyv1.Accept{Item: p.Ref(), Offer: offer.EventId, From: from[:], Received: part})
-	*p.Change() = Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
+	*p.Change() = dealer.Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part}
 	if offer.Part != nil {
 		if err := s.passGrades(p); err != nil {
 			return err
@@ -99,37 +100,37 @@ func (s *Service) accept(n Namer, p *Plan, offer *custodyv1.OpenOffer, from ledg
 }
 
 // PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.
-func (s *Service) PlanDecline(ctx context.Context, t Target, reason custodyv1.DeclineReason) (*Plan, error) {
+func (s *Service) PlanDecline(ctx context.Context, t dealer.Target, reason custodyv1.DeclineReason) (*dealer.Plan, error) {
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
 	}
 	reason = cmp.Or(reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED)
-	p.Say("Decline", "Declined", "from", s.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
+	p.Say("Decline", "Declined", "from", s.core.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
 	p.SetBody(&custodyv1.Decline{Item: p.Ref(), Offer: offer.EventId, Reason: reason})
 	return p, nil
 }
 
 // PlanWithdrawal plans taking the shop's own offer back.
-func (s *Service) PlanWithdrawal(ctx context.Context, t Target) (*Plan, error) {
+func (s *Service) PlanWithdrawal(ctx context.Context, t dealer.Target) (*dealer.Plan, error) {
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
 	if err != nil {
 		return nil, err
 	}
-	p.Say("Withdraw the offer of", "Withdrew the offer of", "to", s.PartyName(wire.PartyID(offer.To)))
+	p.Say("Withdraw the offer of", "Withdrew the offer of", "to", s.core.PartyName(wire.PartyID(offer.To)))
 	p.SetBody(&custodyv1.Withdraw{Item: p.Ref(), Offer: offer.EventId})
 	return p, nil
 }
 
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
-func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.OpenOffer) []byte) (p *Plan, offer *custodyv1.OpenOffer, err error) {
-	if p, err = s.StartPlan(ctx, t); err != nil {
+func (s *Service) answer(ctx context.Context, t dealer.Target, side func(*custodyv1.OpenOffer) []byte) (p *dealer.Plan, offer *custodyv1.OpenOffer, err error) {
+	if p, err = s.core.StartPlan(ctx, t); err != nil {
 		return nil, nil, err
 	}
 	named := t.Offer != ledger.EventID{}
 	for _, open := range p.Line.View.GetOpenOffers() {
-		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.IsMe(side(open))) {
+		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.core.IsMe(side(open))) {
 			offer = open
 		}
 	}
@@ -137,14 +138,14 @@ func (s *Service) answer(ctx context.Context, t Target, side func(*custodyv1.Ope
 		offer = &custodyv1.OpenOffer{EventId: t.Offer[:]}
 	}
 	if offer == nil {
-		return nil, nil, s.Explain(ctx, t.Item, &client.Refused{Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item)})
+		return nil, nil, s.core.Explain(ctx, t.Item, &client.Refused{Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item)})
 	}
 	return p, offer, nil
 }
 
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
-func (s *Service) passGrades(p *Plan) error {
-	discreet, err := s.IsDiscreet(p.Item)
+func (s *Service) passGrades(p *dealer.Plan) error {
+	discreet, err := s.core.IsDiscreet(p.Item)
 	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
 		p.Change().Sealed = grades
 	} else {
