@@ -27,6 +27,7 @@ var clientLayers = [][]string{
 	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"supplier", "registry", "recovery"},
 	{"documents", "shipping"},
+	{"screening"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
@@ -24,6 +25,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Screening *screening.Service
 	Shipping  *shipping.Service
 	Recovery  *recovery.Service
 	Registry  *registry.Service
@@ -48,7 +50,8 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
-	s.Shipping = shipping.New(core)
+	s.Screening = screening.New(core)
+	s.Shipping = shipping.New(core, s.Screening)
 	s.Recovery = recovery.New(core, s.Shipping)
 	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)

@@ -10,18 +10,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 var screeningAdvice = advice{
-	dealer.UnknownList:      "'custody sanctions show' names your lists.",
-	dealer.NoLists:          "'custody sanctions add FILE' loads one.",
-	dealer.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
-	dealer.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
-	dealer.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
-	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
-	dealer.GoodsNotScreened: "Try 'custody screen' on it later.",
+	dealer.UnknownList:         "'custody sanctions show' names your lists.",
+	screening.NoLists:          "'custody sanctions add FILE' loads one.",
+	dealer.ListDropsNames:      "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
+	screening.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
+	screening.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
+	screening.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	screening.GoodsNotScreened: "Try 'custody screen' on it later.",
 }
 
 // ScreenFlags choose the rules and lists of one screening.
@@ -43,7 +44,7 @@ func (f *ScreenFlags) AddLists(cmd *cobra.Command) {
 }
 
 // Read reads the files that the flags name.
-func (f *ScreenFlags) Read(a *App, cmd *cobra.Command) (o dealer.ScreenOptions, err error) {
+func (f *ScreenFlags) Read(a *App, cmd *cobra.Command) (o screening.ScreenOptions, err error) {
 	if f.listDay != "" && len(f.lists) == 0 {
 		return o, Usage(cmd, "--list-date goes with --list")
 	}
@@ -98,9 +99,9 @@ func (a *App) ReadLists(paths []string, source sanctions.Source) (_ []*sanctions
 }
 
 // Screener uses the private book if there is one: an auditor needs none.
-func (a *App) Screener(o dealer.ScreenOptions) (*dealer.Screener, error) {
+func (a *App) Screener(o screening.ScreenOptions) (*screening.Screener, error) {
 	if s := a.shopIfAny(); s != nil {
-		return s.Screener(o)
+		return s.Screening.Screener(o)
 	}
-	return dealer.NewScreener(o, sanctions.Watchlist(o.Lists...), screen.Partners{}), nil
+	return screening.NewScreener(o, sanctions.Watchlist(o.Lists...), screen.Partners{}), nil
 }

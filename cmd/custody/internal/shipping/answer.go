@@ -192,7 +192,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		p.warnOfPrices(lines, mode)
 	}
 	if mode != custodyv1.Mode_MODE_RETURN {
-		screened, warnings := s.core.ScreenDelivery(ctx, plans, withOrigin)
+		screened, warnings := s.screening.ScreenDelivery(ctx, plans, withOrigin)
 		for i, found := range screened {
 			lines[i].Origin = found.Origin
 			lines[i].Screening = found.Verdict

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -27,7 +28,7 @@ type Receipt struct {
 	Invoice    string             // of a purchase; for the book
 	Disclosure []byte             // the sender's file that opens a sealed description; nil if there is none
 	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
-	Screen   dealer.ScreenOptions
+	Screen   screening.ScreenOptions
 	Screened bool
 }
 
@@ -60,7 +61,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (
 	}
 	lost.renewedBy(offer.EventId).replaceWith(p)
 	if !r.Screened && p.Obstacle == nil {
-		s.core.ScreenReceipt(ctx, p, r.Screen)
+		s.screening.ScreenReceipt(ctx, p, r.Screen)
 	}
 	return s.core.FindDuplicates(ctx, p)
 }

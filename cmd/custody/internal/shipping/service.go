@@ -5,11 +5,13 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 )
 
 // Service sends, receives and settles goods.
 type Service struct {
-	core *dealer.Service
+	core      *dealer.Service
+	screening *screening.Service
 
 	mailing    sync.Mutex // held while manifests are fetched
 	posting    sync.Mutex
@@ -17,6 +19,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+func New(core *dealer.Service, screening *screening.Service) *Service {
+	return &Service{core: core, screening: screening}
 }

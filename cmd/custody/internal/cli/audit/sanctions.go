@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -155,7 +156,7 @@ and your address book. Put quotes around each name. The exit code is 0 whatever 
 				return err
 			}
 			if !with.IsSetUp() {
-				return fault.New(dealer.NoLists, "", "there is no sanctions list to compare with")
+				return fault.New(screening.NoLists, "", "there is no sanctions list to compare with")
 			}
 			if len(names) == 0 {
 				if names, err = partnerNames(a); err != nil {
@@ -183,7 +184,7 @@ func partnerNames(a *cli.App) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.PartnerNames()
+	return s.Screening.PartnerNames()
 }
 
 type checkedNames struct {
@@ -234,7 +235,7 @@ func writeHowToDecide(w io.Writer, matches []screen.Match) {
 }
 
 func decideMatch(a *cli.App) *cobra.Command {
-	var d dealer.MatchDecision
+	var d screening.MatchDecision
 	cmd := &cobra.Command{
 		Use:   "decide NAME same|different|undecided",
 		Short: "Say whether a name is the listed party that it resembles",
@@ -248,8 +249,8 @@ holds for this name and this entry, also in later editions of the list.
 		Example: `  custody sanctions decide "Example Gems" different --reason "in Antwerp since 1980"`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
 			d.Name = args[0]
-			d.Finding = dealer.Finding(strings.ToLower(args[1]))
-			matches, err := s.Decide(d)
+			d.Finding = screening.Finding(strings.ToLower(args[1]))
+			matches, err := s.Screening.Decide(d)
 			return a.Show(decidedMatches{matches}, err)
 		}),
 	}

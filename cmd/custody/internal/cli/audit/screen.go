@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -92,16 +93,16 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	return f.screenItems(a, cmd, args, with)
 }
 
-func (f *screenFlags) screenAll(a *cli.App, with *dealer.Screener) error {
+func (f *screenFlags) screenAll(a *cli.App, with *screening.Screener) error {
 	s, err := a.CopiedShop()
 	if err != nil {
 		return err
 	}
-	var r *dealer.Screening
+	var r *screening.Screening
 	if f.stock {
-		r, err = s.ScreenStock(a.Context(), with)
+		r, err = s.Screening.ScreenStock(a.Context(), with)
 	} else {
-		r, err = s.ScreenIncoming(a.Context(), with)
+		r, err = s.Screening.ScreenIncoming(a.Context(), with)
 	}
 	if err != nil {
 		return err
@@ -109,7 +110,7 @@ func (f *screenFlags) screenAll(a *cli.App, with *dealer.Screener) error {
 	return cmp.Or(a.Print(screeningResult{r, f.incoming}), r.Omitted.Err())
 }
 
-func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string, with *dealer.Screener) error {
+func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string, with *screening.Screener) error {
 	g, err := cli.ItemGraph(a, cmd, args, f.bundle)
 	if fault.CodeOf(err) == proof.OwnersProve && !f.moves {
 		return screenHeld(a, args[0], with)
@@ -128,7 +129,7 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 		if f.bundle == "" {
 			s, err := a.Shop()
 			if err == nil {
-				err = s.CompleteScreening(a.Context(), &result)
+				err = s.Screening.CompleteScreening(a.Context(), &result)
 			}
 			if err != nil {
 				return err
@@ -145,7 +146,7 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 	return a.Print(screened)
 }
 
-func screenHeld(a *cli.App, item string, with *dealer.Screener) error {
+func screenHeld(a *cli.App, item string, with *screening.Screener) error {
 	id, err := a.Item(item)
 	if err != nil {
 		return err
@@ -154,7 +155,7 @@ func screenHeld(a *cli.App, item string, with *dealer.Screener) error {
 	if err != nil {
 		return err
 	}
-	report, err := s.ScreenHeld(a.Context(), with, id)
+	report, err := s.Screening.ScreenHeld(a.Context(), with, id)
 	return a.Show(screenResult{Items: []*screen.Report{report}}, err)
 }
 
@@ -172,7 +173,7 @@ func (r screenResult) Text(w io.Writer) {
 }
 
 type screeningResult struct {
-	*dealer.Screening
+	*screening.Screening
 	withOrigins bool
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -46,14 +47,14 @@ type screeningPage struct {
 	Rules   string
 	Lists   []dealer.ListSummary
 	IsSetUp bool
-	Result  *dealer.Screening
+	Result  *screening.Screening
 	Matches []screen.Match
 	Note    string
 }
 
 func (v *visit) showScreening() error {
 	v.Sync(site.PagePatience)
-	with, err := v.Dealer.Screener(dealer.ScreenOptions{})
+	with, err := v.Dealer.Screening.Screener(screening.ScreenOptions{})
 	if err != nil {
 		return err
 	}
@@ -62,7 +63,7 @@ func (v *visit) showScreening() error {
 		return err
 	}
 	if v.R.FormValue("stock") == "" {
-		names, err := v.Dealer.PartnerNames()
+		names, err := v.Dealer.Screening.PartnerNames()
 		if err != nil {
 			return err
 		}
@@ -73,7 +74,7 @@ func (v *visit) showScreening() error {
 		if err := v.Dealer.Sync(ctx); err != nil {
 			return nil, err
 		}
-		if p.Result, err = v.Dealer.ScreenStock(ctx, with); err != nil {
+		if p.Result, err = v.Dealer.Screening.ScreenStock(ctx, with); err != nil {
 			return nil, err
 		}
 		p.Matches = p.Result.Matches
@@ -83,7 +84,7 @@ func (v *visit) showScreening() error {
 
 // offerScreening is the result for goods that are about to be received.
 type offerScreening struct {
-	*dealer.Screening
+	*screening.Screening
 	IsSetUp bool
 	Problem string
 }
@@ -99,10 +100,10 @@ func (v *visit) ScreenOffer(f filled) *offerScreening {
 	ctx, cancel := context.WithTimeout(v.R.Context(), offerTimeout)
 	defer cancel()
 	o := &offerScreening{}
-	with, err := v.Dealer.Screener(dealer.ScreenOptions{})
+	with, err := v.Dealer.Screening.Screener(screening.ScreenOptions{})
 	if err == nil {
 		o.IsSetUp = with.IsSetUp()
-		o.Screening, err = v.Dealer.ScreenIncoming(ctx, with, f.Line.ID)
+		o.Screening, err = v.Dealer.Screening.ScreenIncoming(ctx, with, f.Line.ID)
 	}
 	if err != nil {
 		o.Problem = v.Explain(err).String()
@@ -144,8 +145,8 @@ func chooseRules(t *task) error {
 }
 
 func decideMatch(t *task) error {
-	matches, err := t.Dealer.Decide(dealer.MatchDecision{
-		Name: t.Values["name"], Entry: t.Values["entry"], Finding: dealer.Finding(t.Values["finding"]), Reason: t.Values["reason"],
+	matches, err := t.Dealer.Screening.Decide(screening.MatchDecision{
+		Name: t.Values["name"], Entry: t.Values["entry"], Finding: screening.Finding(t.Values["finding"]), Reason: t.Values["reason"],
 	})
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -102,10 +103,10 @@ var NextSteps = map[fault.Code]string{
 	supplier.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
 	supplier.SaysOwnName:      "The rest of the answer counts.",
 
-	dealer.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
-	dealer.GoodsNotScreened: "Screen the stock later, under Screening.",
-	dealer.NoLists:          "Load one under Screening.",
-	dealer.NoMatch:          "The list has changed. Look under Screening again.",
+	screening.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	screening.GoodsNotScreened: "Screen the stock later, under Screening.",
+	screening.NoLists:          "Load one under Screening.",
+	screening.NoMatch:          "The list has changed. Look under Screening again.",
 
 	intake.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
 	intake.ListHasErrors:   "Correct the file and choose it again.",

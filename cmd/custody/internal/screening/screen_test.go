@@ -1,4 +1,4 @@
-package dealer_test
+package screening_test
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -35,13 +36,13 @@ func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}}}, m.Now())
 	Must(first.AddLists(Must(lists, err), nil))
 	Must(0, first.SetRules(dealer.Rules{Name: "us-russian-diamonds"}))
-	Must(first.Decide(dealer.MatchDecision{Name: "Quorvane Gems", Finding: dealer.Same}))
-	if Must(second.Screener(dealer.ScreenOptions{})).IsSetUp() {
+	Must(first.Screening.Decide(screening.MatchDecision{Name: "Quorvane Gems", Finding: screening.Same}))
+	if Must(second.Screening.Screener(screening.ScreenOptions{})).IsSetUp() {
 		t.Fatal("an empty book has rules or lists")
 	}
 
 	merge(first, second)
-	with := Must(second.Screener(dealer.ScreenOptions{}))
+	with := Must(second.Screening.Screener(screening.ScreenOptions{}))
 	if got := with.Lists.Check("Quorvane Gems"); len(got) != 1 || got[0].Verdict != screen.Flagged || len(with.Policy.Rules) == 0 {
 		t.Errorf("%+v, rules %s", got, with.Policy.Name)
 	}
@@ -85,6 +86,6 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 	}
 
 	lines := []*dealer.Line{Must(owner.Fresh().Item(foreign)), Must(shop.Item(items[0]))}
-	screened := Must(shop.ScreenLines(ctx, Must(shop.Screener(dealer.ScreenOptions{})), lines, nil))
+	screened := Must(shop.Screening.ScreenLines(ctx, Must(shop.Screening.Screener(screening.ScreenOptions{})), lines, nil))
 	WantEqual(t, "screened and omitted", fmt.Sprint(screened.Totals.Items, screened.Items[0].Position(), len(screened.Omitted)), "1 1 1")
 }

@@ -1,4 +1,4 @@
-package dealer
+package screening
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -13,18 +14,18 @@ import (
 
 // Screening is the result for several items.
 type Screening struct {
-	Rules    string          `json:"policy"`
-	Lists    []string        `json:"lists"` // each with its date
-	Totals   ScreeningTotals `json:"totals"`
-	Caveat   string          `json:"caveat,omitempty"` // about incomplete lists
-	Concerns []ConcernGroup  `json:"concerns"`         // stops and warnings
-	Causes   []*ScreenCause  `json:"causes"`           // the worst first, then the largest
+	Rules    string                `json:"policy"`
+	Lists    []string              `json:"lists"` // each with its date
+	Totals   ScreeningTotals       `json:"totals"`
+	Caveat   string                `json:"caveat,omitempty"` // about incomplete lists
+	Concerns []dealer.ConcernGroup `json:"concerns"`         // stops and warnings
+	Causes   []*ScreenCause        `json:"causes"`           // the worst first, then the largest
 	// Matches are those of the partners and of the goods' names. Partners' decided matches are among them.
 	Matches []screen.Match `json:"matches"`
 	Items   []ScreenedItem `json:"items"`
 	Note    string         `json:"note"`
 	// Omitted has the items that were not screened. They are in no total.
-	Omitted Omissions `json:"omitted,omitempty"`
+	Omitted dealer.Omissions `json:"omitted,omitempty"`
 }
 
 // ScreeningTotals counts items by verdict.
@@ -129,7 +130,7 @@ func newScreening(with *Screener, items []ScreenedItem, names []string) *Screeni
 	slices.SortStableFunc(r.Causes, func(a, b *ScreenCause) int {
 		return cmp.Or(cmp.Compare(b.Verdict, a.Verdict), len(b.Items)-len(a.Items))
 	})
-	r.Concerns = GroupConcerns(items, func(item ScreenedItem) (string, []telling.Concern) { return item.Label, item.Adverse() })
+	r.Concerns = dealer.GroupConcerns(items, func(item ScreenedItem) (string, []telling.Concern) { return item.Label, item.Adverse() })
 	r.Matches = with.Lists.CheckAll(names)
 	return r
 }

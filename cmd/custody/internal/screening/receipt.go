@@ -1,4 +1,4 @@
-package dealer
+package screening
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -17,7 +18,7 @@ const screenTimeout = 15 * time.Second
 
 // ScreenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
 // may be the only true record of where the goods are.
-func (s *Service) ScreenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
+func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOptions) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout)
 	defer cancel()
 	with, err := s.Screener(o)
@@ -26,7 +27,7 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 	}
 	var r *Screening
 	if err == nil {
-		r, err = s.screenLines(ctx, with, []*Line{p.Line}, nil)
+		r, err = s.screenLines(ctx, with, []*dealer.Line{p.Line}, nil)
 	}
 	if err != nil {
 		p.Warn(notScreened(p.Line.Title(), err))
@@ -39,18 +40,18 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *Plan, o ScreenOptions) {
 	case screen.Clear:
 		p.Note(text)
 	case screen.Undetermined:
-		p.Warn(Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(dealer.Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
 	case screen.Flagged:
-		p.Warn(Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(dealer.Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
 	}
 }
 
-func notScreened(goods string, err error) Warning {
+func notScreened(goods string, err error) dealer.Warning {
 	cause := err.Error()
-	if IsUnavailable(err) {
+	if dealer.IsUnavailable(err) {
 		cause = "too few associations answer just now; screen your stock later"
 	}
-	return Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
+	return dealer.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
 }
 
 // sentences words the screening of one item.
@@ -77,7 +78,7 @@ type Delivered struct {
 
 // ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
 // It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
-func (s *Service) ScreenDelivery(ctx context.Context, plans []*Plan, withOrigin bool) (lines []Delivered, warnings []Warning) {
+func (s *Service) ScreenDelivery(ctx context.Context, plans []*dealer.Plan, withOrigin bool) (lines []Delivered, warnings []dealer.Warning) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(plans))*50*time.Millisecond)
 	defer cancel()
 	with, err := s.Screener(ScreenOptions{})
@@ -86,17 +87,17 @@ func (s *Service) ScreenDelivery(ctx context.Context, plans []*Plan, withOrigin 
 	}
 	var r *Screening
 	if err == nil {
-		goods := make([]*Line, len(plans))
+		goods := make([]*dealer.Line, len(plans))
 		for i, line := range plans {
 			goods[i] = line.Line
 		}
 		r, err = s.screenLines(ctx, with, goods, nil)
 	}
 	if err != nil {
-		return nil, []Warning{notScreened("The goods", err)}
+		return nil, []dealer.Warning{notScreened("The goods", err)}
 	}
 	for _, o := range r.Omitted {
-		warnings = append(warnings, notScreened(o.Label, Omissions{o}.Err()))
+		warnings = append(warnings, notScreened(o.Label, dealer.Omissions{o}.Err()))
 	}
 	lines = make([]Delivered, len(plans))
 	for _, item := range r.Items {
@@ -113,7 +114,7 @@ func (s *Service) ScreenDelivery(ctx context.Context, plans []*Plan, withOrigin 
 			for _, reason := range item.mainReasons() {
 				causes = words.AppendOnce(causes, reason.Cause())
 			}
-			warnings = append(warnings, Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
+			warnings = append(warnings, dealer.Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
 				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
 		}
 	}

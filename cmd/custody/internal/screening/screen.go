@@ -1,4 +1,4 @@
-package dealer
+package screening
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
@@ -42,7 +43,7 @@ func (s *Screener) IsSetUp() bool { return len(s.Policy.Rules)+len(s.Lists.Lists
 // Screener prepares a screening.
 func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
 	if o.Policy == nil {
-		rules, err := s.Rules()
+		rules, err := s.core.Rules()
 		if err == nil {
 			o.Policy, err = rules.Parse()
 		}
@@ -50,7 +51,7 @@ func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
 			return nil, err
 		}
 	}
-	lists, err := s.Watchlist(o.Lists...)
+	lists, err := s.core.Watchlist(o.Lists...)
 	var partners screen.Partners
 	if len(lists.Lists()) > 0 && err == nil {
 		partners, err = s.partners()
@@ -66,11 +67,11 @@ func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partn
 
 // ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
 func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
-	lines, err := s.Matching(Query{})
+	lines, err := s.core.Matching(dealer.Query{})
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(lines, ByNumber)
+	slices.SortFunc(lines, dealer.ByNumber)
 	names, err := s.PartnerNames()
 	if err != nil {
 		return nil, err
@@ -83,7 +84,7 @@ func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, 
 // The result has each item once, in their order.
 func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...ledger.ItemID) (*Screening, error) {
 	if len(items) == 0 {
-		lines, err := s.Matching(Query{State: Waiting})
+		lines, err := s.core.Matching(dealer.Query{State: dealer.Waiting})
 		if err != nil {
 			return nil, err
 		}
@@ -95,13 +96,13 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		seen[id] = true
 		return repeated
 	})
-	lines := make([]*Line, len(items))
+	lines := make([]*dealer.Line, len(items))
 	err := meter.Each(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
-		f, err := s.Fetch(ctx, items[i], nil, 0)
+		f, err := s.core.Fetch(ctx, items[i], nil, 0)
 		if err != nil {
-			return s.Explain(ctx, items[i], err)
+			return s.core.Explain(ctx, items[i], err)
 		}
-		lines[i], err = s.LineOf(f)
+		lines[i], err = s.core.LineOf(f)
 		return err
 	})
 	if err != nil {
@@ -110,25 +111,25 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 	return s.screenLines(ctx, with, lines, nil)
 }
 
-func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line, names []string) (*Screening, error) {
+func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
 	items := make([]ScreenedItem, len(lines))
 	at := map[ledger.ItemID]int{}
 	var owned, offered, held []ledger.ItemID
 	for i, l := range lines {
-		items[i].Label = s.RowLabel(&l.Row)
+		items[i].Label = s.core.RowLabel(&l.Row)
 		items[i].position = i
 		at[l.ID] = i
 		for _, o := range l.View.GetOpenOffers() {
-			if s.IsMe(o.To) && o.Part.GetMicrograms() > 0 {
+			if s.core.IsMe(o.To) && o.Part.GetMicrograms() > 0 {
 				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
-			} else if s.IsMe(o.To) && o.Part != nil {
+			} else if s.core.IsMe(o.To) && o.Part != nil {
 				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
 			}
 		}
 		switch {
-		case l.Place == book.Shelf || s.Owns(l.View):
+		case l.Place == book.Shelf || s.core.Owns(l.View):
 			owned = append(owned, l.ID)
-		case slices.ContainsFunc(l.View.GetOpenOffers(), s.SellsToMe):
+		case slices.ContainsFunc(l.View.GetOpenOffers(), s.core.SellsToMe):
 			offered = append(offered, l.ID)
 		default:
 			held = append(held, l.ID)
@@ -171,7 +172,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 		return nil, omitted[0].Err
 	}
 	r := newScreening(with, slices.DeleteFunc(items, func(item ScreenedItem) bool { return item.Report == nil }), names)
-	r.Omitted = NameOmissions(omitted, s.ItemName)
+	r.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
 	return r, nil
 }
 
@@ -179,12 +180,12 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*Line
 func (s *Service) screenRecords(
 	ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report),
 ) ([]proof.Omission, error) {
-	noted, err := s.NotedConcerns()
+	noted, err := s.core.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
-	_, omitted, err := proof.Batches(ctx, s.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
-		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
+	_, omitted, err := proof.Batches(ctx, s.core.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
 		if err != nil {
 			return none, err
 		}
@@ -204,28 +205,28 @@ func (s *Service) screenRecords(
 
 // CompleteScreening adds what an item's record lacks: the book's concerns, and a node's word on goods that were sold.
 func (s *Service) CompleteScreening(ctx context.Context, r *screen.Result) error {
-	noted, notedErr := s.NotedConcerns()
-	_, news, err := FetchNews(ctx, s.Client, r.Item)
+	noted, notedErr := s.core.NotedConcerns()
+	_, news, err := dealer.FetchNews(ctx, s.core.Client, r.Item)
 	r.Include(noted[r.Item].With(news...))
 	return cmp.Or(notedErr, err)
 }
 
 // ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.
 func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
-	l, f, err := s.LookUnproven(ctx, item)
+	l, f, err := s.core.LookUnproven(ctx, item)
 	if err != nil {
 		return nil, err
 	}
 	u := screen.Unproven{
-		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.Now().UnixMilli()),
+		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.core.Now().UnixMilli()),
 		HSCode:   f.View.Registration.GetHsCode(),
-		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !IsFlag(c) }),
+		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !dealer.IsFlag(c) }),
 		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {
 		u.Owners = append(u.Owners, wire.PartyID(share.GetOwner().GetParty()))
 	}
-	for open := []*Fetched{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+	for open := []*dealer.Fetched{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		u.Parts = append(u.Parts, open[0].View.GetMatter())
 	}
 	return with.Report(with.Described(u, with.asOf), nil), nil

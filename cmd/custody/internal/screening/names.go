@@ -1,4 +1,4 @@
-package dealer
+package screening
 
 import (
 	"cmp"
@@ -16,9 +16,9 @@ import (
 
 // partners returns the address book, and the suppliers who are no members.
 func (s *Service) partners() (screen.Partners, error) {
-	p := screen.Partners{Parties: s.Names(), Suppliers: map[ledger.ItemID][]string{}}
-	delete(p.Parties, s.Book.Party)
-	purchases, err := s.Book.Trades(book.Purchases)
+	p := screen.Partners{Parties: s.core.Names(), Suppliers: map[ledger.ItemID][]string{}}
+	delete(p.Parties, s.core.Book.Party)
+	purchases, err := s.core.Book.Trades(book.Purchases)
 	for _, t := range purchases {
 		if name := words.OneLine(t.Name); name != "" && !t.WithMember() {
 			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], name)
@@ -74,9 +74,9 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 	case d.Finding == Different && d.Reason == "" && slices.ContainsFunc(matches, func(m screen.Match) bool { return m.Exact }):
 		return nil, fault.New(fault.Missing, "reason", "%s has exactly a listed name: give the reason why it is somebody else", d.Name)
 	}
-	err = s.Book.Update(func(tx *book.Tx) error {
+	err = s.core.Book.Update(func(tx *book.Tx) error {
 		for _, m := range matches {
-			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.Now().Format(time.DateOnly), Reason: d.Reason}
+			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.core.Now().Format(time.DateOnly), Reason: d.Reason}
 			if d.Finding == Undecided {
 				tx.SetNote(book.MatchDecision, m.ID, "")
 			} else if err := book.SetJSONNote(tx, book.MatchDecision, m.ID, decision); err != nil {
@@ -92,7 +92,7 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 }
 
 func (s *Service) chosenMatches(d MatchDecision) ([]screen.Match, error) {
-	lists, err := s.Watchlist()
+	lists, err := s.core.Watchlist()
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,14 @@
+// Package screening screens goods and partners by rule files and sanctions lists.
+package screening
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+
+// Service screens goods and names.
+type Service struct {
+	core *dealer.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service) *Service {
+	return &Service{core: core}
+}
