@@ -27,7 +27,7 @@ var clientLayers = [][]string{
 	{"intake", "stocktake", "till", "oversight", "papers"},
 	{"supplier", "registry", "recovery"},
 	{"documents", "shipping"},
-	{"screening"},
+	{"screening", "retail"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
@@ -25,6 +26,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Retail    *retail.Service
 	Screening *screening.Service
 	Shipping  *shipping.Service
 	Recovery  *recovery.Service
@@ -50,20 +52,21 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
+	s.Retail = retail.New(core)
 	s.Screening = screening.New(core)
-	s.Shipping = shipping.New(core, s.Screening)
-	s.Recovery = recovery.New(core, s.Shipping)
+	s.Shipping = shipping.New(core, s.Retail, s.Screening)
+	s.Recovery = recovery.New(core, s.Retail, s.Shipping)
 	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
 	s.Papers = papers.New(core, s.Supplier)
 	s.Oversight = oversight.New(core)
-	s.Till = till.New(core)
-	s.Stocktake = stocktake.New(core)
+	s.Till = till.New(core, s.Retail)
+	s.Stocktake = stocktake.New(core, s.Retail)
 	s.Intake = intake.New(core)
 	core.Connect(dealer.Hooks{
-		CheckUnreserved: s.CheckNotSold,
-		MarkReserved:    s.MarkWaitingSales,
+		CheckUnreserved: s.Retail.CheckNotSold,
+		MarkReserved:    s.Retail.MarkWaitingSales,
 		Enclose:         s.Shipping.Manifests,
 		StoreEnclosure:  shipping.StoreManifest,
 		AfterRecord:     s.Shipping.FillAccepted,

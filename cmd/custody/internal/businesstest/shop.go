@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -48,7 +49,7 @@ func MemoTo(s *Shop, days int) shipping.Sending {
 }
 
 // Order is a made-up sale.
-var Order = dealer.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Invoice: "1001", Payments: []book.Payment{{Means: "card"}}}
+var Order = retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Invoice: "1001", Payments: []book.Payment{{Means: "card"}}}
 
 // KillAfter runs work until a step of Execute. Only the lock is released, as at the end of a process.
 func (s *Shop) KillAfter(t *testing.T, step string, work func()) {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 )
@@ -29,10 +30,10 @@ var dealerAdvice = advice{
 	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	dealer.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again when the node answers. A sale to a member counts once it is received.",
+	retail.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again when the node answers. A sale to a member counts once it is received.",
 
 	shipping.UnknownShipment: "'custody shipment list' shows your shipments.",
-	dealer.SoldAlready:       "If that sale is off: custody shipment cancel-sale $item",
+	retail.SoldAlready:       "If that sale is off: custody shipment cancel-sale $item",
 
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",

@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
@@ -16,7 +17,7 @@ var goodsAdvice = advice{
 	shipping.NotADisclosure:  "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	shipping.WrongDisclosure: "Nothing was signed. Ask the sender for the right file.",
 
-	dealer.AllPiecesGo:      "'custody sell ITEM --part 1' sells one of them.",
+	retail.AllPiecesGo:      "'custody sell ITEM --part 1' sells one of them.",
 	registry.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
 	dealer.LinesLost:        "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
 	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
@@ -24,11 +25,11 @@ var goodsAdvice = advice{
 
 	dealer.NameThePart:          "'custody show $item' numbers its lines.",
 	dealer.BecomesStock:         "Use 'custody repair' for that.",
-	dealer.WeightLost:           "Check the stones, then say --yes to record the loss.",
-	dealer.WeightGained:         "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
-	dealer.NotPolishing:         "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
-	dealer.WhichMetal:           "Give its number to --lost-of.",
-	dealer.LossNeedsRules:       "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
+	retail.WeightLost:           "Check the stones, then say --yes to record the loss.",
+	retail.WeightGained:         "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
+	retail.NotPolishing:         "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
+	retail.WhichMetal:           "Give its number to --lost-of.",
+	retail.LossNeedsRules:       "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
 	registry.OwnEarlierItem:     "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
 	documents.NeedsPublicIssuer: "; leave out the level, or say --publish",
 	documents.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 )
 
 // ParsePrice is [money.Parse], with a sign such as $ read as the shop's own currency.
@@ -16,12 +16,12 @@ func (a *App) ParsePrice(text string) (money.Price, error) {
 
 // ParsePayment is [dealer.ParsePayment], with a sign such as $ read as the shop's own currency.
 func (a *App) ParsePayment(text string) (book.Payment, error) {
-	return inLocale(a, text, dealer.ParsePayment, format.Locale.ResolveSign)
+	return inLocale(a, text, retail.ParsePayment, format.Locale.ResolveSign)
 }
 
 // ParseDay is [dealer.ParseDay], and also reads a date as the shop's country writes it.
 func (a *App) ParseDay(text string) (time.Time, error) {
-	return inLocale(a, text, dealer.ParseDay, format.Locale.ResolveDate)
+	return inLocale(a, text, retail.ParseDay, format.Locale.ResolveDate)
 }
 
 // inLocale opens the book for the shop's country only if the text cannot be parsed without it.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
@@ -66,7 +67,7 @@ func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*s
 		return &ExitError{Code: ExitLocal, Err: p.Warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
 	}
 	for _, w := range p.Warnings {
-		if w.Code != dealer.SaleWaits { // the result says so
+		if w.Code != retail.SaleWaits { // the result says so
 			a.warnOf(w)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -40,7 +41,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 		t.Fatal("a sync without advisories is not marked as such")
 	}
 
-	sale := Must(failing.PlanSale(t.Context(), copied, dealer.Sale{}))
+	sale := Must(failing.Retail.PlanSale(t.Context(), copied, retail.Sale{}))
 	WantEqual(t, "a strict sale", fault.CodeOf(failing.Strict(sale.Concerns)), dealer.GoodsNotChecked)
 
 	// The ledger has not grown, and the next sync asks all the same.

@@ -14,17 +14,18 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // sell does what a front end does.
-func sell(s *Shop, id string, item dealer.Target, sale dealer.Sale) ([]*dealer.Result, error) {
+func sell(s *Shop, id string, item dealer.Target, sale retail.Sale) ([]*dealer.Result, error) {
 	ctx := context.Background()
 	done, err := s.Execute(ctx, dealer.Operation{
 		Key: Must(dealer.NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: dealer.AcceptAll, LedgerJudges: true,
-		Plan: func() (*dealer.Batch, error) { return dealer.One(s.PlanSale(ctx, item, sale)) },
+		Plan: func() (*dealer.Batch, error) { return dealer.One(s.Retail.PlanSale(ctx, item, sale)) },
 	})
 	return done.Results, err
 }
@@ -55,11 +56,11 @@ func TestRequestIDOutlivesTakeBack(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
 	first := Must(sell(s, "1001", item, Order))[0]
-	s.Do(s.PlanTakeBack(t.Context(), item, dealer.TakingIn{}))
+	s.Do(s.Retail.PlanTakeBack(t.Context(), item, retail.TakingIn{}))
 	if again := Must(sell(m.Restart(s), "1001", item, Order))[0]; again.Receipt.Event != first.Receipt.Event || again.Text != first.Text {
 		t.Errorf("repeat = %+v, want %+v", again, first)
 	}
-	if _, err := sell(s, "1001", item, dealer.Sale{Customer: "Another"}); fault.CodeOf(err) != dealer.RequestIDReused {
+	if _, err := sell(s, "1001", item, retail.Sale{Customer: "Another"}); fault.CodeOf(err) != dealer.RequestIDReused {
 		t.Errorf("another request with the same id: %v", err)
 	}
 	Must(0, s.Book.Forget(Must(s.Book.Mentions(Order.Customer))))
@@ -115,7 +116,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
-	second := Must(s.PlanSale(t.Context(), item, dealer.Sale{Customer: "Another"}))
+	second := Must(s.Retail.PlanSale(t.Context(), item, retail.Sale{Customer: "Another"}))
 	s.KillAfter(t, "stored", func() { sell(s, "", item, Order) })
 	offline := m.Offline(s)
 	if _, err := offline.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemPending {
@@ -124,7 +125,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	if _, err := sell(offline, "", item, Order); !errors.Is(err, client.ErrOutcomeUnknown) || len(Must(s.Unsettled())) != 1 {
 		t.Errorf("the same sale while no node answers: %v", err)
 	}
-	if _, err := offline.Pay(t.Context(), dealer.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
+	if _, err := offline.Retail.Pay(t.Context(), retail.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
 		t.Errorf("a payment while no node answers: %v", err)
 	}
 	if _, err := s.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemChanged {
@@ -180,7 +181,7 @@ func TestWarningsMustBeAccepted(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
 	Must(0, s.AddContact(m.Dealer().Party(), "North Gems"))
-	if _, err := sell(s, "", item, dealer.Sale{Customer: "north gems"}); fault.CodeOf(err) != dealer.BuyerIsMember {
+	if _, err := sell(s, "", item, retail.Sale{Customer: "north gems"}); fault.CodeOf(err) != dealer.BuyerIsMember {
 		t.Error(err)
 	}
 	s.CheckSales(t, item, 0)
@@ -201,7 +202,7 @@ func TestStalePlanIsNotSigned(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
-	stale := Must(s.PlanSale(t.Context(), item, dealer.Sale{Customer: "Another"}))
+	stale := Must(s.Retail.PlanSale(t.Context(), item, retail.Sale{Customer: "Another"}))
 	Must(sell(s, "", item, Order))
 	s.AfterStep = func(step string) { t.Errorf("the second sale was %s", step) }
 	if _, err := s.Commit(t.Context(), "", stale); !wire.RefusedFor(err, ledger.StalePrev) {

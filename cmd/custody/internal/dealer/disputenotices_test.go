@@ -10,6 +10,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -65,8 +66,8 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	}
 	sale := shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
 
-	warned("selling other goods", Must(shop.Fresh().PlanSale(ctx, dealer.Target{Item: clean}, dealer.Sale{})).Warnings, 0)
-	warned("selling", Must(shop.PlanSale(ctx, dealer.Target{Item: single}, dealer.Sale{})).Warnings, 1)
+	warned("selling other goods", Must(shop.Fresh().Retail.PlanSale(ctx, dealer.Target{Item: clean}, retail.Sale{})).Warnings, 0)
+	warned("selling", Must(shop.Retail.PlanSale(ctx, dealer.Target{Item: single}, retail.Sale{})).Warnings, 1)
 	offer := Must(shop.Shipping.PlanOffer(ctx, dealer.Target{Item: single}, sale))
 	warned("offering", offer.Warnings, 1)
 	shop.Do(offer, nil)

@@ -25,7 +25,7 @@ func TestExecuteChecksBeforeItAsks(t *testing.T) {
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
-	sale := Must(s.PlanSale(t.Context(), s.Stone("A"), Order))
+	sale := Must(s.Retail.PlanSale(t.Context(), s.Stone("A"), Order))
 	s.Signer = nil
 	refusal := func() fault.Code {
 		_, err := s.Execute(t.Context(), dealer.Operation{Plan: dealer.Planned(sale)})

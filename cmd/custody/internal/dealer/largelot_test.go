@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -40,7 +41,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	if _, advised := record.Graph.Item(parcel).Advisories(); !advised {
 		t.Error("the buyer gets no advisories of the parcel")
 	}
-	shop.Do(shop.PlanSale(ctx, dealer.Target{Item: last}, dealer.Sale{Customer: "A Customer"}))
+	shop.Do(shop.Retail.PlanSale(ctx, dealer.Target{Item: last}, retail.Sale{Customer: "A Customer"}))
 	terms := papers.LinkTerms{Site: "https://ledger.example.org", Until: time.Now().AddDate(1, 0, 0)}
 	if c, _, err := shop.Fresh().Papers.Certificate(ctx, papers.CertificateRequest{Item: last, LinkTerms: terms}); err != nil || len(c.Warnings) > 0 {
 		t.Errorf("the certificate: %+v, %v", c, err)

@@ -13,6 +13,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -104,7 +105,7 @@ func TestNothingIsSentThatTheBookCannotKeep(t *testing.T) {
 	item := s.Stone("A-1")
 	s.Book = Must(book.Absent(s.Book.Owner, syscall.ENOSPC))
 	defer s.Book.Close()
-	_, err := s.Commit(ctx, "", Must(s.PlanSale(ctx, item, dealer.Sale{Customer: "A Customer"})))
+	_, err := s.Commit(ctx, "", Must(s.Retail.PlanSale(ctx, item, retail.Sale{Customer: "A Customer"})))
 	if !errors.Is(err, syscall.ENOSPC) || Must(s.Fresh().Item(item.Item)).State != dealer.InStock {
 		t.Errorf("it was sold: %v", err)
 	}

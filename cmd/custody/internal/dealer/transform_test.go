@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -104,7 +105,7 @@ func TestOutdatedAssemblyIsNotSigned(t *testing.T) {
 	withCenter.Items = append(withCenter.Items, center.Item)
 	plans := []*dealer.Plan{Must(s.PlanTransform(ctx, RingOf(parcel, "R-2"))), Must(s.PlanTransform(ctx, withCenter))}
 	s.Do(s.PlanTransform(ctx, RingOf(parcel, "R-1")))
-	s.Do(s.PlanSale(ctx, center, dealer.Sale{}))
+	s.Do(s.Retail.PlanSale(ctx, center, retail.Sale{}))
 	plans = append(plans, Must(s.PlanTransform(ctx, RingOf(parcel, "R-4")))) // looked up too early
 
 	s.AfterStep = func(step string) { t.Errorf("an outdated plan was %s", step) }
@@ -120,8 +121,8 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
-	s.Do(s.PlanSale(ctx, stone, dealer.Sale{Customer: "A Customer"}))
-	WantWarnings(t, Must(s.PlanTakeBack(ctx, stone, dealer.TakingIn{})), dealer.BecomesStock)
+	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
+	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), dealer.BecomesStock)
 	s.Do(s.PlanRepair(ctx, stone, dealer.Repair{}))
 	if stock := Must(s.Fresh().Stock(dealer.Query{})); stock.Totals.Count != 0 {
 		t.Errorf("the stock has %+v", stock.Totals)
@@ -130,7 +131,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	if found.Lines[0].State != dealer.InRepair || found.Totals.Micrograms != 0 || len(found.Totals.Prices) > 0 {
 		t.Errorf("found %s with the totals %+v", found.Lines[0].State, found.Totals)
 	}
-	if obstacle := Must(s.PlanSale(ctx, stone, dealer.Sale{})).Obstacle; fault.CodeOf(obstacle) != dealer.ItemInRepair {
+	if obstacle := Must(s.Retail.PlanSale(ctx, stone, retail.Sale{})).Obstacle; fault.CodeOf(obstacle) != dealer.ItemInRepair {
 		t.Errorf("a second sale: %v", obstacle)
 	}
 	s.Do(s.PlanRepair(ctx, stone, dealer.Repair{HandBack: true}))

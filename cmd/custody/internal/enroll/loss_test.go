@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
@@ -86,7 +87,7 @@ func TestBookNoticesALossWithoutARecord(t *testing.T) {
 				c.wantStock("A")
 				restore := g.backUp()
 				c.stone("B")
-				c.do(c.PlanSale(t.Context(), sold, dealer.Sale{Customer: "Customer A"}))
+				c.do(c.Retail.PlanSale(t.Context(), sold, retail.Sale{Customer: "Customer A"}))
 				if synced {
 					c.wantStock("B")
 				}
@@ -146,7 +147,7 @@ func TestCopyNamesTheWritesThatItLacks(t *testing.T) {
 	c := g.counter(a)
 	stone := c.stone("A")
 	c.wantStock("A")
-	c.do(c.PlanSale(t.Context(), stone, dealer.Sale{}))
+	c.do(c.Retail.PlanSale(t.Context(), stone, retail.Sale{}))
 	if titles := must(c.Book.Uncopied()); len(titles) != 1 {
 		t.Errorf("uncopied %q, want the sale", titles)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -215,7 +216,7 @@ func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 	for number, c := range map[string]counter{
 		"OWN-1": owner, "TAKEN-1": g.counter(removed), "TAKEN-2": g.counter(g.addComputer(removed, "Second", "all")),
 	} {
-		c.do(c.PlanSale(ctx, owner.stone(number), dealer.Sale{Price: money.Stored("1 USD")}))
+		c.do(c.Retail.PlanSale(ctx, owner.stone(number), retail.Sale{Price: money.Stored("1 USD")}))
 	}
 	owner.recordAgain(2)
 	owner.wantMisuseNamed()

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -41,7 +42,7 @@ func syncBooks(all ...counter) {
 
 func (c counter) wantUnpaid(want string) {
 	c.t.Helper()
-	if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 || dealer.Unpaid(sales[0]).String() != want {
+	if sales := must(c.Book.Trades(book.Sales)); len(sales) != 1 || retail.Unpaid(sales[0]).String() != want {
 		c.t.Fatalf("sales %+v, want one with %s unpaid", sales, want)
 	}
 }
@@ -50,7 +51,7 @@ func card(amount string) book.Payment {
 	return book.Payment{Means: "card", Amount: money.Stored(amount)}
 }
 
-var saleWithDeposit = dealer.Sale{Customer: "Customer A", Price: money.Stored("900 EUR"), Payments: []book.Payment{card("100")}}
+var saleWithDeposit = retail.Sale{Customer: "Customer A", Price: money.Stored("900 EUR"), Payments: []book.Payment{card("100")}}
 
 func TestLostMemoSale(t *testing.T) {
 	g, ctx := newGuild(t, honest), t.Context()
@@ -64,7 +65,7 @@ func TestLostMemoSale(t *testing.T) {
 	shop.wantStock()
 	restore()
 	syncBooks(shop)
-	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, dealer.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
+	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
 		t.Errorf("a second sale has only the warnings %v", codes)
 	}
 	owner.recordAgain(1)
@@ -81,14 +82,14 @@ func TestLatePaymentsFollowASaleThatIsRecordedAgain(t *testing.T) {
 	must(till.Signer())
 	stone := office.stone("A")
 	restores := []func(){g.backUp(), g.backUp()}
-	office.do(office.PlanSale(ctx, stone, saleWithDeposit))
+	office.do(office.Retail.PlanSale(ctx, stone, saleWithDeposit))
 	syncBooks(office, till)
 	for _, restore := range restores {
 		restore()
 		office.recordAgain(1)
 	}
-	must(till.RemovePayment(ctx, dealer.PaymentRequest{Item: stone.Item}))
-	must(till.Pay(ctx, dealer.PaymentRequest{Item: stone.Item, Payment: card("30")}))
+	must(till.Retail.RemovePayment(ctx, retail.PaymentRequest{Item: stone.Item}))
+	must(till.Retail.Pay(ctx, retail.PaymentRequest{Item: stone.Item, Payment: card("30")}))
 	syncBooks(till, office, till)
 	office.wantUnpaid("870 EUR")
 	till.wantUnpaid("870 EUR")
@@ -121,13 +122,13 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 	syncBooks(shop)
 	shop.carryOut(shop.Shipping.PlanMemoSale(ctx, stone.Item, saleWithDeposit))
 	restore()
-	wantClash := func(want dealer.SaleClash) {
+	wantClash := func(want retail.SaleClash) {
 		syncBooks(shop)
-		if got := must(shop.Sales(dealer.SalesQuery{})).Customers[0].Sales[0].Clash; got != want {
+		if got := must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Clash; got != want {
 			t.Errorf("clash %q, want %q", got, want)
 		}
 	}
-	wantClash(dealer.MemoLost)
+	wantClash(retail.MemoLost)
 	owner.recordAgain(1)
 	shop.do(shop.Shipping.PlanReceipt(ctx, stone, shipping.Receipt{}))
 	wantClash("")
@@ -156,9 +157,9 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 				memo = owner.wantShipment("1 kept", "100 EUR")
 			}
 			item := memo.Lines[0].Received
-			_, err := shop.Shipping.PlanMemoSale(ctx, item, dealer.Sale{})
-			wantCode(t, err, dealer.SoldAlready)
-			must(shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: card("30")}))
+			_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
+			wantCode(t, err, retail.SoldAlready)
+			must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: card("30")}))
 			if end == "cancel" {
 				must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				shop.wantShipment("1 held", "100 EUR")
@@ -178,12 +179,12 @@ func TestPaymentForASaleThatOnlyTheLedgerHas(t *testing.T) {
 	a, _ := g.member()
 	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))
 	stone := office.stone("A")
-	r := dealer.PaymentRequest{Item: stone.Item, Payment: card("30 EUR")}
-	_, err := office.Pay(ctx, r)
-	wantCode(t, err, dealer.NoSale)
+	r := retail.PaymentRequest{Item: stone.Item, Payment: card("30 EUR")}
+	_, err := office.Retail.Pay(ctx, r)
+	wantCode(t, err, retail.NoSale)
 	noError(t, till.BookSyncer().SetOff(true))
-	till.do(till.PlanSale(ctx, stone, saleWithDeposit))
-	must(office.Pay(ctx, r))
+	till.do(till.Retail.PlanSale(ctx, stone, saleWithDeposit))
+	must(office.Retail.Pay(ctx, r))
 	office.wantUnpaid("")
 	noError(t, till.BookSyncer().SetOff(false))
 	syncBooks(office, till, office)

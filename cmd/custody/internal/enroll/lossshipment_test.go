@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -53,9 +54,9 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			restore := g.backUp()
 			resold := seller.stone("C")
 			buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, old, seller.stone("B"), resold))
-			buyer.do(buyer.PlanSale(ctx, resold, saleWithDeposit))
+			buyer.do(buyer.Retail.PlanSale(ctx, resold, saleWithDeposit))
 			syncBooks(seller, buyer)
-			must(seller.Pay(ctx, dealer.PaymentRequest{Item: resold.Item, Payment: card("30")}))
+			must(seller.Retail.Pay(ctx, retail.PaymentRequest{Item: resold.Item, Payment: card("30")}))
 			restore()
 
 			_, err := seller.Recovery.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
@@ -72,7 +73,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 					buyer.do(buyer.Shipping.PlanReceipt(ctx, dealer.Target{Item: l.Item}, shipping.Receipt{}))
 				}
 			}
-			second := must(buyer.PlanSale(ctx, dealer.Target{Item: sh.Lines[2].Item}, dealer.Sale{}))
+			second := must(buyer.Retail.PlanSale(ctx, dealer.Target{Item: sh.Lines[2].Item}, retail.Sale{}))
 			if !slices.Contains(dealer.WarningCodes(second), dealer.SoldBefore) {
 				t.Error("no warning of a second sale")
 			}
@@ -82,7 +83,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			seller.wantShipment("3 accepted", "300 EUR")
 			sales := must(seller.Book.Trades(book.Sales))
 			purchases := must(buyer.Book.Trades(book.Purchases))
-			if len(sales) != 3 || dealer.Unpaid(sales[2]).String() != "70 EUR" || len(purchases) != 3 {
+			if len(sales) != 3 || retail.Unpaid(sales[2]).String() != "70 EUR" || len(purchases) != 3 {
 				t.Errorf("sales %+v, purchases %+v", sales, purchases)
 			}
 		})
@@ -97,7 +98,7 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 	id := owner.ship(shipping.MemoShipment, shop, gone, held, declined)
 	shop.carryOut(shop.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{gone.Item, held.Item}}))
 	restore()
-	owner.do(owner.PlanSale(ctx, gone, dealer.Sale{}))
+	owner.do(owner.Retail.PlanSale(ctx, gone, retail.Sale{}))
 	for i, name := range []string{"GONE", "S-0001"} {
 		c := []counter{owner, shop}[i]
 		syncBooks(c)

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -24,7 +24,7 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 	s.Lots(t)
 	s.Stone("")
 	m.Stones(s, 70, "")
-	s.Do(s.PlanSale(ctx, s.Stone("SOLD"), dealer.Sale{}))
+	s.Do(s.Retail.PlanSale(ctx, s.Stone("SOLD"), retail.Sale{}))
 	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
 	list := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: terms}))
 	WantEqual(t, "products", len(list.Products), 72)

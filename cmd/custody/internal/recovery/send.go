@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -24,7 +25,7 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 		if err == nil && len(g.lines) > 1 {
 			err = s.checkLineAgain(ctx, p)
 		}
-		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == dealer.SoldAlready) {
+		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == retail.SoldAlready) {
 			if first := openLossBefore(l, all); first != nil { // waiting keeps the shipment whole
 				told := s.describeLoss(*first)
 				return nil, fault.New(LossWaits, "", "%s", words.Join(" ", "This must be recorded first:", told.Text+".", told.Needs))
@@ -64,7 +65,7 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
 func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
-	if err := s.core.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
+	if err := s.retail.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
 		return err
 	}
 	current, err := s.core.StartPlan(ctx, dealer.Target{Item: p.Item})

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -89,19 +90,19 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
 	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 	item := shop.AcceptAll(id).Lines[0].Item
-	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, dealer.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
-	sale := func() dealer.SaleRecord { return Must(shop.Sales(dealer.SalesQuery{})).Customers[0].Sales[0] }
-	deposit := dealer.PaymentRequest{Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(dealer.NewRequestKey("1", "deposit"))}
+	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
+	sale := func() retail.SaleRecord { return Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0] }
+	deposit := retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(dealer.NewRequestKey("1", "deposit"))}
 	for range 2 {
-		WantText(t, Must(shop.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
+		WantText(t, Must(shop.Retail.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
 	}
-	Must(shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: money.Stored("50")}}))
-	Must(shop.RemovePayment(ctx, dealer.PaymentRequest{Item: item, Payment: book.Payment{ID: sale().Payments[1].ID}}))
+	Must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "cheque", Amount: money.Stored("50")}}))
+	Must(shop.Retail.RemovePayment(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{ID: sale().Payments[1].ID}}))
 	WantEqual(t, "unpaid while it waits", sale().Unpaid, "700 USD")
 
 	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 	WantEqual(t, "recorded sales", len(Must(shop.Fresh().TradesOf(item, book.Sales))), 1)
-	WantText(t, Must(shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
+	WantText(t, Must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
 	WantEqual(t, "payments", len(sale().Payments), 2)
 }
 

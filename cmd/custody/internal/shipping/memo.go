@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -233,9 +234,9 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 
 // PlanMemoSale plans selling memo goods to a customer. The sale waits in the book, and the owner is asked for
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
-func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale dealer.Sale) (*ShipmentPlan, error) {
+func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale retail.Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
-	if err := cmp.Or(err, s.core.CheckNotSold(item)); err != nil {
+	if err := cmp.Or(err, s.retail.CheckNotSold(item)); err != nil {
 		return nil, err
 	}
 	plans, err := s.core.PlansFromCopy(ctx, []ledger.ItemID{item})
@@ -249,7 +250,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale dea
 	case sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
-	waiting, paid, err := s.core.PlanWaitingSale(ctx, line, l.Offer, sale)
+	waiting, paid, err := s.retail.PlanWaitingSale(ctx, line, l.Offer, sale)
 	if err != nil {
 		return nil, err
 	}
@@ -257,7 +258,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale dea
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price.String()))
 	return &ShipmentPlan{
 		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
-		Warnings: append(line.Warnings, dealer.Warning{Code: dealer.SaleWaits, Routine: true, Message: buying}),
+		Warnings: append(line.Warnings, dealer.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), waiting.Note()),
 		paid:     paid,
 	}, nil
@@ -265,7 +266,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale dea
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
 func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*dealer.Plan, err error) {
-	sales, err := s.core.WaitingSales()
+	sales, err := s.retail.WaitingSales()
 	for _, sale := range sales {
 		if sale.Canceled || len(sales.Of(sale.Item)) > 1 { // a person decides
 			continue
@@ -376,7 +377,7 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 			notices = append(notices, fmt.Sprintf("%s keeps %s of memo %s, and waits for your invoice.", sh.PartnerName, labelsOf(sh.In(LineKept)), sh.Handle()))
 		}
 	}
-	sales, err := s.core.WaitingSaleNotices()
+	sales, err := s.retail.WaitingSaleNotices()
 	mail, mailErr := s.mailNotices()
 	clashes, clashesErr := s.numberNotices()
 	notices = slices.Concat(notices, sales, mail, clashes)
@@ -386,7 +387,7 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 
 // KeepAgain keeps the sold goods of memos that replace lost ones, and tells their owners.
 func (s *Service) KeepAgain(ctx context.Context) error {
-	sales, err := s.core.WaitingSales()
+	sales, err := s.retail.WaitingSales()
 	var notes []book.Note
 	for _, sale := range sales {
 		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
@@ -411,7 +412,7 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 // CancelMemoSale takes back a sale that still waits in the book, tells the owner, and says what it did.
 // If the item has several, which names the buyer, the invoice or the id of one.
 func (s *Service) CancelMemoSale(ctx context.Context, item ledger.ItemID, which string) (string, error) {
-	text, err := s.core.CancelWaitingSale(item, which, keepNotes)
+	text, err := s.retail.CancelWaitingSale(item, which, keepNotes)
 	if err == nil {
 		s.Post(ctx)
 	}

@@ -62,7 +62,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 	}
 	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
 		sales, salesErr := s.core.Book.Trades(book.Sales)
-		sales, err = s.core.WithWaitingSales(sales)
+		sales, err = s.retail.WithWaitingSales(sales)
 		if err := cmp.Or(salesErr, err); err != nil {
 			return "", err
 		}

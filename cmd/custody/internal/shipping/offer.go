@@ -52,7 +52,7 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.core.CheckNotSold(t.Item), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
+	if err := cmp.Or(s.retail.CheckNotSold(t.Item), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
 		return nil, err
 	}
 	if p.Fetched() != nil {

@@ -162,7 +162,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := s.core.CheckNotSold(items...); err != nil {
+	if err := s.retail.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	for i, line := range plans {

@@ -5,12 +5,14 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 )
 
 // Service sends, receives and settles goods.
 type Service struct {
 	core      *dealer.Service
+	retail    *retail.Service
 	screening *screening.Service
 
 	mailing    sync.Mutex // held while manifests are fetched
@@ -19,6 +21,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, screening *screening.Service) *Service {
-	return &Service{core: core, screening: screening}
+func New(core *dealer.Service, retail *retail.Service, screening *screening.Service) *Service {
+	return &Service{core: core, retail: retail, screening: screening}
 }

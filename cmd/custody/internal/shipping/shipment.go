@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -264,7 +265,7 @@ type shipmentReader struct {
 	*Service
 	names          dealer.Namer
 	keeping, kinds map[string]string
-	sales          dealer.WaitingSales
+	sales          retail.WaitingSales
 	files          map[string]bool
 }
 
@@ -272,7 +273,7 @@ func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
 	var errs [3]error
 	r.keeping, errs[0] = s.core.Book.Notes(book.Keeping)
-	r.sales, errs[1] = s.core.WaitingSales()
+	r.sales, errs[1] = s.retail.WaitingSales()
 	r.kinds, errs[2] = s.core.Book.Notes(book.DocumentKind)
 	files, err := s.core.Book.Files()
 	for _, f := range files {
@@ -433,7 +434,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 	}
 	for _, l := range sh.In(LineAccepted) {
 		l.State = LineHeld
-		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale dealer.WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale retail.WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}

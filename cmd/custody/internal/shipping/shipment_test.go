@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -137,10 +138,10 @@ func TestMemoSettlesByTicks(t *testing.T) {
 	Must(shop.Shipping.CancelMemoSale(ctx, items[5], ""))
 	_, sellErr := shop.Shipping.PlanMemoSale(ctx, items[4], Order)
 	_, returnErr := shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: items[4:5]})
-	if fault.CodeOf(sellErr) != dealer.SoldAlready || fault.CodeOf(returnErr) != dealer.SoldAlready {
+	if fault.CodeOf(sellErr) != retail.SoldAlready || fault.CodeOf(returnErr) != retail.SoldAlready {
 		t.Errorf("a sold piece is sold again (%v) or returned (%v)", sellErr, returnErr)
 	}
-	WantEqual(t, "waiting sales", len(Must(shop.Sales(dealer.SalesQuery{})).Customers[0].Sales), 1)
+	WantEqual(t, "waiting sales", len(Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales), 1)
 	WantEqual(t, "mentions of the customer", len(Must(shop.Book.Mentions(Order.Customer))), 1)
 	shop.CarryOut(shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Keep: items[:4], Return: items[5:]}))
 	WantEqual(t, "owner's view", owner.SyncedShipment(id).Status(), "5 kept, 20 returning")

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -154,11 +155,11 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
 	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 	item := shop.AcceptAll(id).Lines[0].Item
-	sale := dealer.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}}}
+	sale := retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}}}
 	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, sale))
 	counter := m.OtherComputer(shop)
 	pay := func(s *Shop, amount string) {
-		Must(s.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
+		Must(s.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card", Amount: money.Stored(amount)}}))
 	}
 	pay(shop, "200")
 	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
@@ -167,7 +168,7 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 
 	m.SyncBooks(counter, shop, counter)
 	for _, s := range []*Shop{shop, counter} {
-		sales := Must(s.Sales(dealer.SalesQuery{})).Customers[0].Sales
+		sales := Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales
 		WantEqual(t, "sales", len(sales), 1)
 		WantEqual(t, "unpaid", sales[0].Unpaid, "550 USD")
 	}

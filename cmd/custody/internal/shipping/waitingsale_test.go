@@ -7,16 +7,16 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 )
 
 // salesByCustomer returns each sale as its cash, its clash, and whether it waits.
 func salesByCustomer(s *Shop) string {
 	all := map[string]string{}
-	for _, c := range Must(s.Sales(dealer.SalesQuery{})).Customers {
+	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
 		for _, sale := range c.Sales {
 			all[sale.Customer] += fmt.Sprintf("%v,%s,%t", c.Cash, sale.Clash, sale.Waiting != "")
 		}
@@ -35,7 +35,7 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 			item := shop.AcceptAll(memo).Lines[0].Item
 			counter := m.OtherComputer(shop)
 			sell := func(s *Shop, customer, amount string) {
-				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, dealer.Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
+				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
 			}
 			invoice := func() { owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
 			want := func(sales string) {
@@ -52,11 +52,11 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				m.SyncBooks(shop, counter, shop)
 				invoice()
 				want("map[A:[700 USD],sold-twice,true B:[900 USD],sold-twice,true]")
-				WantEqual(t, "notices", len(Must(shop.WaitingSaleNotices())), 2)
+				WantEqual(t, "notices", len(Must(shop.Retail.WaitingSaleNotices())), 2)
 				_, err := shop.Shipping.CancelMemoSale(ctx, item, "")
-				WantEqual(t, "canceling either", fault.CodeOf(err), dealer.SeveralSales)
-				_, err = shop.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("1")})
-				WantEqual(t, "paying either", fault.CodeOf(err), dealer.SeveralSales)
+				WantEqual(t, "canceling either", fault.CodeOf(err), retail.SeveralSales)
+				_, err = shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("1")})
+				WantEqual(t, "paying either", fault.CodeOf(err), retail.SeveralSales)
 				text := Must(shop.Shipping.CancelMemoSale(ctx, item, "A"))
 				for _, value := range []string{"to A", "700 USD", "to B"} {
 					WantEqual(t, value+" in "+text, strings.Contains(text, value), true)
@@ -85,13 +85,13 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				shop.Fresh()
 				Must(counter.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[A:[],recorded-after-cancel,false]")
-				WantEqual(t, "notices", len(Must(shop.WaitingSaleNotices())), 1)
-				Must(counter.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("700")}))
+				WantEqual(t, "notices", len(Must(shop.Retail.WaitingSaleNotices())), 1)
+				Must(counter.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("700")}))
 				want("map[A:[700 USD],,false]")
 			case "canceled and paid":
 				m.SyncBooks(shop, counter)
 				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
-				Must(counter.Pay(ctx, dealer.PaymentRequest{Item: item, Payment: cash("50")}))
+				Must(counter.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: cash("50")}))
 				want("map[:[50 USD],paid-after-cancel,true]")
 				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[]")
@@ -105,10 +105,10 @@ func TestPaymentGoesToAResaleThatOnlyTheLedgerHas(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
-	s.Do(s.PlanSale(ctx, item, dealer.Sale{Customer: "A", Price: money.Stored("900 USD")}))
-	s.Do(s.PlanTakeBack(ctx, item, dealer.TakingIn{}))
+	s.Do(s.Retail.PlanSale(ctx, item, retail.Sale{Customer: "A", Price: money.Stored("900 USD")}))
+	s.Do(s.Retail.PlanTakeBack(ctx, item, retail.TakingIn{}))
 	other := m.RestartEmpty(s)
-	other.Do(other.PlanSale(ctx, item, dealer.Sale{}))
-	Must(s.Fresh().Pay(ctx, dealer.PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")}}))
+	other.Do(other.Retail.PlanSale(ctx, item, retail.Sale{}))
+	Must(s.Fresh().Retail.Pay(ctx, retail.PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")}}))
 	WantEqual(t, "sales", salesByCustomer(s), "map[:[50 USD],,false A:[],,false]")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -74,7 +75,7 @@ func (c *computer) contents() (lines []string) {
 			add(p.Note, p.Amount, r.Price)
 		}
 	}
-	for _, r := range must(c.Purchases(dealer.SalesQuery{})) {
+	for _, r := range must(c.Retail.Purchases(retail.SalesQuery{})) {
 		add("purchase", r.Cost, r.Invoice, r.Item, r.Event)
 	}
 	for _, f := range must(c.Files.List(ledger.ItemID{})) {
@@ -100,7 +101,7 @@ func (c *computer) checkSales() {
 	for _, l := range recovery.LostEntries(must(c.Recovery.Losses())) {
 		lost[l.Event.String()] = true
 	}
-	byPrice := map[string][]dealer.SaleRecord{}
+	byPrice := map[string][]retail.SaleRecord{}
 	for _, r := range c.listSales() {
 		// A memo whose manifest was lost with a computer has no prices, and so neither has its invoice.
 		require(c.sales[r.Price] != nil || r.Price == "" && r.Party != "", "nobody entered %+v", r)
@@ -121,7 +122,7 @@ func (c *computer) checkSales() {
 	}
 }
 
-func (c *computer) checkSale(s *sale, found []dealer.SaleRecord, lost map[string]bool) {
+func (c *computer) checkSale(s *sale, found []retail.SaleRecord, lost map[string]bool) {
 	count := len(found)
 	switch {
 	case count == 0 && c.isUndone(s.offer, lost):
@@ -129,7 +130,7 @@ func (c *computer) checkSale(s *sale, found []dealer.SaleRecord, lost map[string
 	case count == 1 && s.state == canceled && found[0].Clash != "": // a person is asked to decide
 		count = 0
 	case count > 1 && found[0].Party != "": // the owner wrote a second invoice, and is told that the first is lost
-		count = max(1, len(filter(found, func(r dealer.SaleRecord) bool { return !lost[r.Event] })))
+		count = max(1, len(filter(found, func(r retail.SaleRecord) bool { return !lost[r.Event] })))
 	}
 	require(s.state.allows(count), "%s has the %s sale at %s %d times: %+v", c.name, s.state, s.price, count, found)
 	var notes []string

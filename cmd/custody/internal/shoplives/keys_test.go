@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -77,7 +78,7 @@ func (c *computer) useReader() {
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer edits the book: %v", err)
 	err = r.Mail.Put(r.ctx, forged, []byte(forged))
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer writes to the backup: %v", err)
-	plan, err := r.PlanSale(r.ctx, dealer.Target{Item: c.goods()}, dealer.Sale{})
+	plan, err := r.Retail.PlanSale(r.ctx, dealer.Target{Item: c.goods()}, retail.Sale{})
 	if err == nil {
 		_, err = r.tryCommit(plan)
 	}

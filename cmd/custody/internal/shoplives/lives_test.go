@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
@@ -69,7 +69,7 @@ func liveFixedSeeds(t *testing.T) {
 			})
 		}
 	})
-	names := []string{recordedAgain, revivedKeyUsed, string(dealer.SoldTwice)}
+	names := []string{recordedAgain, revivedKeyUsed, string(retail.SoldTwice)}
 	for _, a := range slices.Concat(operations, mishaps) {
 		names = append(names, a.name)
 	}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -61,7 +62,7 @@ func (c *computer) outage() {
 		each.sellFromMemo(item)
 		pick(c.world, []func(){each.pay, each.pay, each.cancelSale})()
 	}
-	_, err := c.PlanSale(c.ctx, dealer.Target{Item: own}, dealer.Sale{})
+	_, err := c.Retail.PlanSale(c.ctx, dealer.Target{Item: own}, retail.Sale{})
 	require(errors.Is(err, client.ErrUnreachable), "a sale without a node gives %v", err)
 	c.quitAll()
 	c.host.start()

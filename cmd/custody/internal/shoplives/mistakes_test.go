@@ -18,7 +18,7 @@ var mistakes = []struct {
 	edits   []mistaketest.Edit
 }{
 	{"two sales of one memo piece share an id", `has (the acknowledged sale|payment) .* times`, []mistaketest.Edit{
-		{File: "cmd/custody/internal/dealer/waitingsale.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = offer; _ = rand.Read"},
+		{File: "cmd/custody/internal/retail/waitingsale.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = offer; _ = rand.Read"},
 	}},
 	{"a book misses a loss without a record", `reported as lost: false|differ:`, []mistaketest.Edit{{
 		File: "cmd/custody/internal/dealer/lossfind.go",

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -75,8 +76,8 @@ func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
 	c.ship(shipping.SaleShipment, buyer, ring)
 	requireStop(buyer.look(), ring)
 	buyer.acceptAll()
-	buyer.sellBy(func(terms dealer.Sale) {
-		sold := buyer.commit(buyer.PlanSale(buyer.ctx, dealer.Target{Item: ring}, terms))
+	buyer.sellBy(func(terms retail.Sale) {
+		sold := buyer.commit(buyer.Retail.PlanSale(buyer.ctx, dealer.Target{Item: ring}, terms))
 		require(fault.CodeOf(buyer.Strict(sold.Concerns)) == dealer.GoodsStopped, "the sale has the concerns %v", sold.Concerns)
 	})
 	requireStop(buyer, ring)

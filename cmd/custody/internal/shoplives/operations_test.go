@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -111,7 +112,7 @@ func (c *computer) makeRings(count int) {
 func (c *computer) unsold(state dealer.State) []*dealer.Line {
 	sales := c.look().listSales()
 	return filter(must(c.Stock(dealer.Query{State: state})).Lines, func(l *dealer.Line) bool {
-		return !slices.ContainsFunc(sales, func(s dealer.SaleRecord) bool { return s.Item == l.ID.String() && s.Party == "" })
+		return !slices.ContainsFunc(sales, func(s retail.SaleRecord) bool { return s.Item == l.ID.String() && s.Party == "" })
 	})
 }
 
@@ -214,11 +215,11 @@ func (c *computer) agree() {
 
 func (c *computer) sell() {
 	item := c.goods()
-	c.sellBy(func(terms dealer.Sale) { c.commit(c.PlanSale(c.ctx, dealer.Target{Item: item}, terms)) })
+	c.sellBy(func(terms retail.Sale) { c.commit(c.Retail.PlanSale(c.ctx, dealer.Target{Item: item}, terms)) })
 }
 
 func (c *computer) sellFromMemo(item ledger.ItemID) {
-	c.open().sellBy(func(terms dealer.Sale) { c.commitShipment(c.Shipping.PlanMemoSale(c.ctx, item, terms)) })
+	c.open().sellBy(func(terms retail.Sale) { c.commitShipment(c.Shipping.PlanMemoSale(c.ctx, item, terms)) })
 }
 
 // completeMemoSale has a sale recorded, while it still waits on the other computer.
@@ -233,32 +234,32 @@ func (c *computer) completeMemoSale() {
 	pick(c.world, []func(){other.pay, other.cancelSale})()
 }
 
-func (c *computer) sellBy(record func(dealer.Sale)) {
+func (c *computer) sellBy(record func(retail.Sale)) {
 	s := c.newSale()
 	deposit := c.newPayment(s)
-	record(dealer.Sale{Customer: fmt.Sprint("Customer ", c.serial), Price: money.Stored(s.price), Payments: []book.Payment{deposit}})
+	record(retail.Sale{Customer: fmt.Sprint("Customer ", c.serial), Price: money.Stored(s.price), Payments: []book.Payment{deposit}})
 	s.state = acknowledged
 	s.payments[deposit.Note] = acknowledged
 }
 
 // listSales returns the book's sales, in the order in which the model made them up.
-func (c *computer) listSales() (all []dealer.SaleRecord) {
-	for _, customer := range must(c.open().Sales(dealer.SalesQuery{})).Customers {
+func (c *computer) listSales() (all []retail.SaleRecord) {
+	for _, customer := range must(c.open().Retail.Sales(retail.SalesQuery{})).Customers {
 		all = append(all, customer.Sales...)
 	}
-	slices.SortFunc(all, func(a, b dealer.SaleRecord) int { return cmp.Compare(a.Price+a.Event, b.Price+b.Event) })
+	slices.SortFunc(all, func(a, b retail.SaleRecord) int { return cmp.Compare(a.Price+a.Event, b.Price+b.Event) })
 	return all
 }
 
 // pickSale returns a sale that fits, and calls arrange while there is none. It does not sync.
-func (c *computer) pickSale(fits func(dealer.SaleRecord) bool, arrange func()) dealer.SaleRecord {
+func (c *computer) pickSale(fits func(retail.SaleRecord) bool, arrange func()) retail.SaleRecord {
 	for !slices.ContainsFunc(c.listSales(), fits) {
 		arrange()
 	}
 	return pick(c.world, filter(c.listSales(), fits))
 }
 
-func payable(r dealer.SaleRecord) bool { return r.Price != "" && (r.Clash == "" || r.Waiting != "") }
+func payable(r retail.SaleRecord) bool { return r.Price != "" && (r.Clash == "" || r.Waiting != "") }
 
 func (c *computer) pay() {
 	if len(must(c.open().Book.Outbox())) > 0 { // it locks its items
@@ -266,16 +267,16 @@ func (c *computer) pay() {
 	}
 	r := c.pickSale(payable, c.sell)
 	s := c.sales[r.Price]
-	request := dealer.PaymentRequest{
+	request := retail.PaymentRequest{
 		Item: must(ledger.ParseItemID(r.Item)), Sale: cmp.Or(r.Waiting, r.Event), Payment: c.newPayment(s),
 	}
 	c.log("%s for the sale at %s", request.Note, r.Price)
-	c.request(func() { must(c.Pay(c.ctx, request)) })
+	c.request(func() { must(c.Retail.Pay(c.ctx, request)) })
 	s.payments[request.Note] = acknowledged
 }
 
 func (c *computer) cancelSale() {
-	r := c.pickSale(func(r dealer.SaleRecord) bool { return r.Waiting != "" }, func() { c.sellFromMemo(c.memoGoods()) })
+	r := c.pickSale(func(r retail.SaleRecord) bool { return r.Waiting != "" }, func() { c.sellFromMemo(c.memoGoods()) })
 	c.log("cancel the sale at %s", r.Price)
 	c.request(func() { must(c.Shipping.CancelMemoSale(c.ctx, must(ledger.ParseItemID(r.Item)), r.Waiting)) })
 	s := c.sales[r.Price]
@@ -332,7 +333,7 @@ func (c *computer) recordLoss(l recovery.Loss) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
 	byRules := ok && slices.Contains(ledger.Reasons, refused.Reason)
 	lockedOut := ok && c.Mail.KeyLog().LockedOut()
-	if code := fault.CodeOf(err); byRules || lockedOut || code == recovery.LossWaits || code == dealer.SoldAlready {
+	if code := fault.CodeOf(err); byRules || lockedOut || code == recovery.LossWaits || code == retail.SoldAlready {
 		return false
 	}
 	noError(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -96,7 +97,7 @@ func (s *Service) belongsHere(l *dealer.Line) bool {
 	case dealer.InStock, dealer.InRepair:
 		return true
 	case dealer.Borrowed, dealer.Waiting:
-		return s.core.Holds(l.View) && fault.CodeOf(s.core.CheckNotSold(l.ID)) != dealer.SoldAlready
+		return s.core.Holds(l.View) && fault.CodeOf(s.retail.CheckNotSold(l.ID)) != retail.SoldAlready
 	}
 	return false
 }

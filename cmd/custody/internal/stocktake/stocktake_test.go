@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,8 +40,8 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	}))
 	ring := dealer.Target{Item: Must(s.Fresh().ResolveItem(ctx, "R-1"))}
 	code := tag.Code(ring.Item)
-	s.Do(s.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, dealer.Sale{Customer: "Example Setters", Country: "BE"}))
-	s.Do(s.PlanTakeBack(ctx, ring, dealer.TakingIn{}))
+	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, retail.Sale{Customer: "Example Setters", Country: "BE"}))
+	s.Do(s.Retail.PlanTakeBack(ctx, ring, retail.TakingIn{}))
 	s.Do(s.PlanTransform(ctx, dealer.Transformation{
 		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.Stone("A-2").Item},
 	}))
@@ -89,7 +90,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	for _, number := range strings.Fields("EXACT SHORT SEEN UNSEEN") {
 		s.Melee(t, number)
 	}
-	sell := func(number string) { s.Do(s.PlanSale(ctx, items[number], dealer.Sale{Country: "BE"})) }
+	sell := func(number string) { s.Do(s.Retail.PlanSale(ctx, items[number], retail.Sale{Country: "BE"})) }
 	lend := func(from, to *Shop, item dealer.Target) {
 		from.Do(from.Shipping.PlanOffer(ctx, item, MemoTo(to, 5)))
 		to.Do(to.Fresh().Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))

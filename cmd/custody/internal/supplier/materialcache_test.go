@@ -8,6 +8,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -26,7 +27,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 		for _, material := range Must(s.Supplier.Materials()) {
 			text += fmt.Sprintln(material.Stock, material.Quantity, material.Supplier, material.Invoice)
 		}
-		return text + fmt.Sprint(Must(s.Purchases(dealer.SalesQuery{})))
+		return text + fmt.Sprint(Must(s.Retail.Purchases(retail.SalesQuery{})))
 	}
 	var stone dealer.Target
 	write := func(change func(*book.Tx)) {
@@ -42,7 +43,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 				tx.AddTrade(book.Trade{Event: ledger.EventID{1}, Item: stone.Item, Purchase: true, Name: "Example Gems", Entry: 1})
 			})
 		},
-		func() { Must(0, s.SetCost(dealer.CostRequest{Item: stone.Item, Invoice: "4411"})) },
+		func() { Must(0, s.Retail.SetCost(retail.CostRequest{Item: stone.Item, Invoice: "4411"})) },
 		func() { s.Take(t, "A-1", 12) },
 		func() {
 			write(func(tx *book.Tx) {
@@ -52,7 +53,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 				}
 			})
 		},
-		func() { s.Do(s.PlanSale(ctx, stone, dealer.Sale{Country: "BE"})) },
+		func() { s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Country: "BE"})) },
 	} {
 		change()
 		got, want := view(s.Fresh()), view(NewShop(&dealer.Service{Data: shopdata.Of(s.Book), Book: s.Book, Client: s.Client, Now: s.Now}))

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -222,7 +223,7 @@ func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade) {
 			})
 		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: dealer.NameKey(t.Name), day: format.ISODay(t.At), count: count,
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: retail.NameKey(t.Name), day: format.ISODay(t.At), count: count,
 			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
@@ -337,7 +338,7 @@ func (st *skuState) matchSale(l *OrderLine) {
 	reversed, _ := st.imported(orderfile.Reversed, l)
 	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
 	mayBeThis := func(s *orderSale) bool {
-		customer := dealer.NameKey(l.from.Customer)
+		customer := retail.NameKey(l.from.Customer)
 		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
 			(customer == "" || s.customer == "" || s.customer == customer)
 	}
@@ -385,7 +386,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 			if l.Quantity > singlesMax {
 				count = min(left, l.Quantity-before)
 			}
-			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: dealer.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
+			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
 			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
 			steps = append(steps, orderStep{record, lot, sale})
 			left, before = left-count, before+count
@@ -398,7 +399,7 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
 	done, otherDay := st.imported(orderfile.Return, l)
 	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
-	if customer := dealer.NameKey(l.from.Customer); sales == nil {
+	if customer := retail.NameKey(l.from.Customer); sales == nil {
 		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
 		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
 			sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer == "" || s.customer == "" })

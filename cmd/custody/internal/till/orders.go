@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -74,7 +75,7 @@ type OrderLine struct {
 	told     summary.Concerns // in Check
 	from     orderfile.Line
 	steps    []orderStep
-	payments []dealer.PaymentRequest
+	payments []retail.PaymentRequest
 }
 
 // NeedsPerson reports whether somebody has to look at the line.
@@ -165,7 +166,7 @@ func (o *Orders) Summary() string {
 
 // PlanOrders reads an export and works out what is new in it. It signs nothing.
 func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
-	options.Country = s.core.OwnCountry()
+	options.Country = s.retail.OwnCountry()
 	file, err := orderfile.Read(content, options)
 	if err != nil {
 		return nil, err
@@ -242,7 +243,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			}
 			l.Items = append(l.Items, result.Item.String())
 			for _, text := range result.Notes {
-				if strings.Contains(text, dealer.Form8300) {
+				if strings.Contains(text, retail.Form8300) {
 					reminder = text
 				}
 			}
@@ -315,7 +316,7 @@ func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*d
 
 func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *dealer.Plan, err error) {
 	if step.record.Kind == orderfile.Return {
-		p, err = s.core.PlanTakeBack(ctx, dealer.Target{Item: step.sale.item}, dealer.TakingIn{Exactly: true})
+		p, err = s.retail.PlanTakeBack(ctx, dealer.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
 		if err == nil {
 			p.Concerns = nil // Strict refuses only sales; the warnings stay
 		}
@@ -377,9 +378,9 @@ func blocked(p *dealer.Plan) error {
 }
 
 func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*dealer.Plan, error) {
-	sale := dealer.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country}
+	sale := retail.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country}
 	var err error
-	if sale.Day, err = dealer.ParseDay(from.Day); err != nil {
+	if sale.Day, err = retail.ParseDay(from.Day); err != nil {
 		return nil, fault.At("date", err)
 	}
 	if step.lot.several {
@@ -392,14 +393,14 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		}
 		sale.Price = money.New(part(from.Cents), from.Currency)
 		for _, p := range from.Payments {
-			at, err := dealer.ParseDay(p.Day)
+			at, err := retail.ParseDay(p.Day)
 			if err != nil || p.Day > format.ISODay(s.core.Now()) {
 				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
 			}
 			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
 		}
 	}
-	p, err := s.core.PlanSale(ctx, dealer.Target{Item: step.lot.item}, sale)
+	p, err := s.retail.PlanSale(ctx, dealer.Target{Item: step.lot.item}, sale)
 	if err != nil || p.Fetched() == nil {
 		return p, err
 	}

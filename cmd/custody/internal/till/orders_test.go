@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -95,7 +96,7 @@ func TestShopifyRefunds(t *testing.T) {
 	o := wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 2)
 	wantOrders(s, t, paid+"#3,paid,EUR,10,DAY,1,10,E,pending,,0\n", "A already-recorded, B already-recorded, D already-recorded, E skipped")
-	s.Do(s.PlanTakeBack(t.Context(), dealer.Target{Item: Must(s.ResolveItem(t.Context(), "B"))}, dealer.TakingIn{}))
+	s.Do(s.Retail.PlanTakeBack(t.Context(), dealer.Target{Item: Must(s.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
 	o = wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D already-recorded, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 0)
 	WantEqual(t, "stock", shelfText(s), "B D E")
@@ -106,10 +107,10 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("Corner Shop")
 	_, chains := s.Lots(t)
-	s.Do(s.PlanSale(ctx, dealer.Target{Item: chains}, dealer.Sale{Count: 2, Invoice: "1"}))
+	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: chains}, retail.Sale{Count: 2, Invoice: "1"}))
 	stone := s.Stone("A")
-	s.Do(s.PlanSale(ctx, stone, dealer.Sale{Price: money.Stored("9 EUR")}))
-	s.Do(s.PlanTakeBack(ctx, stone, dealer.TakingIn{}))
+	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Price: money.Stored("9 EUR")}))
+	s.Do(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{}))
 	wantOrders(s, t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n", "C already-recorded, A needs-person, A already-recorded")
 	WantEqual(t, "stock", shelfText(s), "A C×8 M×500")
 }
@@ -121,8 +122,8 @@ func TestSecondImportOfOddFilesSignsNothing(t *testing.T) {
 	_, chains := s.Lots(t)
 	s.Stone("A")
 	s.Stone("B")
-	s.Do(s.PlanSale(ctx, s.Stone("D"), dealer.Sale{Invoice: "INV-5"}))
-	s.Do(s.PlanSale(ctx, dealer.Target{Item: chains}, dealer.Sale{Count: 1}))
+	s.Do(s.Retail.PlanSale(ctx, s.Stone("D"), retail.Sale{Invoice: "INV-5"}))
+	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: chains}, retail.Sale{Count: 1}))
 	for file, want := range map[string]string{
 		tillHeader + "1,DAY,A,-1,5,card,\n1002,DAY,A,1,5,card,\n":                             "A needs-person, A sold",
 		tillHeader + "3,DAY,D,1,5,card,\n4,DAY,D,-1,5,card,\n":                                "D needs-person, D taken-back",
@@ -147,7 +148,7 @@ func TestInterruptedOrdersGoOn(t *testing.T) {
 	wantOrders(s, t, file, "C sold")
 	Must(0, s.Till.CommitOrders(t.Context(), stale))
 	WantEqual(t, "stock", shelfText(s), "C×7 M×500")
-	WantEqual(t, "total", fmt.Sprint(Must(s.Sales(dealer.SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
+	WantEqual(t, "total", fmt.Sprint(Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Total), "[100.02 EUR]")
 }
 
 func TestForm8300(t *testing.T) {
@@ -157,8 +158,8 @@ func TestForm8300(t *testing.T) {
 	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	today := s.Now()
 	sell := func(customer, price, means, amount string, on time.Time) *dealer.Result {
-		sale := dealer.Sale{Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}}}
-		return Must(s.Commit(ctx, "", Must(s.PlanSale(ctx, s.Stone(""), sale))))[0]
+		sale := retail.Sale{Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}}}
+		return Must(s.Commit(ctx, "", Must(s.Retail.PlanSale(ctx, s.Stone(""), sale))))[0]
 	}
 	reminds := func(what string, r *dealer.Result, want bool) {
 		t.Helper()
@@ -167,18 +168,18 @@ func TestForm8300(t *testing.T) {
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)
 	reminds("exactly the limit", part, false)
-	reminds("a cent more", Must(s.Pay(ctx, dealer.PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")}})), true)
+	reminds("a cent more", Must(s.Retail.Pay(ctx, retail.PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")}})), true)
 	sell("C", "6000 USD", "cash", "", today.AddDate(0, -13, 0))
 	reminds("13 months later", sell("C", "6000 USD", "cash", "", today), false)
 	sell("D", "6000 USD", "cash", "", today.AddDate(0, -11, 0))
 	reminds("11 months later", sell("D", "6000 USD", "cash", "", today), true)
-	for _, c := range Must(s.Sales(dealer.SalesQuery{})).Customers {
+	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
 		WantEqual(t, "remarks on "+c.Name, len(c.Flags), strings.Count("BD", c.Name))
 		WantEqual(t, "euros", strings.Contains(strings.ToLower(fmt.Sprint(c.Flags)), "eur"), false)
 	}
 	Must(s.Settings.SetLetterhead(book.Business{Country: "BE"}))
 	reminds("in Belgium", sell("E", "15000 USD", "cash", "", today), false)
-	WantEqual(t, "remarks on a card sale", len(Must(s.Sales(dealer.SalesQuery{Text: "A"})).Customers[0].Flags), 0)
+	WantEqual(t, "remarks on a card sale", len(Must(s.Retail.Sales(retail.SalesQuery{Text: "A"})).Customers[0].Flags), 0)
 }
 
 func TestOrdersPreviewHoldsBackWhatWouldBeRefused(t *testing.T) {
@@ -229,11 +230,11 @@ func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
 		deposit = "2020-03-02,7,Sale,1,12000,,,LAYBY_CLOSED,\n2020-03-02,7,Sale Line,1,12000,,,,A\n2020-03-02,7,Payment,,,4000,Cash,,\n"
 		rest    = "2020-03-11,7,Payment,,,8000,Cash,,\n"
 	)
-	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold").Lines[0].Check, dealer.Form8300, "March 26, 2020")
+	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold").Lines[0].Check, retail.Form8300, "March 26, 2020")
 	WantEqual(t, "to check again", len(wantOrders(s, t, header+deposit+rest, "A already-recorded").Select(true)), 0)
 
 	other := strings.NewReplacer(",7,", ",8,", ",A\n", ",B\n").Replace
 	wantOrders(s, t, other(header+deposit), "B sold")
 	wantOrders(s, t, other(header+rest), " needs-person")
-	WantText(t, wantOrders(s, t, other(header+deposit+rest), "B payment-added").Lines[0].Check, dealer.Form8300)
+	WantText(t, wantOrders(s, t, other(header+deposit+rest), "B payment-added").Lines[0].Check, retail.Form8300)
 }

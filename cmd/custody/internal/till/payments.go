@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -235,9 +236,9 @@ func (m *orderMatcher) areNew(l *OrderLine, missing, booked tenders) bool {
 
 // planPayments spreads payments over a line's sales. It plans none if a sale or a payment was changed by hand.
 func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orderSale) error {
-	var requests []dealer.PaymentRequest
+	var requests []retail.PaymentRequest
 	for _, t := range missing.sorted() {
-		at, err := dealer.ParseDay(t.Day)
+		at, err := retail.ParseDay(t.Day)
 		if err != nil {
 			return err
 		}
@@ -252,7 +253,7 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 			cents := money.Prorate(left, uint64(sale.count), pieces)
 			left -= cents
 			pieces -= uint64(sale.count)
-			requests = append(requests, dealer.PaymentRequest{
+			requests = append(requests, retail.PaymentRequest{
 				Item: sale.item, Sale: sale.event.String(), Key: dealer.RequestKey{ID: id, Digest: id},
 				Payment:  book.Payment{At: at, Means: t.Means, Amount: money.New(cents, l.from.Currency)},
 				Accepted: []fault.Code{dealer.PaymentMismatch}, // payments include tax
@@ -267,11 +268,11 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 func (l *OrderLine) commitPayments(ctx context.Context, s *Service) error {
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
-		_, err := s.core.ChangePayments(ctx, r, func(r dealer.PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
+		_, err := s.retail.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
-			reminders[format.ISODay(r.At)] = cmp.Or(s.core.CashReminder(paid), reminders[format.ISODay(r.At)])
-			return s.core.AddPayment(r, sales)
+			reminders[format.ISODay(r.At)] = cmp.Or(s.retail.CashReminder(paid), reminders[format.ISODay(r.At)])
+			return s.retail.AddPayment(r, sales)
 		})
 		if err != nil && !concernsOneLine(err) {
 			return err

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 )
 
 // Label is 'custody label'.
@@ -36,7 +36,7 @@ func Label(a *cli.App) *cobra.Command {
 				return err
 			}
 			if !cost.IsZero() || invoice != "" {
-				if err := s.SetCost(dealer.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
+				if err := s.Retail.SetCost(retail.CostRequest{Item: item, Cost: cost, Invoice: invoice}); err != nil {
 					return err
 				}
 			}

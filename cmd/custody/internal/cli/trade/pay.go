@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 )
 
 // Pay is 'custody pay'.
@@ -27,7 +28,7 @@ func Pay(a *cli.App) *cobra.Command {
 		Use:   "pay ITEM MEANS [AMOUNT]",
 		Short: "Note a customer's payment for an item that you sold",
 		Long: "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. An amount without a currency is in that of the sale.\n" +
-			"The means: " + strings.Join(dealer.Means, ", ") + ".",
+			"The means: " + strings.Join(retail.Means, ", ") + ".",
 		Example: "  custody pay R-1 cash 500EUR\n  custody pay R-1 cash 500EUR --undo",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if undo {
@@ -46,11 +47,11 @@ func Pay(a *cli.App) *cobra.Command {
 			}
 			change := confirmedPayment(a, yes)
 			if undo {
-				change = func(s *business.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
-					return s.RemovePayment(ctx, r)
+				change = func(s *business.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+					return s.Retail.RemovePayment(ctx, r)
 				}
 			}
-			return pay(a, requestID, args[0], dealer.PaymentRequest{Sale: sale, Payment: payment}, change)
+			return pay(a, requestID, args[0], retail.PaymentRequest{Sale: sale, Payment: payment}, change)
 		},
 	}
 	cmd.Flags().StringVar(&note, "note", "", "a remark on the payment")
@@ -62,12 +63,12 @@ func Pay(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-type paymentChange func(*business.Service, context.Context, dealer.PaymentRequest) (*dealer.Result, error)
+type paymentChange func(*business.Service, context.Context, retail.PaymentRequest) (*dealer.Result, error)
 
 // confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
 func confirmedPayment(a *cli.App, yes bool) paymentChange {
-	return func(s *business.Service, ctx context.Context, r dealer.PaymentRequest) (*dealer.Result, error) {
-		result, err := s.Pay(ctx, r)
+	return func(s *business.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+		result, err := s.Retail.Pay(ctx, r)
 		if fault.CodeOf(err) != dealer.PaymentMismatch {
 			return result, err
 		}
@@ -77,11 +78,11 @@ func confirmedPayment(a *cli.App, yes bool) paymentChange {
 			return nil, cmp.Or(err, errors.New("the payment was not noted; run the command again with the right amount"))
 		}
 		r.Accepted = []fault.Code{dealer.PaymentMismatch}
-		return s.Pay(ctx, r)
+		return s.Retail.Pay(ctx, r)
 	}
 }
 
-func pay(a *cli.App, requestID, item string, r dealer.PaymentRequest, change paymentChange) error {
+func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change paymentChange) error {
 	s, err := a.OwnShop()
 	if err != nil {
 		return err

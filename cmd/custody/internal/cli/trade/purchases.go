@@ -9,14 +9,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Purchases is 'custody purchases'.
 func Purchases(a *cli.App) *cobra.Command {
-	var q dealer.SalesQuery
+	var q retail.SalesQuery
 	cmd := &cobra.Command{
 		Use:   "purchases [SUPPLIER]",
 		Short: "List what you bought, with supplier, cost and invoice",
@@ -26,7 +26,7 @@ Goods from an imported list are not among them.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
 			q.Text = strings.Join(args, " ")
-			records, err := s.Purchases(q)
+			records, err := s.Retail.Purchases(q)
 			return a.Show(purchaseList{records}, err)
 		}),
 	}
@@ -36,7 +36,7 @@ Goods from an imported list are not among them.`,
 }
 
 type purchaseList struct {
-	Purchases []dealer.PurchaseRecord `json:"purchases"`
+	Purchases []retail.PurchaseRecord `json:"purchases"`
 }
 
 func (l purchaseList) Text(w io.Writer) {

@@ -6,13 +6,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 )
 
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
 	action := cli.Action{Scripted: func(*dealer.Result) string { return "Item %s is back with you." }}
-	flags := TakeBackFlags{TakingIn: dealer.TakingIn{Exactly: true}}
+	flags := TakeBackFlags{TakingIn: retail.TakingIn{Exactly: true}}
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
 		Short: "Say that an item you released is back with you, and how you recognised it",
@@ -27,7 +28,7 @@ func Reenter(a *cli.App) *cobra.Command {
 
 // TakeBackFlags are what reenter and take-in share.
 type TakeBackFlags struct {
-	dealer.TakingIn
+	retail.TakingIn
 	with []string
 }
 
@@ -48,6 +49,6 @@ func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, acti
 			}
 			f.With = append(f.With, item)
 		}
-		return s.PlanTakeBack(cmd.Context(), t, f.TakingIn)
+		return s.Retail.PlanTakeBack(cmd.Context(), t, f.TakingIn)
 	})
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -34,7 +35,7 @@ Only you can bring the item back with 'custody take-in'; the gap stays visible.`
 		},
 	}
 	flags.add(a, cmd)
-	cli.Parsed(cmd, &flags.Due, dealer.ParseDue, "until", "the `day` on which goods that are not sold are due back, for your book")
+	cli.Parsed(cmd, &flags.Due, retail.ParseDue, "until", "the `day` on which goods that are not sold are due back, for your book")
 	cli.Choice(cmd, &reason, "reason", "why")
 	cli.OpeningsFlag(cmd, &flags.Openings)
 	cli.Require(cmd, "country", "reason")

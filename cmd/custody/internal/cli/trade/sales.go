@@ -16,13 +16,13 @@ import (
 	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Sales is 'custody sales'.
 func Sales(a *cli.App) *cobra.Command {
-	var q dealer.SalesQuery
+	var q retail.SalesQuery
 	var asCSV, asWorkbook bool
 	cmd := &cobra.Command{
 		Use:   "sales [CUSTOMER] [--csv|--xlsx [FILE]]",
@@ -73,7 +73,7 @@ func cutFileName(args []string) (file string, rest []string) {
 // syncPatience is how long the list waits for news of sales that were taken back or left unconfirmed.
 const syncPatience = 5 * time.Second
 
-func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWorkbook bool) error {
+func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWorkbook bool) error {
 	s, err := a.OwnShop()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWo
 	if s.SyncCopy(ctx) != nil {
 		a.Warn(errors.New("no node answered, so a sale that was not confirmed yet may be missing; look again later"))
 	}
-	records, err := s.Sales(q)
+	records, err := s.Retail.Sales(q)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func listSales(ctx context.Context, a *cli.App, q dealer.SalesQuery, asCSV, asWo
 	return err
 }
 
-type salesList struct{ *dealer.SalesRecords }
+type salesList struct{ *retail.SalesRecords }
 
 // Text writes the records for a terminal.
 func (r salesList) Text(w io.Writer) {

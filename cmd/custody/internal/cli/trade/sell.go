@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -43,7 +44,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 
 type saleFlags struct {
 	cli.Action
-	dealer.Sale
+	retail.Sale
 	price    string
 	paid     []string
 	fromMemo bool
@@ -57,7 +58,7 @@ func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
 	flags.StringVar(&f.price, "price", "", "amount and currency, such as 4500EUR")
 	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
 	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
-	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(dealer.Means, ", ")+"), with an amount for a part; may be repeated")
+	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(retail.Means, ", ")+"), with an amount for a part; may be repeated")
 	cli.Parsed(cmd, &f.Day, a.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
 	f.Add(cmd)
 	f.AddStrict(cmd)
@@ -95,7 +96,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 	}
 	f.TakesPart = f.Count > 0
 	return f.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-		return s.PlanRelease(cmd.Context(), t, reason, f.Sale)
+		return s.Retail.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -146,12 +147,12 @@ func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
-	to := dealer.Sale{Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", dealer.ParseDue)}
+	to := retail.Sale{Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue)}
 	with, err := t.itemsOf("with", dealer.InStock)
 	if err != nil {
 		return nil, err
 	}
-	return t.Dealer.PlanOutwork(t.Ctx, item, with, to)
+	return t.Dealer.Retail.PlanOutwork(t.Ctx, item, with, to)
 }
 
 // itemsOf resolves the stock numbers in a field.
@@ -176,7 +177,7 @@ func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) 
 	if len(in.With)+len(in.Add) == 0 {
 		return nil, fault.New(fault.Missing, "with", "say what else is in the piece")
 	}
-	return t.Dealer.PlanTakeBack(t.Ctx, item, in)
+	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, in)
 }
 
 func planRepair(handBack bool) planner {

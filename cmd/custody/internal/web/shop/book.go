@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -32,7 +33,7 @@ func saveLabel(t *task) error {
 func savePayment(t *task) error {
 	payment := book.Payment{
 		Means: t.Values["means"], Note: t.Values["note"],
-		Amount: site.Parsed(t, "amount", dealer.ParseAmount), At: site.Parsed(t, "on", dealer.ParseDay),
+		Amount: site.Parsed(t, "amount", retail.ParseAmount), At: site.Parsed(t, "on", retail.ParseDay),
 	}
 	if t.Invalid != nil {
 		return t.Invalid
@@ -41,14 +42,14 @@ func savePayment(t *task) error {
 	if err := t.confirm(question, t.resubmission()...); err != nil {
 		return err
 	}
-	r := dealer.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
-	result, err := t.Dealer.Pay(t.Ctx, r)
+	r := retail.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
+	result, err := t.Dealer.Retail.Pay(t.Ctx, r)
 	if code := fault.CodeOf(err); code == dealer.PaymentMismatch {
 		if err := t.confirm(question, dealer.Warning{Code: code, Message: err.Error()}); err != nil {
 			return err
 		}
 		r.Accepted = []fault.Code{code}
-		result, err = t.Dealer.Pay(t.Ctx, r)
+		result, err = t.Dealer.Retail.Pay(t.Ctx, r)
 	}
 	if err == nil {
 		t.Text = t.Dealer.Named(result.Text)
@@ -58,7 +59,7 @@ func savePayment(t *task) error {
 
 func removePayment(t *task) error {
 	payment := book.Payment{ID: t.Values["payment"]}
-	result, err := t.Dealer.RemovePayment(t.Ctx, dealer.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
+	result, err := t.Dealer.Retail.RemovePayment(t.Ctx, retail.PaymentRequest{Item: t.Line.ID, Payment: payment, Key: t.requestKey()})
 	if err == nil {
 		t.Text = t.Dealer.Named(result.Text)
 	}
@@ -66,14 +67,14 @@ func removePayment(t *task) error {
 }
 
 func saveCost(t *task) error {
-	r := dealer.CostRequest{
+	r := retail.CostRequest{
 		Item: t.Line.ID, Purchase: site.Parsed(t, "purchase", ledger.ParseEventID),
 		Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	}
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	return t.Dealer.SetCost(r)
+	return t.Dealer.Retail.SetCost(r)
 }
 
 func saveLetterhead(t *task) error {

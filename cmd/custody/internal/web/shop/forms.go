@@ -3,8 +3,8 @@ package shop
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
@@ -76,7 +76,7 @@ var (
 		price, invoice,
 		{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
 		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
-		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, dealer.Means...)},
+		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, retail.Means...)},
 		{Name: "part", Label: "Amount, if a part", Example: "500", Money: true},
 		{Name: "date", Label: "Day, if not today", Type: "date"}, {Name: "country", Label: "Country, if it goes abroad"}, note,
 	}
@@ -177,7 +177,7 @@ var forms = []*form{
 		Note: "The warning stays on the goods, and buyers see it. A new one is shown on your first page again."},
 	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
 		Fields: []site.Field{
-			{Name: "means", Label: "Paid by", Choices: append([]string{""}, dealer.Means...), Required: true},
+			{Name: "means", Label: "Paid by", Choices: append([]string{""}, retail.Means...), Required: true},
 			{Name: "amount", Label: "Amount, if a part", Example: "500", Money: true},
 			{Name: "on", Label: "Day, if not today", Type: "date"}, note,
 			{Name: "sale", Type: "hidden"},

@@ -55,7 +55,7 @@ func (v *visit) line(text string) (*dealer.Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	return l, v.Dealer.MarkWaitingSales(l)
+	return l, v.Dealer.Retail.MarkWaitingSales(l)
 }
 
 func (v *visit) showItem() error {

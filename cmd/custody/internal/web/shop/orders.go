@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -89,7 +89,7 @@ func importOrders(t *task) error {
 
 func exportOrigins(t *task) (err error) {
 	r := papers.OriginListRequest{Search: t.Values["search"], NoLinks: t.Values["links"] == "false", LinkTerms: t.linkFor(papers.LabelDays)}
-	if until := site.Parsed(t, "until", dealer.ParseDue); t.Invalid != nil {
+	if until := site.Parsed(t, "until", retail.ParseDue); t.Invalid != nil {
 		return t.Invalid
 	} else if !until.IsZero() {
 		r.Until = until

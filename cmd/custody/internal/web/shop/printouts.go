@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -72,7 +73,7 @@ func printLabels(t *task) error {
 }
 
 func shareLink(t *task) error {
-	until, err := dealer.ParseDue(t.Values["until"])
+	until, err := retail.ParseDue(t.Values["until"])
 	if err != nil {
 		return fault.At("until", err)
 	}

@@ -3,7 +3,7 @@ package shop
 import (
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -14,8 +14,8 @@ var tableTypes = map[string]string{"csv": "text/csv", "xlsx": "application/vnd.o
 
 func (v *visit) showSales() error {
 	v.Sync(site.PagePatience)
-	q := dealer.SalesQuery{Text: strings.TrimSpace(v.R.FormValue("customer")), From: v.R.FormValue("from"), To: v.R.FormValue("until")}
-	records, err := v.Dealer.Sales(q)
+	q := retail.SalesQuery{Text: strings.TrimSpace(v.R.FormValue("customer")), From: v.R.FormValue("from"), To: v.R.FormValue("until")}
+	records, err := v.Dealer.Retail.Sales(q)
 	if err != nil {
 		return err
 	}
@@ -36,10 +36,10 @@ const purchasesMax = 200
 
 func (v *visit) showPurchases() error {
 	v.Sync(site.PagePatience)
-	q := dealer.SalesQuery{Text: strings.TrimSpace(v.R.FormValue("supplier")), From: v.R.FormValue("from"), To: v.R.FormValue("until")}
-	records, earlier, err := v.Dealer.LatestPurchases(q, purchasesMax)
+	q := retail.SalesQuery{Text: strings.TrimSpace(v.R.FormValue("supplier")), From: v.R.FormValue("from"), To: v.R.FormValue("until")}
+	records, earlier, err := v.Dealer.Retail.LatestPurchases(q, purchasesMax)
 	if err != nil {
 		return err
 	}
-	return v.Render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": site.Excerpt[dealer.PurchaseRecord]{records, earlier}})
+	return v.Render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": site.Excerpt[retail.PurchaseRecord]{records, earlier}})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -165,7 +166,7 @@ func completeShipping(v *visit, f *filled) error {
 func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 	r = shipping.ShipmentRequest{
 		Kind: shipping.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
-		To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue),
+		To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue),
 	}
 	if t.Values["list"] != "" {
 		typed, err := shipping.ReadLineList(t.Upload)

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -31,15 +32,15 @@ func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
 	return t.Dealer.Shipping.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
 }
 
-func (t *task) sale() (dealer.Sale, error) {
-	sale := dealer.Sale{
+func (t *task) sale() (retail.Sale, error) {
+	sale := retail.Sale{
 		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
 		Price:   site.Parsed(t, "price", t.parsePrice),
-		Day:     site.Parsed(t, "date", dealer.ParseDay),
+		Day:     site.Parsed(t, "date", retail.ParseDay),
 		Country: site.Parsed(t, "country", stocklist.CountryCode),
 		Count:   site.Parsed(t, "pieces", dealer.ParseCount),
 	}
-	payment := book.Payment{Means: t.Values["paid"], Amount: site.Parsed(t, "part", dealer.ParseAmount)}
+	payment := book.Payment{Means: t.Values["paid"], Amount: site.Parsed(t, "part", retail.ParseAmount)}
 	if payment.Means != "" {
 		sale.Payments = []book.Payment{payment}
 	} else if !payment.Amount.IsZero() {
@@ -53,7 +54,7 @@ func planSale(t *task, item dealer.Target) (*dealer.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := t.Dealer.PlanSale(t.Ctx, item, sale)
+	p, err := t.Dealer.Retail.PlanSale(t.Ctx, item, sale)
 	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "part" {
 		invalid.Field = "pieces" // this form's "part" is of the payment
 	}
@@ -71,7 +72,7 @@ func (t *task) parsePrice(text string) (money.Price, error) {
 func planOffer(mode custodyv1.Mode) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return t.Dealer.Shipping.PlanOffer(t.Ctx, item, shipping.Sending{
-			OfferTerms: client.OfferTerms{Mode: mode, To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", dealer.ParseDue)},
+			OfferTerms: client.OfferTerms{Mode: mode, To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue)},
 			Price:      site.Parsed(t, "price", t.parsePrice),
 			Invoice:    t.Values["invoice"],
 		})
@@ -88,11 +89,11 @@ func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
 	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
-	return t.Dealer.PlanTakeBack(t.Ctx, item, t.takingIn())
+	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, t.takingIn())
 }
 
-func (t *task) takingIn() dealer.TakingIn {
-	return dealer.TakingIn{
+func (t *task) takingIn() retail.TakingIn {
+	return retail.TakingIn{
 		Identity: site.Parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: site.Parsed(t, "mass", stocklist.Weighed),
 		Metal: site.Parsed(t, "metal", dealer.ParseCount),
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,7 +40,7 @@ var NextSteps = map[fault.Code]string{
 	enroll.KeysNotRevoked:            "The new key is saved, but old keys may still work. Try again; that is always safe.",
 
 	dealer.DuplicateNumber:  checkTheStone,
-	dealer.AllPiecesGo:      "To sell fewer, go back and say how many.",
+	retail.AllPiecesGo:      "To sell fewer, go back and say how many.",
 	dealer.PaymentMismatch:  "Check the amount.",
 	dealer.StolenNumber:     checkTheStone,
 	dealer.KeysToBeReplaced: "If that is wrong, you must object before that day. Call your association now.",
@@ -50,7 +51,7 @@ var NextSteps = map[fault.Code]string{
 	dealer.MistypedItem:   "Use its stock number.",
 	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
 	dealer.NoSecret:       callAssociation,
-	dealer.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
+	retail.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
 	papers.NoSite:         callAssociation,
 	dealer.NoLetterhead:   "Enter them under Letterhead.",
 	papers.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
@@ -72,9 +73,9 @@ var NextSteps = map[fault.Code]string{
 	dealer.DueTooLate:     "Choose an earlier day.",
 	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
 
-	dealer.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
-	dealer.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
-	dealer.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
+	retail.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
+	retail.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
+	retail.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
 	registry.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
 
 	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",

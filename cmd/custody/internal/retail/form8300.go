@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -97,7 +97,7 @@ func (s *Service) CashReminder(sale book.Trade) string {
 	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.OwnCountry()) {
 		return ""
 	}
-	all, _ := s.Trades(book.Sales) // a book that cannot be read fails the commit
+	all, _ := s.core.Trades(book.Sales) // a book that cannot be read fails the commit
 	all, _ = s.WithWaitingSales(all)
 	isSale := func(t book.Trade) bool { return t.Event == sale.Event }
 	with := append(slices.DeleteFunc(slices.Clone(all), isSale), sale)
@@ -117,7 +117,7 @@ func (s *Service) CashReminder(sale book.Trade) string {
 
 // OwnCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
 func (s *Service) OwnCountry() string {
-	if own, _ := s.Book.Business(); own.Country != "" {
+	if own, _ := s.core.Book.Business(); own.Country != "" {
 		return own.Country
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)

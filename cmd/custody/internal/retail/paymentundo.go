@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -16,11 +17,11 @@ import (
 
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
 // and day, as far as they are set. It does not choose between payments that differ.
-func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*Result, error) {
+func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
 	return s.ChangePayments(ctx, r, s.removePayment)
 }
 
-func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
+func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 	var found book.Payment
 	var choices []string
 	for _, sale := range sales {
@@ -38,13 +39,13 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*Result, 
 	}
 	switch choices = slices.Compact(choices); {
 	case len(choices) == 0:
-		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.ItemName(r.Item))
+		return nil, fault.New(fault.Invalid, "", "%s has no such payment; look at your sales", s.core.ItemName(r.Item))
 	case len(choices) > 1:
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
 	}
 	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
-	result := &Result{Summary: Summary{Text: text, Item: r.Item}}
+	result := &dealer.Result{Summary: dealer.Summary{Text: text, Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) { t.RemovePayment(found.ID) })
 }
 

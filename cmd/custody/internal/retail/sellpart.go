@@ -1,9 +1,10 @@
-package dealer
+package retail
 
 import (
 	"context"
 	"fmt"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -12,12 +13,12 @@ import (
 const AllPiecesGo fault.Code = "all-pieces-go"
 
 // separate makes a release one of count of several equal pieces. A count of 0 stands for all.
-func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
+func (s *Service) separate(ctx context.Context, p *dealer.Plan, count uint32) error {
 	m := p.Line.View.GetMatter()
 	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
 	switch {
 	case count == 0 && several:
-		p.Warn(Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
+		p.Warn(dealer.Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
 		return nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil
@@ -26,7 +27,7 @@ func (s *Service) separate(ctx context.Context, p *Plan, count uint32) error {
 	case count > m.Count:
 		return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	}
-	split, err := s.PlanSplit(ctx, p.Item, &custodyv1.Portion{Count: count}, Label{})
+	split, err := s.core.PlanSplit(ctx, p.Item, &custodyv1.Portion{Count: count}, dealer.Label{})
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -90,13 +91,13 @@ func (w weighedPiece) fitsScales(now *custodyv1.Mass) bool {
 }
 
 // weighReturn turns the new weight of a piece that comes back lighter into a loss of metal.
-func (s *Service) weighReturn(ctx context.Context, p *Plan, in TakingIn) error {
+func (s *Service) weighReturn(ctx context.Context, p *dealer.Plan, in TakingIn) error {
 	if in.Mass == nil || p.Obstacle != nil || p.Fetched() == nil {
 		return nil
 	}
 	piece := weighedPiece{view: p.Fetched().View, name: p.Line.Label}
 	for _, child := range piece.view.Matter.GetChildren() {
-		found, err := s.Client.GetItem(ctx, wire.ItemID(child), client.Linearizable)
+		found, err := s.core.Client.GetItem(ctx, wire.ItemID(child), client.Linearizable)
 		if err != nil {
 			return err
 		}
@@ -113,14 +114,14 @@ func (s *Service) weighReturn(ctx context.Context, p *Plan, in TakingIn) error {
 }
 
 // addLoss adds to a plan the rework that records what a piece has lost. Only metal is lost in this way.
-func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in TakingIn) error {
+func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiece, in TakingIn) error {
 	was, now := piece.recorded(), in.Mass.Micrograms
 	weight := func(micrograms uint64) string {
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
 	}
 	refuse := func(code fault.Code, field, why string) error {
-		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(UnitHint(in.Mass, was), why))
-		return &Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
+		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(dealer.UnitHint(in.Mass, was), why))
+		return &dealer.Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	if now > was {
 		return refuse(WeightGained, "mass", "A gain is no loss: something was added, or these are other goods.")
@@ -156,7 +157,7 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 		for _, c := range stocklist.Composition(stocklist.Proportions(metal.composition), lost) {
 			body.Balances = append(body.Balances, &custodyv1.Balance{Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms})
 		}
-	} else if available, err := s.OnVersion3(ctx); !available {
+	} else if available, err := s.core.OnVersion3(ctx); !available {
 		return cmp.Or(err, refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record."))
 	} else {
 		body.LineLoss = &custodyv1.LineLoss{BillLine: metal.line, Micrograms: lost}
@@ -167,7 +168,7 @@ func (s *Service) addLoss(ctx context.Context, p *Plan, piece weighedPiece, in T
 	if stoneFits {
 		message += " A missing stone could weigh as much, so count them."
 	}
-	p.Warn(Warning{Code: WeightLost, Field: "mass", Message: message})
+	p.Warn(dealer.Warning{Code: WeightLost, Field: "mass", Message: message})
 	p.Text += fmt.Sprintf(" It has lost %s of metal, and now weighs %s.", weight(lost), weight(now))
 	return nil
 }

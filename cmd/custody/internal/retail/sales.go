@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -79,7 +79,7 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err := q.check(); err != nil {
 		return nil, err
 	}
-	all, err := s.Trades(book.Sales)
+	all, err := s.core.Trades(book.Sales)
 	if err == nil {
 		all, err = s.WithWaitingSales(all)
 	}
@@ -138,7 +138,7 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	}
 	sale.Clash = SaleClash(from.Clash)
 	part := parse.FormatCarats(from.Part) + " ct"
-	if line, err := s.Item(from.Item); err == nil {
+	if line, err := s.core.Item(from.Item); err == nil {
 		sale.Goods = line.Title()
 		if line.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 			part = vocabulary.Format(from.Part, custodyv1.Unit_UNIT_GRAM)

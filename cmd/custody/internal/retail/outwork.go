@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -15,8 +16,8 @@ import (
 )
 
 // PlanOutwork plans giving an item, and others with it, to a setter or workshop that is no member.
-func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemID, to Sale) (*Plan, error) {
-	plans, names, err := planEach(t, with, func(t Target) (*Plan, error) {
+func (s *Service) PlanOutwork(ctx context.Context, t dealer.Target, with []ledger.ItemID, to Sale) (*dealer.Plan, error) {
+	plans, names, err := planEach(t, with, func(t dealer.Target) (*dealer.Plan, error) {
 		return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
 	})
 	if err != nil {
@@ -26,7 +27,7 @@ func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemI
 	p.Then(plans[1:]...)
 	what := names + " to " + words.OneLine(to.Customer)
 	if !to.Due.IsZero() {
-		what += " until " + s.Locale().Day(to.Due.UTC())
+		what += " until " + s.core.Locale().Day(to.Due.UTC())
 	}
 	p.Title = "Give " + names + " to a setter"
 	p.Question = "Give " + what + "?"
@@ -36,18 +37,18 @@ func (s *Service) PlanOutwork(ctx context.Context, t Target, with []ledger.ItemI
 
 // planEach returns the plan of the target, followed by those of the other items, and the names of all.
 // The first plan has the obstacle and the warnings of all.
-func planEach(t Target, others []ledger.ItemID, plan func(Target) (*Plan, error)) (plans []*Plan, names string, err error) {
+func planEach(t dealer.Target, others []ledger.ItemID, plan func(dealer.Target) (*dealer.Plan, error)) (plans []*dealer.Plan, names string, err error) {
 	first, err := plan(t)
 	if err != nil {
 		return nil, "", err
 	}
-	plans = []*Plan{first}
+	plans = []*dealer.Plan{first}
 	titles := []string{first.Line.Title()}
 	for _, item := range others {
-		if item == t.Item || slices.ContainsFunc(plans, func(p *Plan) bool { return p.Item == item }) {
+		if item == t.Item || slices.ContainsFunc(plans, func(p *dealer.Plan) bool { return p.Item == item }) {
 			continue
 		}
-		p, err := plan(Target{Item: item})
+		p, err := plan(dealer.Target{Item: item})
 		if err != nil {
 			return nil, "", err
 		}
@@ -59,10 +60,10 @@ func planEach(t Target, others []ledger.ItemID, plan func(Target) (*Plan, error)
 }
 
 // planMadeOutside plans taking goods back as the one piece that a non-member has made of them.
-func (s *Service) planMadeOutside(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
-	steps, names, err := planEach(t, in.With, func(t Target) (*Plan, error) {
+func (s *Service) planMadeOutside(ctx context.Context, t dealer.Target, in TakingIn) (*dealer.Plan, error) {
+	steps, names, err := planEach(t, in.With, func(t dealer.Target) (*dealer.Plan, error) {
 		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
-		if err == nil && s.SoldToCustomer(p.Line.View) {
+		if err == nil && s.core.SoldToCustomer(p.Line.View) {
 			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Line.Title())
 		}
 		return p, err
@@ -75,17 +76,17 @@ func (s *Service) planMadeOutside(ctx context.Context, t Target, in TakingIn) (*
 		back.Then(steps[1:]...)
 		return back, nil
 	}
-	work := Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
+	work := dealer.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
 	for _, step := range steps {
 		work.Items = append(work.Items, step.Item)
 	}
-	p, err := s.PlanTransform(ctx, work)
+	p, err := s.core.PlanTransform(ctx, work)
 	if err != nil {
 		return nil, err
 	}
 	p.First(steps...)
 	p.Adopt(back)
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	what := names + " back as one piece" + words.After(", with ", telling.List(in.Add, "and"))
 	p.Question = "Take " + what + "?"
 	p.Text = "Took " + what + "."

@@ -1,15 +1,16 @@
-package dealer
+package retail
 
 import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // payableSales returns the sales of an item in the order of the ledger, and last one that waits for the title.
 func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
-	sales, err := s.TradesOf(item, book.Sales)
+	sales, err := s.core.TradesOf(item, book.Sales)
 	if err != nil {
 		return nil, err
 	}
@@ -18,9 +19,9 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 }
 
 // storePayments stores a request's result with the change to a sale's payments.
-func (s *Service) storePayments(r PaymentRequest, result *Result, change func(*book.Tx)) error {
-	return s.Book.Update(func(t *book.Tx) error {
+func (s *Service) storePayments(r PaymentRequest, result *dealer.Result, change func(*book.Tx)) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
 		change(t)
-		return r.Key.Store(t, ledger.EventID{}, []*Result{result})
+		return r.Key.Store(t, ledger.EventID{}, []*dealer.Result{result})
 	})
 }

@@ -1,12 +1,12 @@
-package dealer_test
+package retail_test
 
 import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
@@ -18,7 +18,7 @@ func TestPriceOfEachIsMultiplied(t *testing.T) {
 	chains := s.Do(s.PlanGoods("form=piece count=5", "silver 925 10g form=part count=5"))
 	price := Must(money.Parse("677USD each"))
 	for count, want := range map[uint32]string{0: "3385 USD", 1: "677 USD", 2: "1354 USD"} {
-		if got := Must(s.PlanSale(ctx, chains, dealer.Sale{Price: price, Count: count})).Change().Trade.Price.String(); got != want {
+		if got := Must(s.Retail.PlanSale(ctx, chains, retail.Sale{Price: price, Count: count})).Change().Trade.Price.String(); got != want {
 			t.Errorf("%d at %s: sold for %s, want %s", count, price, got, want)
 		}
 	}
@@ -33,11 +33,11 @@ func TestFreeTextIsNotZero(t *testing.T) {
 	text := book.Trade{Partner: ledger.PartyID{1}, Price: money.Stored("12k as agreed")}
 	paid := book.Trade{Partner: text.Partner, Price: money.New(100, "EUR")}
 	paid.Payments = []book.Payment{{Amount: paid.Price}}
-	WantEqual(t, "the open sale", Must(dealer.SaleToPay([]book.Trade{text, paid})).Price, text.Price)
-	cell, _ := dealer.AmountCells("4 500 net")
+	WantEqual(t, "the open sale", Must(retail.SaleToPay([]book.Trade{text, paid})).Price, text.Price)
+	cell, _ := retail.AmountCells("4 500 net")
 	WantEqual(t, "exported", cell, "4 500 net")
 	for _, country := range []string{"BE", "US"} {
-		WantEqual(t, "flags in "+country, len(dealer.Flags([]book.Trade{text, paid}, country)), 1)
-		WantEqual(t, "flags without it", len(dealer.Flags([]book.Trade{paid}, country)), 0)
+		WantEqual(t, "flags in "+country, len(retail.Flags([]book.Trade{text, paid}, country)), 1)
+		WantEqual(t, "flags without it", len(retail.Flags([]book.Trade{paid}, country)), 0)
 	}
 }

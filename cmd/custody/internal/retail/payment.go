@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -104,7 +105,7 @@ func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
 	}
 	if p.At.IsZero() {
-		p.At = s.Now()
+		p.At = s.core.Now()
 	}
 	p.Means = cmp.Or(p.Means, "other")
 	sale.Payments = append(sale.Payments, p)
@@ -122,13 +123,13 @@ type PaymentRequest struct {
 	Item ledger.ItemID
 	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
 	book.Payment
-	Key      RequestKey
+	Key      dealer.RequestKey
 	Accepted []fault.Code // the warnings that the caller has accepted
 }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
-func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
+func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
 	if s.soldAgainUnbooked(r.Item) { // or the payment would go to the earlier sale
 		if _, err := s.addBareSale(ctx, r.Item); err != nil {
 			return nil, err
@@ -146,9 +147,9 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*Result, error) {
 
 // ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
 func (s *Service) ChangePayments(
-	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*Result, error),
-) (*Result, error) {
-	return s.Once(ctx, r.Key, func() (*Result, error) {
+	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*dealer.Result, error),
+) (*dealer.Result, error) {
+	return s.core.Once(ctx, r.Key, func() (*dealer.Result, error) {
 		sales, err := s.salesMeant(r)
 		if err != nil {
 			return nil, err
@@ -158,7 +159,7 @@ func (s *Service) ChangePayments(
 }
 
 // AddPayment adds a payment to the sale that it fits. Call it from ChangePayments.
-func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*Result, error) {
+func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 	sale, err := saleToPay(sales)
 	if err != nil {
 		return nil, err
@@ -169,10 +170,10 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*Result, err
 	if err := s.appendPayment(&sale, r.Payment); err != nil {
 		return nil, err
 	}
-	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, PaymentMismatch) {
-		return nil, fault.New(PaymentMismatch, "", "%s", text)
+	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, dealer.PaymentMismatch) {
+		return nil, fault.New(dealer.PaymentMismatch, "", "%s", text)
 	}
-	result := &Result{Summary: Summary{Text: words.Join(" ", paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
+	result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
 		t.UpholdSale(sale.Event)
@@ -180,14 +181,14 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*Result, err
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
-	requests, err := s.PendingRequests()
+	requests, err := s.core.PendingRequests()
 	if err != nil {
 		return nil, err
 	}
 	for _, pending := range requests {
 		if slices.Contains(pending.Locks, r.Item) {
 			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
-			return nil, fault.New(ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
+			return nil, fault.New(dealer.ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}
 	sales, err := s.payableSales(r.Item)
@@ -195,9 +196,9 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 		return nil, err
 	}
 	if len(sales) == 0 {
-		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.ItemName(r.Item))
+		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.core.ItemName(r.Item))
 	}
-	return chooseSales(sales, r.Sale, s.ItemName(r.Item))
+	return chooseSales(sales, r.Sale, s.core.ItemName(r.Item))
 }
 
 // chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.

@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -37,9 +37,9 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	if err := q.check(); err != nil {
 		return nil, 0, err
 	}
-	all, err := s.AllPurchases()
+	all, err := s.core.AllPurchases()
 	slices.SortStableFunc(all, func(a, b *book.Trade) int { return a.At.Compare(b.At) })
-	n, records := s.Namer(), []PurchaseRecord{}
+	n, records := s.core.Namer(), []PurchaseRecord{}
 	for _, cached := range slices.Backward(all) {
 		t := *cached
 		if t.WithMember() {
@@ -52,10 +52,10 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 			earlier++
 			continue
 		}
-		if line, err := s.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+		if line, err := s.core.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
 			continue
 		}
-		t.Price = s.TotalPrice(t)
+		t.Price = s.core.TotalPrice(t)
 		r := newSale(s, t)
 		records = append(records, PurchaseRecord{
 			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
@@ -77,12 +77,12 @@ func (s *Service) SetCost(r CostRequest) error {
 	if r.Cost.IsZero() && r.Invoice == "" {
 		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
 	}
-	all, err := s.Book.TradesOf(r.Item, book.AllTrades)
+	all, err := s.core.Book.TradesOf(r.Item, book.AllTrades)
 	if err != nil {
 		return err
 	}
 	if r.Cost.Is(money.PerCarat, money.PerGram) {
-		line, err := s.Item(r.Item)
+		line, err := s.core.Item(r.Item)
 		if err != nil {
 			return err
 		}
@@ -94,11 +94,11 @@ func (s *Service) SetCost(r CostRequest) error {
 	}
 	for _, t := range slices.Backward(all) {
 		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
-			return s.Book.Update(func(tx *book.Tx) error {
+			return s.core.Book.Update(func(tx *book.Tx) error {
 				tx.CorrectTrade(t.Event, r.Cost, r.Invoice)
 				return nil
 			})
 		}
 	}
-	return fault.New(fault.Invalid, "", "your private book has no purchase of %s; keep its cost in a note", s.ItemName(r.Item))
+	return fault.New(fault.Invalid, "", "your private book has no purchase of %s; keep its cost in a note", s.core.ItemName(r.Item))
 }

@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -61,7 +62,7 @@ func (all WaitingSales) Of(item ledger.ItemID) WaitingSales {
 
 // WaitingSales returns the sales that wait for the title.
 func (s *Service) WaitingSales() (all WaitingSales, err error) {
-	notes, err := s.Book.WaitingSales()
+	notes, err := s.core.Book.WaitingSales()
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +71,7 @@ func (s *Service) WaitingSales() (all WaitingSales, err error) {
 		if sale.id, err = ledger.ParseEventID(subject); err != nil || json.Unmarshal([]byte(text), &sale) != nil {
 			continue
 		}
-		if sale.paid, err = s.Book.PaymentsUnder(sale.id); err != nil {
+		if sale.paid, err = s.core.Book.PaymentsUnder(sale.id); err != nil {
 			return nil, err
 		}
 		if sale.Canceled && len(sale.paid) == 0 {
@@ -93,11 +94,11 @@ func (s *Service) WaitingSales() (all WaitingSales, err error) {
 func (s *Service) findMemo(sale *WaitingSale) error {
 	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
 		seen[sale.Item] = true
-		offers, err := s.Book.OffersOn(sale.Item)
+		offers, err := s.core.Book.OffersOn(sale.Item)
 		if sale.offer = s.memoAmong(offers, sale.Offer); sale.offer != nil || err != nil {
 			return err
 		}
-		text, err := s.Book.Note(book.ReceivedAs, sale.Item.String())
+		text, err := s.core.Book.Note(book.ReceivedAs, sale.Item.String())
 		if err != nil {
 			return err
 		}
@@ -115,7 +116,7 @@ func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book
 		switch {
 		case o.Event.ID == id:
 			return o
-		case o.Mode == custodyv1.Mode_MODE_MEMO && s.IsMe(o.To):
+		case o.Mode == custodyv1.Mode_MODE_MEMO && s.core.IsMe(o.To):
 			memo = o
 		case o.Mode == custodyv1.Mode_MODE_RETURN:
 			memo = nil
@@ -130,14 +131,14 @@ func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
 	for _, sale := range sales {
 		if slices.Contains(items, sale.Item) {
 			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale waits for the owner's invoice",
-				s.ItemName(sale.Item), customerOf(sale.Trade), format.ISODay(sale.Trade.At)).With("item", s.ItemName(sale.Item))
+				s.core.ItemName(sale.Item), customerOf(sale.Trade), format.ISODay(sale.Trade.At)).With("item", s.core.ItemName(sale.Item))
 		}
 	}
 	return err
 }
 
 // MarkWaitingSales sets SaleWaits on lines.
-func (s *Service) MarkWaitingSales(lines ...*Line) error {
+func (s *Service) MarkWaitingSales(lines ...*dealer.Line) error {
 	sales, err := s.WaitingSales()
 	for _, l := range lines {
 		l.SaleWaits = slices.ContainsFunc(sales, func(sale WaitingSale) bool { return sale.Item == l.ID })
@@ -159,10 +160,10 @@ func (s *Service) CancelWaitingSale(item ledger.ItemID, which string, restore fu
 	for _, sale := range sales {
 		trades = append(trades, sale.trade())
 	}
-	chosen, err := chooseSales(trades, which, s.ItemName(item))
+	chosen, err := chooseSales(trades, which, s.core.ItemName(item))
 	switch {
 	case len(sales) == 0:
-		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.ItemName(item))
+		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.core.ItemName(item))
 	case err != nil:
 		return "", err
 	case len(chosen) > 1:
@@ -179,7 +180,7 @@ func (s *Service) CancelWaitingSale(item ledger.ItemID, which string, restore fu
 	if len(sales) == 1 && sale.offer != nil {
 		notes = append(notes, restore(sale.offer, sale.Kept)...)
 	}
-	err = s.WriteNotesAnd(notes, func(t *book.Tx) {
+	err = s.core.WriteNotesAnd(notes, func(t *book.Tx) {
 		t.CancelWaiting(sale.id)
 		for _, p := range sale.paid {
 			t.RemovePayment(p.ID)
@@ -193,7 +194,7 @@ func (s *Service) CancelWaitingSale(item ledger.ItemID, which string, restore fu
 
 // cancelText says what canceling one of an item's sales does.
 func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
-	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.ItemName(sale.Item), customerOf(sale.Trade))
+	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.core.ItemName(sale.Item), customerOf(sale.Trade))
 	var payments, others []string
 	for _, p := range sale.paid {
 		payments = append(payments, newPayment(p).String())
@@ -226,7 +227,7 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
 
 // recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
 func (s *Service) recordedSale(item ledger.ItemID) (book.Trade, bool) {
-	sales, err := s.Book.TradesOf(item, book.CustomerSales)
+	sales, err := s.core.Book.TradesOf(item, book.CustomerSales)
 	if err != nil || len(sales) == 0 {
 		return book.Trade{}, false
 	}
@@ -257,7 +258,7 @@ var clashTexts = map[SaleClash]string{
 }
 
 func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
-	line, err := s.Item(sale.Item)
+	line, err := s.core.Item(sale.Item)
 	switch {
 	case sale.Canceled:
 		return PaidAfterCancel
@@ -265,12 +266,12 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 		return MemoLost
 	case len(all.Of(sale.Item)) > 1:
 		return SoldTwice
-	case err == nil && line.State == Gone && s.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+	case err == nil && line.State == dealer.Gone && s.core.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
 		if _, ok := s.recordedSale(sale.Item); ok {
 			return SoldTwice
 		}
 		return SoldOnLedger
-	case err == nil && line.State == Gone:
+	case err == nil && line.State == dealer.Gone:
 		return GoodsGone
 	}
 	return ""
@@ -278,7 +279,7 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 
 // WithWaitingSales adds the sales that wait for the title to a list of sales, and marks the clashes.
 func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
-	canceled, err := s.Book.CanceledSales()
+	canceled, err := s.core.Book.CanceledSales()
 	if err != nil {
 		return nil, err
 	}
@@ -302,18 +303,18 @@ func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 
 // WaitingSaleNotices returns a sentence for each sale that waits or clashes.
 func (s *Service) WaitingSaleNotices() (notices []string, err error) {
-	n := s.Namer()
-	canceled, err := s.Book.CanceledSales()
+	n := s.core.Namer()
+	canceled, err := s.core.Book.CanceledSales()
 	if err != nil {
 		return nil, err
 	}
 	for _, t := range canceled {
 		notices = append(notices, fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
-			s.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
+			s.core.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
 	}
 	sales, err := s.WaitingSales()
 	for _, sale := range sales {
-		text := fmt.Sprintf("The sale of %s to %s ", s.ItemName(sale.Item), customerOf(sale.Trade))
+		text := fmt.Sprintf("The sale of %s to %s ", s.core.ItemName(sale.Item), customerOf(sale.Trade))
 		switch clash := s.clashOf(sale, sales); {
 		case clash == MemoLost:
 			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to record it again, and receive it. " +
@@ -340,17 +341,17 @@ const (
 
 // PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale
 // and its payments, for the caller to store.
-func (s *Service) PlanWaitingSale(ctx context.Context, line *Plan, offer ledger.EventID, sale Sale) (waiting WaitingSale, paid book.Trade, err error) {
+func (s *Service) PlanWaitingSale(ctx context.Context, line *dealer.Plan, offer ledger.EventID, sale Sale) (waiting WaitingSale, paid book.Trade, err error) {
 	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
 		return waiting, paid, err
 	}
 	s.warnOfMember(line, sale.Customer)
-	if err := cmp.Or(s.addSale(line, sale), s.CheckCopy(ctx, line.Line), s.WarnFromCopy(ctx, line)); err != nil {
+	if err := cmp.Or(s.addSale(line, sale), s.core.CheckCopy(ctx, line.Line), s.core.WarnFromCopy(ctx, line)); err != nil {
 		return waiting, paid, err
 	}
 	waiting = WaitingSale{Item: line.Item, Offer: offer, Country: sale.Country, Trade: *line.Change().Trade}
 	rand.Read(waiting.id[:])
-	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.Now())
+	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.core.Now())
 	// Payments are rows of their own, so that those of two computers add up.
 	paid = book.Trade{Event: waiting.id, Payments: waiting.Trade.Payments}
 	for i := range paid.Payments {
@@ -361,10 +362,10 @@ func (s *Service) PlanWaitingSale(ctx context.Context, line *Plan, offer ledger.
 }
 
 // Release makes p the event that records the sale.
-func (sale WaitingSale) Release(p *Plan) {
+func (sale WaitingSale) Release(p *dealer.Plan) {
 	p.Say("Record the sale of", "Recorded the sale of")
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country})
-	*p.Change() = Change{Trade: &sale.Trade, PaidUnder: sale.id, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
+	*p.Change() = dealer.Change{Trade: &sale.Trade, PaidUnder: sale.id, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
 	p.UseReservation()
 }
 

@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -14,8 +15,8 @@ import (
 // addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
 // row has no customer and no price. It merges with that of the computer that signed, should that arrive.
 func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
-	p, err := s.StartPlan(ctx, Target{Item: item})
-	if err != nil || p.Fetched() == nil || !s.IsMe(p.Fetched().View.GetCustody().GetOutside().GetReleasedBy()) {
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
+	if err != nil || p.Fetched() == nil || !s.core.IsMe(p.Fetched().View.GetCustody().GetOutside().GetReleasedBy()) {
 		return false, nil // without a node, the book's answer stands
 	}
 	for _, entry := range slices.Backward(p.Fetched().History) {
@@ -23,11 +24,11 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 		if !ok {
 			continue
 		}
-		if entry.Event.Party != s.Book.Party || wire.ItemID(release.Item.GetItem()) != item ||
+		if entry.Event.Party != s.core.Book.Party || wire.ItemID(release.Item.GetItem()) != item ||
 			release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 			break
 		}
-		err := s.Book.Update(func(t *book.Tx) error {
+		err := s.core.Book.Update(func(t *book.Tx) error {
 			at := time.UnixMilli(int64(entry.RecordedAt))
 			t.AddTrade(book.Trade{Event: entry.Event.ID, Item: item, At: at, Entry: entry.Index})
 			return nil
@@ -43,6 +44,6 @@ func (s *Service) soldAgainUnbooked(item ledger.ItemID) bool {
 	if len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
 		return false
 	}
-	line, err := s.Item(item)
-	return err == nil && line.State == Gone
+	line, err := s.core.Item(item)
+	return err == nil && line.State == dealer.Gone
 }

@@ -1,4 +1,4 @@
-package dealer
+package retail
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
@@ -36,14 +37,14 @@ func (s Sale) hasDetails() bool {
 }
 
 // PlanSale plans a sale to a private customer.
-func (s *Service) PlanSale(ctx context.Context, t Target, sale Sale) (*Plan, error) {
+func (s *Service) PlanSale(ctx context.Context, t dealer.Target, sale Sale) (*dealer.Plan, error) {
 	return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
 }
 
 // PlanRelease plans handing goods to anybody who is not on the ledger. Unless that is a consumer,
 // the ledger gets a salted hash of the name.
-func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.OutsideReason, to Sale) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custodyv1.OutsideReason, to Sale) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +59,7 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	} else {
 		s.warnOfMember(p, to.Customer)
 	}
-	p.Warn(ForGood)
+	p.Warn(dealer.ForGood)
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: reason, Country: to.Country})
 	if err := s.separate(ctx, p, to.Count); err != nil {
 		return nil, err
@@ -68,9 +69,9 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
 		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
-		p.Change().Notes = append(p.Change().Notes, Outwork{to.Customer, to.Due}.Note(t.Item))
-		if !to.Due.IsZero() && to.Due.Before(s.Now()) {
-			return nil, fault.New(DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
+		p.Change().Notes = append(p.Change().Notes, dealer.Outwork{to.Customer, to.Due}.Note(t.Item))
+		if !to.Due.IsZero() && to.Due.Before(s.core.Now()) {
+			return nil, fault.New(dealer.DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
 		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
@@ -78,16 +79,16 @@ func (s *Service) PlanRelease(ctx context.Context, t Target, reason custodyv1.Ou
 	if stock := p.Change().Label.Stock; stock != "" {
 		p.Text += " What went is " + stock + " in your book; the rest keeps its number."
 	}
-	s.Expect(ctx, p, ledger.NotHolder, Gone, Waiting)
-	s.Expect(ctx, p, ledger.NotOwner, Borrowed, InRepair)
-	s.Expect(ctx, p, ledger.OfferOpen, Sent)
+	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone, dealer.Waiting)
+	s.core.Expect(ctx, p, ledger.NotOwner, dealer.Borrowed, dealer.InRepair)
+	s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
 	if p.Line.View.GetCustody().GetOutside() == nil {
-		s.Expect(ctx, p, ledger.NotHolder, Out)
+		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out)
 	}
-	if err := s.CheckTrade(ctx, p); err != nil {
+	if err := s.core.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
-	return s.FindDuplicates(ctx, p)
+	return s.core.FindDuplicates(ctx, p)
 }
 
 // saleCountry returns the shop's own country in place of an empty one.
@@ -95,19 +96,19 @@ func (s *Service) saleCountry(ctx context.Context, country string) (string, erro
 	if country != "" {
 		return country, nil
 	}
-	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale)
-	if letterhead, _ := s.Book.Business(); err != nil && letterhead.Country != "" {
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Stale)
+	if letterhead, _ := s.core.Book.Business(); err != nil && letterhead.Country != "" {
 		return letterhead.Country, nil
 	}
 	return own.GetParty().GetCountry(), err
 }
 
-func (s *Service) warnOfMember(p *Plan, customer string) {
-	for party, name := range s.Contacts() {
-		if party.String() == customer || SameBusiness(name, customer) {
+func (s *Service) warnOfMember(p *dealer.Plan, customer string) {
+	for party, name := range s.core.Contacts() {
+		if party.String() == customer || dealer.SameBusiness(name, customer) {
 			name = cmp.Or(name, customer)
-			p.Warn(Warning{
-				Code: BuyerIsMember, Field: "to", Values: map[string]string{"party": name},
+			p.Warn(dealer.Warning{
+				Code: dealer.BuyerIsMember, Field: "to", Values: map[string]string{"party": name},
 				Message: name + " is a member, and would not get the item this way.",
 			})
 			return
@@ -127,8 +128,8 @@ func ParseDay(text string) (time.Time, error) {
 	return start.Add(12 * time.Hour), nil
 }
 
-func (s *Service) addSale(p *Plan, to Sale) error {
-	if format.ISODay(to.Day) > format.ISODay(s.Now()) {
+func (s *Service) addSale(p *dealer.Plan, to Sale) error {
+	if format.ISODay(to.Day) > format.ISODay(s.core.Now()) {
 		return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", format.ISODay(to.Day))
 	}
 	count := p.Line.View.GetMatter().GetCount()
@@ -145,7 +146,7 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 			return fault.At("paid", err)
 		}
 		if text := mismatch(sale); text != "" {
-			p.Warn(Warning{Code: PaymentMismatch, Field: "paid", Message: text})
+			p.Warn(dealer.Warning{Code: dealer.PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
 	terms := words.After("for ", words.OneLine(to.Price.String()))
@@ -162,7 +163,7 @@ func (s *Service) addSale(p *Plan, to Sale) error {
 
 // TakingIn says how goods that come back were recognised, and what was found.
 type TakingIn struct {
-	Label
+	dealer.Label
 	Identity custodyv1.Identity // zero: on the shop's word
 	Mass     *custodyv1.Mass    // nil: as before
 	Count    uint32
@@ -178,18 +179,18 @@ type TakingIn struct {
 }
 
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
-func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Plan, error) {
+func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn) (*dealer.Plan, error) {
 	if len(in.With)+len(in.Add) > 0 {
 		return s.planMadeOutside(ctx, t, in)
 	}
-	if line, _ := s.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
+	if line, _ := s.core.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
 		t.Item = wire.ItemID(line.View.Within)
 	}
-	p, err := s.StartPlan(ctx, t)
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.CheckLabel(t.Item, in.Label); err != nil {
+	if err := s.core.CheckLabel(t.Item, in.Label); err != nil {
 		return nil, err
 	}
 	p.Change().Label = in.Label
@@ -197,33 +198,33 @@ func (s *Service) PlanTakeBack(ctx context.Context, t Target, in TakingIn) (*Pla
 	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
 	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: identity, Mass: in.Mass, Count: in.Count})
 	if outside := p.Line.View.GetCustody().GetOutside(); outside == nil {
-		s.Expect(ctx, p, ledger.ItemNotOutside, States...)
-	} else if !s.IsMe(outside.ReleasedBy) {
-		s.Expect(ctx, p, ledger.NotReleaser, States...)
+		s.core.Expect(ctx, p, ledger.ItemNotOutside, dealer.States...)
+	} else if !s.core.IsMe(outside.ReleasedBy) {
+		s.core.Expect(ctx, p, ledger.NotReleaser, dealer.States...)
 	}
 	if !in.Exactly {
 		if err := cmp.Or(s.mentionRepair(ctx, p), s.weighReturn(ctx, p, in)); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.CheckGoods(ctx, p); err != nil {
+	if err := s.core.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
 	if len(p.Line.View.GetStolenNumbers()) > 0 {
-		return s.FindDuplicates(ctx, p)
+		return s.core.FindDuplicates(ctx, p)
 	}
 	return p, nil
 }
 
 // mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
-func (s *Service) mentionRepair(ctx context.Context, p *Plan) error {
-	if p.Obstacle != nil || !s.SoldToCustomer(p.Line.View) {
+func (s *Service) mentionRepair(ctx context.Context, p *dealer.Plan) error {
+	if p.Obstacle != nil || !s.core.SoldToCustomer(p.Line.View) {
 		return nil
 	}
-	available, err := s.OnVersion3(ctx)
+	available, err := s.core.OnVersion3(ctx)
 	if available {
-		p.Warn(Warning{
-			Code: BecomesStock, Routine: true, Values: map[string]string{"item": p.Line.Label},
+		p.Warn(dealer.Warning{
+			Code: dealer.BecomesStock, Routine: true, Values: map[string]string{"item": p.Line.Label},
 			Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
 		})
 	}
