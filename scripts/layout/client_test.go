@@ -28,6 +28,7 @@ var clientLayers = [][]string{
 	{"supplier", "registry", "recovery"},
 	{"documents", "shipping"},
 	{"screening", "retail"},
+	{"workshop"},
 	{"dealer"},
 	{"declaration", "importer", "proof", "shopdata"},
 	{"account", "declaration/released"},

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
 // Core names the embedded field of a Service.
@@ -26,6 +27,7 @@ type Core = dealer.Service
 type Service struct {
 	*Core
 
+	Workshop  *workshop.Service
 	Retail    *retail.Service
 	Screening *screening.Service
 	Shipping  *shipping.Service
@@ -52,9 +54,10 @@ func Open(a *account.Account) (*Service, error) {
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
 	s := &Service{Core: core}
-	s.Retail = retail.New(core)
+	s.Workshop = workshop.New(core)
+	s.Retail = retail.New(core, s.Workshop)
 	s.Screening = screening.New(core)
-	s.Shipping = shipping.New(core, s.Retail, s.Screening)
+	s.Shipping = shipping.New(core, s.Workshop, s.Retail, s.Screening)
 	s.Recovery = recovery.New(core, s.Retail, s.Shipping)
 	s.Registry = registry.New(core)
 	s.Documents = documents.New(core)

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -25,8 +26,8 @@ func Lot(s *Shop, number string, count uint32) (*dealer.Plan, error) {
 }
 
 // RingOf is the assembly of a ring with five stones of a parcel.
-func RingOf(parcel ledger.ItemID, number string) dealer.Transformation {
-	return dealer.Transformation{
+func RingOf(parcel ledger.ItemID, number string) workshop.Transformation {
+	return workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{parcel}, Add: []string{"gold 18k 4g"},
 		Take: map[ledger.ItemID]*custodyv1.Portion{parcel: {Count: 5}}, Label: dealer.Label{Stock: number},
 	}
@@ -43,7 +44,7 @@ func (s *Shop) Melee(t *testing.T, number string) dealer.Target {
 // Take takes stones out of the parcel with a code.
 func (s *Shop) Take(t *testing.T, code string, count uint32) {
 	parcel := Must(s.Fresh().ResolveItem(t.Context(), code))
-	s.Do(s.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: count}, dealer.Label{}))
+	s.Do(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: count}, dealer.Label{}))
 }
 
 // UnweighedGold and HeatedRuby are goods for PlanGoods.
@@ -65,7 +66,7 @@ func (s *Shop) Matter(t dealer.Target) *custodyv1.MatterView {
 // SetInPiece assembles a piece of a stone and typed material.
 func (s *Shop) SetInPiece(stone dealer.Target, add string) dealer.Target {
 	ctx := context.Background()
-	p := Must(s.PlanTransform(ctx, dealer.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item}, Add: []string{add}}))
+	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item}, Add: []string{add}}))
 	return dealer.Target{Item: Must(s.Commit(ctx, "", p))[0].Made()[0]}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -186,7 +187,7 @@ func (c *Action) confirm(a *App, b *dealer.Batch) error {
 
 // warningText adds the next step to a routine warning. That of any other is for when it stops the command.
 func warningText(w dealer.Warning) string {
-	if w.Routine || w.Code == dealer.LinesLost {
+	if w.Routine || w.Code == workshop.LinesLost {
 		return Advised([]dealer.Warning{w})[0]
 	}
 	return w.Message
@@ -213,7 +214,7 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 }
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
-var stopScripts = []fault.Code{stocklist.GrownReport, dealer.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore}
+var stopScripts = []fault.Code{stocklist.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore}
 
 func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	for _, w := range p.Warnings {

@@ -6,21 +6,22 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
 var goodsAdvice = advice{
-	dealer.MassGained:        "; if that is a difference between scales, say --scales",
-	dealer.LabelNeedsOneItem: "; use 'custody label' afterwards",
-	registry.NotCorrectable:  "See the other flags, and 'custody reweigh' for a mass.",
-	registry.HolderOutside:   "; leave out --draft",
-	registry.ItemOutside:     "; 'custody reenter' brings it back",
-	shipping.NotADisclosure:  "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
-	shipping.WrongDisclosure: "Nothing was signed. Ask the sender for the right file.",
+	workshop.MassGained:        "; if that is a difference between scales, say --scales",
+	workshop.LabelNeedsOneItem: "; use 'custody label' afterwards",
+	registry.NotCorrectable:    "See the other flags, and 'custody reweigh' for a mass.",
+	registry.HolderOutside:     "; leave out --draft",
+	registry.ItemOutside:       "; 'custody reenter' brings it back",
+	shipping.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
+	shipping.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
 
 	retail.AllPiecesGo:      "'custody sell ITEM --part 1' sells one of them.",
 	registry.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",
-	dealer.LinesLost:        "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
-	dealer.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
+	workshop.LinesLost:      "To keep them, add --out line=${first:text}, and so on for each line. If they are really lost, say --yes.",
+	workshop.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 
 	dealer.NameThePart:          "'custody show $item' numbers its lines.",

@@ -29,7 +29,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	parcel := maker.Do(Lot(maker, "MEL", 10_000)).Item
 	var rings []ledger.ItemID
 	for i := range count {
-		plan := Must(maker.PlanTransform(ctx, RingOf(Must(maker.Fresh().ResolveItem(ctx, "MEL")), fmt.Sprint("R-", i))))
+		plan := Must(maker.Workshop.PlanTransform(ctx, RingOf(Must(maker.Fresh().ResolveItem(ctx, "MEL")), fmt.Sprint("R-", i))))
 		rings = append(rings, Must(maker.Commit(ctx, "", plan))[0].Made()[0])
 	}
 	last := rings[count-1]

@@ -69,8 +69,8 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", book.SaidGrown)
 		return nil
 	}))
-	rest := Must(s.Commit(t.Context(), "", Must(s.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
-	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
+	rest := Must(s.Commit(t.Context(), "", Must(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
+	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().Workshop.PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
 	goods := apitest.Stone()
 	goods.ExportedFrom = "RU"
 	plain := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: goods})).Item

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -119,7 +120,7 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	check(s.PlanGoods("gold 18k 4g refiner=Example"))
 	check(s.Registry.PlanDetails(ctx, ruby, registry.Details{Complete: true}))
 	check(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
-	check(s.PlanRepair(ctx, ruby, dealer.Repair{}))
+	check(s.Workshop.PlanRepair(ctx, ruby, workshop.Repair{}))
 	check(s.Documents.PlanReview(ctx, ruby, documents.Review{}))
 	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
 	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -76,11 +77,11 @@ func (s *Service) planMadeOutside(ctx context.Context, t dealer.Target, in Takin
 		back.Then(steps[1:]...)
 		return back, nil
 	}
-	work := dealer.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
+	work := workshop.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Add: in.Add, Label: in.Label}
 	for _, step := range steps {
 		work.Items = append(work.Items, step.Item)
 	}
-	p, err := s.core.PlanTransform(ctx, work)
+	p, err := s.workshop.PlanTransform(ctx, work)
 	if err != nil {
 		return nil, err
 	}

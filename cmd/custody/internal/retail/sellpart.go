@@ -27,7 +27,7 @@ func (s *Service) separate(ctx context.Context, p *dealer.Plan, count uint32) er
 	case count > m.Count:
 		return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	}
-	split, err := s.core.PlanSplit(ctx, p.Item, &custodyv1.Portion{Count: count}, dealer.Label{})
+	split, err := s.workshop.PlanSplit(ctx, p.Item, &custodyv1.Portion{Count: count}, dealer.Label{})
 	if err != nil {
 		return err
 	}

@@ -2,14 +2,18 @@
 // sales, purchases and payments.
 package retail
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+)
 
 // Service sells, takes back and books payments.
 type Service struct {
-	core *dealer.Service
+	core     *dealer.Service
+	workshop *workshop.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+func New(core *dealer.Service, workshop *workshop.Service) *Service {
+	return &Service{core: core, workshop: workshop}
 }

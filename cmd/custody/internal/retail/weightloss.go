@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -120,7 +121,7 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
 	}
 	refuse := func(code fault.Code, field, why string) error {
-		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(dealer.UnitHint(in.Mass, was), why))
+		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(workshop.UnitHint(in.Mass, was), why))
 		return &dealer.Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
 	}
 	if now > was {

@@ -144,7 +144,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 		return false, err
 	}
 	private := parcel.Private
-	if private.Stock, err = s.core.PartNumber(parcel.Stock); err != nil {
+	if private.Stock, err = s.workshop.PartNumber(parcel.Stock); err != nil {
 		return false, err
 	}
 	if private.Price.Is(money.Total) { // a total is not the price of a part

@@ -7,11 +7,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
 // Service sends, receives and settles goods.
 type Service struct {
 	core      *dealer.Service
+	workshop  *workshop.Service
 	retail    *retail.Service
 	screening *screening.Service
 
@@ -21,6 +23,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, retail *retail.Service, screening *screening.Service) *Service {
-	return &Service{core: core, retail: retail, screening: screening}
+func New(core *dealer.Service, workshop *workshop.Service, retail *retail.Service, screening *screening.Service) *Service {
+	return &Service{core: core, workshop: workshop, retail: retail, screening: screening}
 }

@@ -72,7 +72,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 			for _, s := range []*Shop{second, owner} {
 				l := Must(s.Fresh().Item(part))
 				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Stone), fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
-				WantEqual(t, "cost", Must(s.CostShare(l)), "100 USD")
+				WantEqual(t, "cost", Must(s.Workshop.CostShare(l)), "100 USD")
 				WantEqual(t, "discreet", Must(s.Book.Note(book.Sealed, part.String())) != "", discreet)
 			}
 			WantEqual(t, "price", Must(owner.Item(part)).Price.String(), "400 USD/ct")

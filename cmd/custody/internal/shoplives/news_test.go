@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -67,9 +68,9 @@ func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
 	parcel := c.register(100)
 	raise(dealer.Target{Item: parcel})
 	requireStop(c.look(), parcel)
-	parts := c.commit(c.PlanTake(c.ctx, parcel, &custodyv1.Portion{Count: 5}, c.newLabel())).Made()
+	parts := c.commit(c.Workshop.PlanTake(c.ctx, parcel, &custodyv1.Portion{Count: 5}, c.newLabel())).Made()
 	requireStop(c, parts...)
-	ring := c.commit(c.PlanTransform(c.ctx, dealer.Transformation{
+	ring := c.commit(c.Workshop.PlanTransform(c.ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: parts[1:], Add: []string{"gold 18k 4g"}, Label: c.newLabel(),
 	})).Made()[0]
 	requireStop(c, ring)

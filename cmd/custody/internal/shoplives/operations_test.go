@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -97,7 +98,7 @@ func (c *computer) makeRings(count int) {
 	var ring ledger.ItemID
 	for range count {
 		rest := must(c.look().ResolveItem(c.ctx, number))
-		ring = must(c.tryCommit(must(c.PlanTransform(c.ctx, dealer.Transformation{
+		ring = must(c.tryCommit(must(c.Workshop.PlanTransform(c.ctx, workshop.Transformation{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{rest}, Add: []string{"gold 18k 4g"},
 			Take: map[ledger.ItemID]*custodyv1.Portion{rest: {Count: 5}}, Label: c.newLabel(),
 		}))))[0].Made()[0]

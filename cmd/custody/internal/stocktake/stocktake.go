@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -144,7 +145,7 @@ func (s *Service) CountLot(code, quantity string) error {
 	}
 	var counted book.Quantity
 	if quantity = strings.TrimSpace(quantity); quantity != "0" {
-		part, err := dealer.ParseTake(quantity)
+		part, err := workshop.ParseTake(quantity)
 		if err != nil {
 			return fault.At("count", err)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -34,7 +35,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 		}
 	}
 
-	s.Do(s.PlanTransform(ctx, dealer.Transformation{
+	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{s.Stone("A-1").Item},
 		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
 	}))
@@ -42,7 +43,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	code := tag.Code(ring.Item)
 	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, retail.Sale{Customer: "Example Setters", Country: "BE"}))
 	s.Do(s.Retail.PlanTakeBack(ctx, ring, retail.TakingIn{}))
-	s.Do(s.PlanTransform(ctx, dealer.Transformation{
+	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.Stone("A-2").Item},
 	}))
 	for _, computer := range []*Shop{s, m.Open(Must(s.Signer()).Author)} {

@@ -6,11 +6,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
 // Repair is 'custody repair'.
 func Repair(a *cli.App) *cobra.Command {
-	var request dealer.Repair
+	var request workshop.Repair
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "repair ITEM [--hand-back]",
@@ -26,7 +27,7 @@ Pieces that other shops sold cannot be taken in this way.`,
 				action.Prefer = []dealer.State{dealer.InRepair}
 			}
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
-				return s.PlanRepair(cmd.Context(), t, request)
+				return s.Workshop.PlanRepair(cmd.Context(), t, request)
 			})
 		},
 	}

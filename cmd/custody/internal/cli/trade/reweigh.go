@@ -5,19 +5,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
 // Reweigh is 'custody reweigh'.
 func Reweigh(a *cli.App) *cobra.Command {
-	var request dealer.Weighing
+	var request workshop.Weighing
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[dealer.Weighing] { return s.PlanReweigh }
+			planner := func(s *business.Service) cli.Planner[workshop.Weighing] { return s.Workshop.PlanReweigh }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is weighed again.")
 		},

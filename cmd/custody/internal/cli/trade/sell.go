@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -36,7 +37,7 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		},
 	}
 	flags.add(a, cmd)
-	cli.Parsed(cmd, &flags.Count, dealer.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
+	cli.Parsed(cmd, &flags.Count, workshop.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
 	cmd.Flags().BoolVar(&flags.fromMemo, "from-memo", false, "the goods are with you on memo: buy them, and let the sale wait for the owner's invoice")
 	cli.FlagAliases(cmd, "to", "customer", "name")
 	return cli.Everyday(flags.AddFlags(a, cmd))

@@ -128,7 +128,7 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	line.HasPicture = picture != nil
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
-	cost, costErr := s.CostShare(line)
+	cost, costErr := s.Workshop.CostShare(line)
 	reported, reportedErr := s.Supplier.ReportedOrigins(line.ID)
 	report := line.ItemReport()
 	if line.Record != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -64,14 +65,14 @@ A line of --out or --add is made of key=value words:
 					return nil, err
 				}
 				if flags.asksName(a) { // only about work that can be signed
-					if _, err := s.PlanTransform(cmd.Context(), flags.Transformation); err != nil {
+					if _, err := s.Workshop.PlanTransform(cmd.Context(), flags.Transformation); err != nil {
 						return nil, err
 					}
 				}
 				if flags.Label, err = flags.readLabel(a); err != nil {
 					return nil, err
 				}
-				plan, err := s.PlanTransform(cmd.Context(), flags.Transformation)
+				plan, err := s.Workshop.PlanTransform(cmd.Context(), flags.Transformation)
 				return []*dealer.Plan{plan}, err
 			})
 		},
@@ -123,7 +124,7 @@ func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *tr
 }
 
 type transformFlags struct {
-	dealer.Transformation
+	workshop.Transformation
 	remove, file, take []string
 	label              cli.LabelFlags
 }
@@ -152,7 +153,7 @@ func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 		if err != nil {
 			return fmt.Errorf("--file %q: %w", text, err)
 		}
-		f.Filings = append(f.Filings, dealer.Filing{Item: item, Micrograms: mass.Micrograms})
+		f.Filings = append(f.Filings, workshop.Filing{Item: item, Micrograms: mass.Micrograms})
 	}
 	return nil
 }
@@ -178,7 +179,7 @@ func (f *transformFlags) resolveTakes(a *cli.App) error {
 		if f.Take[item] != nil {
 			return fmt.Errorf("--take %q: that item is named twice; add the parts up", text)
 		}
-		if f.Take[item], err = dealer.ParseTake(partText); err != nil {
+		if f.Take[item], err = workshop.ParseTake(partText); err != nil {
 			return fmt.Errorf("--take %w", err)
 		}
 		if !slices.Contains(f.Items, item) {

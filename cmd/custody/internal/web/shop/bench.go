@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -65,7 +66,7 @@ func planWork(process custodyv1.Process) planner {
 		if err := t.Dealer.Sync(t.Ctx); err != nil { // parts are looked up in the book
 			return nil, err
 		}
-		r := dealer.Transformation{
+		r := workshop.Transformation{
 			Process: process, Items: []ledger.ItemID{item.Item}, Take: map[ledger.ItemID]*custodyv1.Portion{},
 			Add: site.SplitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),
 		}
@@ -77,7 +78,7 @@ func planWork(process custodyv1.Process) planner {
 		if process == custodyv1.Process_PROCESS_REWORK && len(parts) == 1 {
 			return nil, fault.New(fault.Missing, "add", "say what was added")
 		}
-		plan, err := t.Dealer.PlanTransform(t.Ctx, r)
+		plan, err := t.Dealer.Workshop.PlanTransform(t.Ctx, r)
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +94,7 @@ func planWork(process custodyv1.Process) planner {
 }
 
 // addParts adds the form's stock numbers to a request, and names each of its items.
-func (t *task) addParts(r *dealer.Transformation) (names []string, err error) {
+func (t *task) addParts(r *workshop.Transformation) (names []string, err error) {
 	taken := map[ledger.ItemID]string{}
 	add := func(name string) (ledger.ItemID, error) {
 		id, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), dealer.InStock)
@@ -120,7 +121,7 @@ func (t *task) addParts(r *dealer.Transformation) (names []string, err error) {
 			return nil, fault.New(fault.Invalid, "take", "%.40q is named twice; add the parts up", name)
 		}
 		taken[id] = strings.TrimSpace(part)
-		if r.Take[id], err = dealer.ParseTake(taken[id]); err != nil {
+		if r.Take[id], err = workshop.ParseTake(taken[id]); err != nil {
 			return nil, fault.At("take", err)
 		}
 	}
@@ -135,11 +136,11 @@ func (t *task) addParts(r *dealer.Transformation) (names []string, err error) {
 }
 
 func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
-	part := site.Parsed(t, "take", dealer.ParseTake)
+	part := site.Parsed(t, "take", workshop.ParseTake)
 	if t.Invalid != nil {
 		return nil, t.Invalid
 	}
-	plan, err := t.Dealer.PlanTake(t.Ctx, item.Item, part, dealer.Label{Stock: t.Values["part-stock"]})
+	plan, err := t.Dealer.Workshop.PlanTake(t.Ctx, item.Item, part, dealer.Label{Stock: t.Values["part-stock"]})
 	if err == nil {
 		plan.Warnings = append(plan.Warnings, permanent)
 	}
@@ -182,7 +183,7 @@ func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) 
 
 func planRepair(handBack bool) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
-		return t.Dealer.PlanRepair(t.Ctx, item, dealer.Repair{HandBack: handBack})
+		return t.Dealer.Workshop.PlanRepair(t.Ctx, item, workshop.Repair{HandBack: handBack})
 	}
 }
 

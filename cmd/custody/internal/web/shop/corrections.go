@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -105,7 +106,7 @@ func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
 	nature := func(text string) (custodyv1.Nature, error) {
 		return words.Parse[custodyv1.Nature](strings.Replace(text, "laboratory-", "lab-", 1))
 	}
-	d := registry.Downgrade{Line: site.Parsed(t, "line", dealer.ParseCount), Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
+	d := registry.Downgrade{Line: site.Parsed(t, "line", workshop.ParseCount), Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
 	if t.Invalid != nil {
 		return nil, t.Invalid
 	}
@@ -113,5 +114,5 @@ func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.PlanReweigh(t.Ctx, item, dealer.Weighing{Mass: site.Parsed(t, "mass", stocklist.Weighed)})
+	return t.Dealer.Workshop.PlanReweigh(t.Ctx, item, workshop.Weighing{Mass: site.Parsed(t, "mass", stocklist.Weighed)})
 }

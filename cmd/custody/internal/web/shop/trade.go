@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -38,7 +39,7 @@ func (t *task) sale() (retail.Sale, error) {
 		Price:   site.Parsed(t, "price", t.parsePrice),
 		Day:     site.Parsed(t, "date", retail.ParseDay),
 		Country: site.Parsed(t, "country", stocklist.CountryCode),
-		Count:   site.Parsed(t, "pieces", dealer.ParseCount),
+		Count:   site.Parsed(t, "pieces", workshop.ParseCount),
 	}
 	payment := book.Payment{Means: t.Values["paid"], Amount: site.Parsed(t, "part", retail.ParseAmount)}
 	if payment.Means != "" {
@@ -95,7 +96,7 @@ func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
 func (t *task) takingIn() retail.TakingIn {
 	return retail.TakingIn{
 		Identity: site.Parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: site.Parsed(t, "mass", stocklist.Weighed),
-		Metal: site.Parsed(t, "metal", dealer.ParseCount),
+		Metal: site.Parsed(t, "metal", workshop.ParseCount),
 	}
 }
 

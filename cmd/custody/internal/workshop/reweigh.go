@@ -1,8 +1,9 @@
-package dealer
+package workshop
 
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -18,8 +19,8 @@ type Weighing struct {
 }
 
 // PlanReweigh plans a new weight for an item.
-func (s *Service) PlanReweigh(ctx context.Context, t Target, w Weighing) (*Plan, error) {
-	p, err := s.StartPlan(ctx, t)
+func (s *Service) PlanReweigh(ctx context.Context, t dealer.Target, w Weighing) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +29,7 @@ func (s *Service) PlanReweigh(ctx context.Context, t Target, w Weighing) (*Plan,
 	m := p.Line.View.GetMatter()
 	if hint := UnitHint(w.Mass, m.GetMicrograms()); hint != "" {
 		what := p.Line.Title() + " is recorded with another weight. " + hint
-		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(fault.Invalid, "mass", "%s", what)}
+		p.Obstacle = &dealer.Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(fault.Invalid, "mass", "%s", what)}
 	}
 	return p, nil
 }

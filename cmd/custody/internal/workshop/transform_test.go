@@ -1,4 +1,4 @@
-package dealer_test
+package workshop_test
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -27,7 +28,7 @@ func TestKilledAssemblyKeepsItsLabel(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	for _, step := range []string{"stored", "sent", "settled"} {
 		s := m.Open(m.Dealer())
-		p := Must(s.PlanTransform(ctx, dealer.Transformation{
+		p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{s.Stone("A-1").Item},
 			Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
 		}))
@@ -46,7 +47,7 @@ func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
 	s.Do(s.Registry.PlanIncident(ctx, stone, Must(registry.ParseIncident("lost"))))
-	p := Must(s.PlanTransform(ctx, dealer.Transformation{
+	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item},
 		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
 	}))
@@ -103,10 +104,10 @@ func TestOutdatedAssemblyIsNotSigned(t *testing.T) {
 	center := s.Stone("A-1")
 	withCenter := RingOf(s.Do(Lot(s, "MEL-2", 100)).Item, "R-3")
 	withCenter.Items = append(withCenter.Items, center.Item)
-	plans := []*dealer.Plan{Must(s.PlanTransform(ctx, RingOf(parcel, "R-2"))), Must(s.PlanTransform(ctx, withCenter))}
-	s.Do(s.PlanTransform(ctx, RingOf(parcel, "R-1")))
+	plans := []*dealer.Plan{Must(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-2"))), Must(s.Workshop.PlanTransform(ctx, withCenter))}
+	s.Do(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-1")))
 	s.Do(s.Retail.PlanSale(ctx, center, retail.Sale{}))
-	plans = append(plans, Must(s.PlanTransform(ctx, RingOf(parcel, "R-4")))) // looked up too early
+	plans = append(plans, Must(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-4")))) // looked up too early
 
 	s.AfterStep = func(step string) { t.Errorf("an outdated plan was %s", step) }
 	for _, p := range plans {
@@ -123,7 +124,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
 	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), dealer.BecomesStock)
-	s.Do(s.PlanRepair(ctx, stone, dealer.Repair{}))
+	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{}))
 	if stock := Must(s.Fresh().Stock(dealer.Query{})); stock.Totals.Count != 0 {
 		t.Errorf("the stock has %+v", stock.Totals)
 	}
@@ -134,7 +135,7 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	if obstacle := Must(s.Retail.PlanSale(ctx, stone, retail.Sale{})).Obstacle; fault.CodeOf(obstacle) != dealer.ItemInRepair {
 		t.Errorf("a second sale: %v", obstacle)
 	}
-	s.Do(s.PlanRepair(ctx, stone, dealer.Repair{HandBack: true}))
+	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{HandBack: true}))
 	trades := Must(s.Fresh().TradesOf(stone.Item, book.AllTrades))
 	if state := Must(s.Item(stone.Item)).State; state != dealer.Gone || len(trades) != 1 || !trades[0].TakenBack.IsZero() {
 		t.Errorf("afterwards it is %s, with the trades %+v", state, trades)

@@ -1,4 +1,4 @@
-package dealer
+package workshop
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -32,7 +33,7 @@ type Transformation struct {
 	Country    string // by name or code
 	// Scales says that what does not add up is a difference between scales, not a loss.
 	Scales bool
-	Label  Label // of the only output
+	Label  dealer.Label // of the only output
 }
 
 // Filing is metal taken off a part of a piece.
@@ -66,17 +67,17 @@ func (t Transformation) Check() error {
 }
 
 // PlanTransform plans a transformation. The plan's Item is the first input; Result.Made returns the outputs.
-func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, error) {
+func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.Plan, error) {
 	if len(t.Items) == 0 {
 		return nil, fault.New(fault.Missing, "", "no item is named; say which goods went in")
 	}
-	if err := cmp.Or(t.Check(), s.CheckLabel(ledger.ItemID{}, t.Label)); err != nil {
+	if err := cmp.Or(t.Check(), s.core.CheckLabel(ledger.ItemID{}, t.Label)); err != nil {
 		return nil, err
 	}
 	if part, ok := t.onlyTakes(); ok {
 		return s.PlanTake(ctx, t.Items[0], part, t.Label)
 	}
-	p, err := s.StartPlan(ctx, Target{Item: t.Items[0]})
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: t.Items[0]})
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +85,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	if err != nil {
 		return nil, err
 	}
-	b := &transformBuilder{client: s.Client, parts: parts, body: &custodyv1.Transform{
+	b := &transformBuilder{client: s.core.Client, parts: parts, body: &custodyv1.Transform{
 		Process: t.Process, Country: p.Country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
 	}}
 	if err := b.build(ctx, t); err != nil {
@@ -93,7 +94,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	p.SetBody(b.body)
 	p.SetInputs(b.inputs...)
 	p.SplitFirst(splits...)
-	*p.Change() = Change{OfOutput: true, Label: t.Label}
+	*p.Change() = dealer.Change{OfOutput: true, Label: t.Label}
 	p.Outputs = len(b.body.Outputs)
 	p.Lost = b.lost
 	process := words.Of(t.Process)
@@ -108,17 +109,17 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*Plan, e
 	if err := s.warnOfLostLines(ctx, p, b); err != nil {
 		return nil, err
 	}
-	if err := s.FitRules(ctx, b.body); err != nil {
+	if err := s.core.FitRules(ctx, b.body); err != nil {
 		return nil, err
 	}
-	err = s.NeedRulesOf(ctx, b.body, UnknownValuesText)
+	err = s.core.NeedRulesOf(ctx, b.body, dealer.UnknownValuesText)
 	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
 		err = fault.At("add", err)
 	}
 	if err != nil {
 		return p, err
 	}
-	return p, s.CheckInputs(ctx, p, t.Items[1:])
+	return p, s.core.CheckInputs(ctx, p, t.Items[1:])
 }
 
 // onlyTakes returns the part if the request is a split that names one part and leaves the rest unsaid.
@@ -139,19 +140,19 @@ func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
 var onlyQuantity = regexp.MustCompile(`^\s*((mass|count)=\S+\s*)+$`)
 
 // planTakes returns the splits that come before a transformation, and the parts that they take out.
-func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*Plan, map[ledger.ItemID]*custodyv1.Output, error) {
-	var splits []*Plan
+func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*dealer.Plan, map[ledger.ItemID]*custodyv1.Output, error) {
+	var splits []*dealer.Plan
 	parts := map[ledger.ItemID]*custodyv1.Output{}
 	for _, item := range t.Items {
 		if t.Take[item] == nil || parts[item] != nil {
 			continue
 		}
-		split, err := s.PlanSplit(ctx, item, t.Take[item], Label{})
+		split, err := s.PlanSplit(ctx, item, t.Take[item], dealer.Label{})
 		if err != nil {
 			return nil, nil, err
 		}
 		splits = append(splits, split)
-		parts[item] = split.Body().(*custodyv1.Transform).Outputs[TakenOutput]
+		parts[item] = split.Body().(*custodyv1.Transform).Outputs[dealer.TakenOutput]
 	}
 	return splits, parts, nil
 }
@@ -159,14 +160,14 @@ func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*Plan, map
 // LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
 const LinesLost fault.Code = "lines-lost"
 
-func (s *Service) warnOfLostLines(ctx context.Context, p *Plan, b *transformBuilder) error {
+func (s *Service) warnOfLostLines(ctx context.Context, p *dealer.Plan, b *transformBuilder) error {
 	numbers, names := b.lostLines()
 	if len(numbers) == 0 {
 		return nil
 	}
 	// Released scripts, which run on older rules, did not stop here.
-	stops, err := s.OnVersion3(ctx)
-	p.Warn(Warning{
+	stops, err := s.core.OnVersion3(ctx)
+	p.Warn(dealer.Warning{
 		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
 		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
 	})

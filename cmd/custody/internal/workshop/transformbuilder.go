@@ -1,4 +1,4 @@
-package dealer
+package workshop
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -92,7 +93,7 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 	for i, line := range b.inputs[0].Matter.GetBill() {
 		if isUnweighed(line) {
 			what := fmt.Sprintf("The weight or fineness of line %d is not known, so the piece cannot be taken apart yet.", i+1)
-			return NewRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
+			return dealer.NewRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
 		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.GetMicrograms(), line.Composition)...)
 	}
@@ -116,7 +117,7 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 		first = "weigh its parts and take it apart"
 	}
 	item := wire.ItemID(view.Item).String()
-	return &Refusal{
+	return &dealer.Refusal{
 		&client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
 		fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),
 	}

@@ -1,4 +1,4 @@
-package dealer
+package workshop
 
 import (
 	"cmp"

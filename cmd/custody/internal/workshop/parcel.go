@@ -1,4 +1,4 @@
-package dealer
+package workshop
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -36,20 +37,20 @@ func ParseTake(text string) (*custodyv1.Portion, error) {
 // PlanTake plans taking a part out of a parcel, some metal or several equal pieces. The ledger makes two new items.
 // In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
 // The label is for the part; by default its number is the parcel's with .1, .2 and so on.
-func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
+func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
 	p, err := s.PlanSplit(ctx, item, part, label)
 	if err != nil {
 		return nil, err
 	}
-	return p, s.CheckGoods(ctx, p)
+	return p, s.core.CheckGoods(ctx, p)
 }
 
 // PlanSplit is PlanTake without the check of the goods, for a split that precedes another event.
-func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label Label) (*Plan, error) {
-	if err := s.CheckLabel(ledger.ItemID{}, label); err != nil {
+func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
+	if err := s.core.CheckLabel(ledger.ItemID{}, label); err != nil {
 		return nil, err
 	}
-	p, err := s.StartPlan(ctx, Target{Item: item})
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +59,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		return nil, err
 	}
 	whole, labelErr := s.labelOf(item)
-	sealed, err := s.Book.Note(book.Sealed, item.String())
+	sealed, err := s.core.Book.Note(book.Sealed, item.String())
 	if err := cmp.Or(labelErr, err); err != nil {
 		return nil, err
 	}
@@ -68,8 +69,8 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		}
 	}
 	kept, taken := whole, whole
-	kept.Price = priceOfPart(whole.Price, outputs[KeptOutput], p.Line.View.Matter)
-	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[TakenOutput], p.Line.View.Matter))
+	kept.Price = priceOfPart(whole.Price, outputs[dealer.KeptOutput], p.Line.View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[dealer.TakenOutput], p.Line.View.Matter))
 	taken.Name = cmp.Or(label.Name, whole.Name)
 	if len(label.Details) > 0 {
 		taken.Details = label.Details
@@ -86,16 +87,16 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 	p.SetBody(body)
 	p.SetInputs(p.Line.View)
 	p.Outputs = len(outputs)
-	*p.Change() = Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
-	p.Say("Take "+describePart(outputs[TakenOutput])+" out of", "Took "+describePart(outputs[TakenOutput])+" out of")
+	*p.Change() = dealer.Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.Say("Take "+describePart(outputs[dealer.TakenOutput])+" out of", "Took "+describePart(outputs[dealer.TakenOutput])+" out of")
 	if taken.Stock != "" {
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
-	p.Text += " Left: " + describePart(outputs[KeptOutput]) + "."
-	if m := p.Line.View.Matter; outputs[TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
+	p.Text += " Left: " + describePart(outputs[dealer.KeptOutput]) + "."
+	if m := p.Line.View.Matter; outputs[dealer.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
 		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
-	return p, s.FitRules(ctx, body)
+	return p, s.core.FitRules(ctx, body)
 }
 
 func describePart(o *custodyv1.Output) string {
@@ -113,7 +114,7 @@ func describePart(o *custodyv1.Output) string {
 }
 
 // parted returns the rest of goods and the part that is taken out.
-func parted(l *Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
+func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
 	m := l.View.Matter
 	invalid := func(problem string, args ...any) ([]*custodyv1.Output, error) {
 		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
@@ -143,11 +144,11 @@ func parted(l *Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
 	for i, c := range taken.Composition {
 		kept.Composition = append(kept.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms})
 	}
-	return []*custodyv1.Output{KeptOutput: kept, TakenOutput: taken}, nil
+	return []*custodyv1.Output{dealer.KeptOutput: kept, dealer.TakenOutput: taken}, nil
 }
 
 // outputLike returns goods like those of a line, in another quantity.
-func outputLike(l *Line, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
+func outputLike(l *dealer.Line, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
 	m := l.View.Matter
 	o := &custodyv1.Output{Form: m.Form}
 	if micrograms > 0 {
@@ -180,18 +181,18 @@ func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.Mat
 	return price.Share(part.Mass.GetMicrograms(), whole.Micrograms)
 }
 
-func (s *Service) labelOf(item ledger.ItemID) (Label, error) {
-	private, err := s.Book.PrivateOf(item)
+func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
+	private, err := s.core.Book.PrivateOf(item)
 	if err != nil {
-		return Label{}, err
+		return dealer.Label{}, err
 	}
-	l := Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
+	l := dealer.Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
 	if private.Details != "" {
 		if err := json.Unmarshal([]byte(private.Details), &l.Details); err != nil {
-			return Label{}, err
+			return dealer.Label{}, err
 		}
 	}
-	l.Picture, _, err = s.Book.Picture(item)
+	l.Picture, _, err = s.core.Book.Picture(item)
 	return l, err
 }
 
@@ -202,7 +203,7 @@ func (s *Service) PartNumber(stock string) (string, error) {
 	}
 	for n := 1; ; n++ {
 		next := fmt.Sprint(stock, ".", n)
-		if rows, err := s.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
+		if rows, err := s.core.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
 			return next, err
 		}
 	}
@@ -210,10 +211,10 @@ func (s *Service) PartNumber(stock string) (string, error) {
 
 // CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
 // It is "" if the item is all that was bought, or the book cannot tell.
-func (s *Service) CostShare(l *Line) (string, error) {
-	purchases, purchasesErr := s.TradesOf(l.ID, book.Purchases)
-	purchase, inheritedErr := s.InheritedPurchase(l.ID)
-	splits, err := s.Book.Splits()
+func (s *Service) CostShare(l *dealer.Line) (string, error) {
+	purchases, purchasesErr := s.core.TradesOf(l.ID, book.Purchases)
+	purchase, inheritedErr := s.core.InheritedPurchase(l.ID)
+	splits, err := s.core.Book.Splits()
 	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
 		return "", err
 	}
@@ -223,7 +224,7 @@ func (s *Service) CostShare(l *Line) (string, error) {
 	if purchase == nil || !purchase.Price.Is(money.Total) {
 		return "", nil
 	}
-	bought, err := s.Item(purchase.Item)
+	bought, err := s.core.Item(purchase.Item)
 	if err != nil {
 		return "", nil // the book has no copy of it
 	}
