@@ -30,7 +30,7 @@ var clientLayers = [][]string{
 	{"screening", "retail"},
 	{"workshop"},
 	{"dealer"},
-	{"declaration", "importer", "proof", "shopdata"},
+	{"declaration", "importer", "proof", "shopdata", "watchlist"},
 	{"account", "declaration/released"},
 	{"booksync"},
 	{"book", "mail"},

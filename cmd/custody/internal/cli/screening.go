@@ -8,17 +8,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 var screeningAdvice = advice{
-	dealer.UnknownList:         "'custody sanctions show' names your lists.",
+	watchlist.UnknownList:      "'custody sanctions show' names your lists.",
 	screening.NoLists:          "'custody sanctions add FILE' loads one.",
-	dealer.ListDropsNames:      "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
+	watchlist.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
 	screening.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
 	screening.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
 	screening.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
@@ -67,18 +67,18 @@ func (f *ScreenFlags) Read(a *App, cmd *cobra.Command) (o screening.ScreenOption
 }
 
 // ReadRules reads a rule file. If there is no such file, the name is that of a built-in one.
-func ReadRules(name string) (dealer.Rules, error) {
+func ReadRules(name string) (watchlist.Rules, error) {
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || err == nil && info.IsDir() {
-		return dealer.Rules{Name: name}, nil
+		return watchlist.Rules{Name: name}, nil
 	}
 	text, err := keyfile.ReadText(name, screen.PolicyBytesMax)
 	if err == nil && len(text) == 0 {
 		err = fmt.Errorf("%s is empty", name)
 	}
 	if err != nil {
-		return dealer.Rules{}, fmt.Errorf("rule file: %w", err)
+		return watchlist.Rules{}, fmt.Errorf("rule file: %w", err)
 	}
-	return dealer.Rules{Name: name, Text: string(text)}, nil
+	return watchlist.Rules{Name: name, Text: string(text)}, nil
 }
 
 // ReadLists reads sanctions lists from files and folders.

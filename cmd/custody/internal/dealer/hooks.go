@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -49,6 +50,7 @@ func (s *Service) Connect(hooks Hooks) {
 			panic("dealer: hook " + field.Name + " is not set")
 		}
 	}
+	s.Watchlists = watchlist.New(s.Book)
 	s.hooks = hooks
 }
 

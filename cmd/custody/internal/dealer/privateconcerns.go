@@ -102,7 +102,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 	if last := s.setup.Load(); err != nil || last != nil && last.version == version {
 		return last, err
 	}
-	chosen, rulesErr := s.Rules()
+	chosen, rulesErr := s.Watchlists.Rules()
 	lists, listsErr := s.Book.NotesVersion(book.SanctionsList)
 	decisions, err := s.Book.NotesVersion(book.MatchDecision)
 	if err := cmp.Or(rulesErr, listsErr, err); err != nil {
@@ -128,7 +128,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 		setup.key = digest(program(), chosen, inForce, lists, decisions, setup.members, me.Country)
 	}
 	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
-		watchlist, err := s.Watchlist()
+		watchlist, err := s.Watchlists.Watchlist()
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
@@ -160,7 +160,7 @@ func (p *screeningSetup) findListed(edition string) error {
 	key := digest(program(), edition, names)
 	result, _ := s.Book.Setting(book.ListedNames)
 	if !strings.HasPrefix(result, key) {
-		watchlist, err := s.Watchlist()
+		watchlist, err := s.Watchlists.Watchlist()
 		if err != nil {
 			return err
 		}

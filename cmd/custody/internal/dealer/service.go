@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -56,7 +57,9 @@ type Service struct {
 	publicKey func() sign.PublicKey // needs no passphrase; zero without a key file
 	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
 
-	hooks Hooks
+	// Connect sets these.
+	Watchlists *watchlist.Store
+	hooks      Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites
 
@@ -70,7 +73,6 @@ type Service struct {
 	shelf     shelf         // guarded by reading
 	table     tableCache    // guarded by reading
 	purchases purchaseCache // guarded by reading
-	lists     listCache
 
 	summarizing sync.Mutex
 	setup       atomic.Pointer[screeningSetup]

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -92,14 +93,14 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 
 	file := sanctions.File{Name: "made-up.csv", Data: []byte("name\n" + supplier + "\n")}
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{file}}, s.Now())
-	Must(s.AddLists(Must(lists, err), nil))
-	Must(0, s.SetRules(dealer.Rules{Name: "made up", Text: madeUpRules}))
+	Must(s.Watchlists.AddLists(Must(lists, err), nil))
+	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "made up", Text: madeUpRules}))
 	want(plain, summary.ScreeningFlagged)
 	want(ring, summary.SupplierListed, summary.AnswerUnrecorded)
 	s.Fresh()
 	want(ring, summary.SupplierListed, summary.ScreeningFlagged, summary.AnswerUnrecorded)
 
-	Must(0, s.SetRules(dealer.Rules{Name: dealer.NoRules}))
+	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: watchlist.NoRules}))
 	want(plain)
 }
 

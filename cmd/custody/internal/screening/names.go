@@ -92,7 +92,7 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 }
 
 func (s *Service) chosenMatches(d MatchDecision) ([]screen.Match, error) {
-	lists, err := s.core.Watchlist()
+	lists, err := s.core.Watchlists.Watchlist()
 	if err != nil {
 		return nil, err
 	}

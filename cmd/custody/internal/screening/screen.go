@@ -43,7 +43,7 @@ func (s *Screener) IsSetUp() bool { return len(s.Policy.Rules)+len(s.Lists.Lists
 // Screener prepares a screening.
 func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
 	if o.Policy == nil {
-		rules, err := s.core.Rules()
+		rules, err := s.core.Watchlists.Rules()
 		if err == nil {
 			o.Policy, err = rules.Parse()
 		}
@@ -51,7 +51,7 @@ func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
 			return nil, err
 		}
 	}
-	lists, err := s.core.Watchlist(o.Lists...)
+	lists, err := s.core.Watchlists.Watchlist(o.Lists...)
 	var partners screen.Partners
 	if len(lists.Lists()) > 0 && err == nil {
 		partners, err = s.partners()

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -34,8 +35,8 @@ func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 		Must(0, into.Book.Restore(&backup, secret))
 	}
 	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}}}, m.Now())
-	Must(first.AddLists(Must(lists, err), nil))
-	Must(0, first.SetRules(dealer.Rules{Name: "us-russian-diamonds"}))
+	Must(first.Watchlists.AddLists(Must(lists, err), nil))
+	Must(0, first.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	Must(first.Screening.Decide(screening.MatchDecision{Name: "Quorvane Gems", Finding: screening.Same}))
 	if Must(second.Screening.Screener(screening.ScreenOptions{})).IsSetUp() {
 		t.Fatal("an empty book has rules or lists")
@@ -47,10 +48,10 @@ func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 		t.Errorf("%+v, rules %s", got, with.Policy.Name)
 	}
 
-	Must(0, second.RemoveList("Made-Up"))
+	Must(0, second.Watchlists.RemoveList("Made-Up"))
 	merge(first, second)
 	merge(second, first)
-	if left := len(Must(first.Lists())) + len(Must(second.Lists())); left != 0 {
+	if left := len(Must(first.Watchlists.Lists())) + len(Must(second.Watchlists.Lists())); left != 0 {
 		t.Errorf("a removed list is in %d books", left)
 	}
 }

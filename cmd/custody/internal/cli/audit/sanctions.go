@@ -11,10 +11,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -52,7 +52,7 @@ results otherwise say that it is not stated.`,
 			if err != nil {
 				return err
 			}
-			added, err := s.AddLists(lists, func(d sanctions.Drop) error { return confirmDrop(a, d, yes) })
+			added, err := s.Watchlists.AddLists(lists, func(d sanctions.Drop) error { return confirmDrop(a, d, yes) })
 			return a.Show(addedLists{added}, err)
 		}),
 	}
@@ -64,7 +64,7 @@ results otherwise say that it is not stated.`,
 
 // confirmDrop asks on a terminal. A script gets a warning, and stops only if the file is suspect.
 func confirmDrop(a *cli.App, d sanctions.Drop, yes bool) error {
-	problem := fault.New(dealer.ListDropsNames, "", "%s", d)
+	problem := fault.New(watchlist.ListDropsNames, "", "%s", d)
 	if !yes && !a.Interactive() && d.Suspect {
 		return problem
 	}
@@ -79,7 +79,7 @@ func confirmDrop(a *cli.App, d sanctions.Drop, yes bool) error {
 }
 
 type addedLists struct {
-	Lists []dealer.ListSummary `json:"lists"`
+	Lists []watchlist.ListSummary `json:"lists"`
 }
 
 func (r addedLists) Text(w io.Writer) {
@@ -90,7 +90,7 @@ func (r addedLists) Text(w io.Writer) {
 }
 
 func removeList(_ context.Context, a *cli.App, s *business.Service, args []string) error {
-	if err := s.RemoveList(args[0]); err != nil {
+	if err := s.Watchlists.RemoveList(args[0]); err != nil {
 		return err
 	}
 	return a.Say("The list %s is no longer used.", args[0])
@@ -99,7 +99,7 @@ func removeList(_ context.Context, a *cli.App, s *business.Service, args []strin
 func chooseRules(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
 	rules, err := cli.ReadRules(args[0])
 	if err == nil {
-		err = s.SetRules(rules)
+		err = s.Watchlists.SetRules(rules)
 	}
 	if err != nil {
 		return err
@@ -108,19 +108,19 @@ func chooseRules(ctx context.Context, a *cli.App, s *business.Service, args []st
 }
 
 type screeningSetup struct {
-	Rules   string               `json:"rules"`
-	Copied  bool                 `json:"rules_copied"`
-	BuiltIn []string             `json:"built_in_rules"`
-	Lists   []dealer.ListSummary `json:"lists"`
+	Rules   string                  `json:"rules"`
+	Copied  bool                    `json:"rules_copied"`
+	BuiltIn []string                `json:"built_in_rules"`
+	Lists   []watchlist.ListSummary `json:"lists"`
 }
 
 func showSetup(_ context.Context, a *cli.App, s *business.Service, _ []string) error {
-	rules, err := s.Rules()
+	rules, err := s.Watchlists.Rules()
 	if err != nil {
 		return err
 	}
-	lists, err := s.Lists()
-	return a.Show(screeningSetup{rules.Name, rules.Text != "", dealer.BuiltInRules(), lists}, err)
+	lists, err := s.Watchlists.Lists()
+	return a.Show(screeningSetup{rules.Name, rules.Text != "", watchlist.BuiltInRules(), lists}, err)
 }
 
 func (r screeningSetup) Text(w io.Writer) {

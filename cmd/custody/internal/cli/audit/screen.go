@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -35,7 +35,7 @@ func Screen(a *cli.App) *cobra.Command {
 producers, materials and sizes, and against the names on sanctions lists.
 'custody sanctions' chooses your rules and loads lists; --policy and --list do so
 for this time only. These rules are built in:
-` + strings.Join(dealer.BuiltInRules(), ", ") + `.
+` + strings.Join(watchlist.BuiltInRules(), ", ") + `.
 
   flagged       whatever is true of what the record leaves open, a rule hits,
                 or a name is on a list
@@ -86,7 +86,7 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	case !with.IsSetUp() && options.Policy == nil:
 		return cli.Usage(cmd, "say which rules: --policy with a file, or %s; 'custody sanctions' keeps your choice and loads lists",
-			telling.List(dealer.BuiltInRules(), "or"))
+			telling.List(watchlist.BuiltInRules(), "or"))
 	case f.stock || f.incoming:
 		return f.screenAll(a, with)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -29,7 +30,7 @@ var screeningForms = []*form{
 	{Name: "rules", Title: "Choose screening rules", Button: "Save", run: chooseRules,
 		Note: "The built-in rules are examples, and no legal advice. " + ownBook,
 		Fields: []site.Field{
-			{Name: "rules", Label: "Built-in rules", Choices: append(append([]string{""}, dealer.BuiltInRules()...), dealer.NoRules), Wide: true},
+			{Name: "rules", Label: "Built-in rules", Choices: append(append([]string{""}, watchlist.BuiltInRules()...), watchlist.NoRules), Wide: true},
 			{Name: "file", Label: "Or a rule file of your own", Type: "file", Wide: true},
 		}},
 	{Name: "decide", Title: "Decide on a name", Button: "Save", run: decideMatch,
@@ -45,7 +46,7 @@ var screeningForms = []*form{
 // screeningPage has a Result only when that was asked for: a large stock takes a while.
 type screeningPage struct {
 	Rules   string
-	Lists   []dealer.ListSummary
+	Lists   []watchlist.ListSummary
 	IsSetUp bool
 	Result  *screening.Screening
 	Matches []screen.Match
@@ -59,7 +60,7 @@ func (v *visit) showScreening() error {
 		return err
 	}
 	p := screeningPage{Rules: with.Policy.Name, IsSetUp: with.IsSetUp(), Note: with.Note()}
-	if p.Lists, err = v.Dealer.Lists(); err != nil {
+	if p.Lists, err = v.Dealer.Watchlists.Lists(); err != nil {
 		return err
 	}
 	if v.R.FormValue("stock") == "" {
@@ -118,8 +119,8 @@ func addList(t *task) error {
 	if err != nil {
 		return err
 	}
-	added, err := t.Dealer.AddLists(lists, func(d sanctions.Drop) error {
-		return t.confirm("Load it anyway?", dealer.Warning{Code: dealer.ListDropsNames, Message: telling.Capital(d.String()) +
+	added, err := t.Dealer.Watchlists.AddLists(lists, func(d sanctions.Drop) error {
+		return t.confirm("Load it anyway?", dealer.Warning{Code: watchlist.ListDropsNames, Message: telling.Capital(d.String()) +
 			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
 	})
 	if err != nil {
@@ -130,18 +131,18 @@ func addList(t *task) error {
 }
 
 func removeList(t *task) error {
-	return t.backToScreening("The list is no longer used.", t.Dealer.RemoveList(t.Values["name"]))
+	return t.backToScreening("The list is no longer used.", t.Dealer.Watchlists.RemoveList(t.Values["name"]))
 }
 
 func chooseRules(t *task) error {
-	rules := dealer.Rules{Name: t.Values["rules"]}
+	rules := watchlist.Rules{Name: t.Values["rules"]}
 	if (rules.Name == "") == (t.Values["file"] == "") {
 		return fault.New(fault.Invalid, "rules", "choose built-in rules or a file: one of them")
 	}
 	if rules.Name == "" {
-		rules = dealer.Rules{Name: t.Values["file"], Text: strings.TrimPrefix(string(t.Upload), "\ufeff")}
+		rules = watchlist.Rules{Name: t.Values["file"], Text: strings.TrimPrefix(string(t.Upload), "\ufeff")}
 	}
-	return t.backToScreening("Your screening rules: "+rules.Name+".", t.Dealer.SetRules(rules))
+	return t.backToScreening("Your screening rules: "+rules.Name+".", t.Dealer.Watchlists.SetRules(rules))
 }
 
 func decideMatch(t *task) error {

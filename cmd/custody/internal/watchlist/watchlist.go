@@ -1,4 +1,4 @@
-package dealer
+package watchlist
 
 import (
 	"cmp"
@@ -57,16 +57,16 @@ func (r Rules) Parse() (*screen.Policy, error) {
 }
 
 // SetRules chooses the rule file that screening uses by default.
-func (s *Service) SetRules(r Rules) error {
+func (s *Store) SetRules(r Rules) error {
 	if _, err := r.Parse(); err != nil {
 		return err
 	}
-	return s.Book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, book.ScreeningRules, "", r) })
+	return s.book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, book.ScreeningRules, "", r) })
 }
 
 // Rules returns the default rule file.
-func (s *Service) Rules() (Rules, error) {
-	chosen, err := book.JSONNotes[Rules](s.Book, book.ScreeningRules)
+func (s *Store) Rules() (Rules, error) {
+	chosen, err := book.JSONNotes[Rules](s.book, book.ScreeningRules)
 	return cmp.Or(chosen[""], Rules{Name: NoRules}), err
 }
 
@@ -105,7 +105,7 @@ func summarizeList(l *sanctions.List) ListSummary {
 
 // AddLists keeps sanctions lists for all later screening. Each replaces the one of its name.
 // It calls confirm for an edition that drops many names or looks cut off, and stores nothing if that returns an error.
-func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop) error) (added []ListSummary, err error) {
+func (s *Store) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop) error) (added []ListSummary, err error) {
 	kept, _, err := s.keptLists()
 	if err != nil {
 		return nil, err
@@ -127,7 +127,7 @@ func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop)
 		summary.First = l.FirstNames(3)
 		added = append(added, summary)
 	}
-	return added, s.Book.Update(func(tx *book.Tx) error {
+	return added, s.book.Update(func(tx *book.Tx) error {
 		for _, l := range lists {
 			if err := book.SetJSONNote(tx, book.SanctionsList, listKey(l.Name), l); err != nil {
 				return err
@@ -138,7 +138,7 @@ func (s *Service) AddLists(lists []*sanctions.List, confirm func(sanctions.Drop)
 }
 
 // RemoveList ends the use of a list. Decisions stay, for its next edition.
-func (s *Service) RemoveList(name string) error {
+func (s *Store) RemoveList(name string) error {
 	kept, _, err := s.keptLists()
 	if err == nil && kept[listKey(name)] == nil {
 		err = fault.New(UnknownList, "", "your book has no sanctions list called %.80q", name)
@@ -146,11 +146,11 @@ func (s *Service) RemoveList(name string) error {
 	if err != nil {
 		return err
 	}
-	return s.Book.SetNote(book.SanctionsList, listKey(name), "")
+	return s.book.SetNote(book.SanctionsList, listKey(name), "")
 }
 
 // Lists describes the sanctions lists in the book, by name.
-func (s *Service) Lists() ([]ListSummary, error) {
+func (s *Store) Lists() ([]ListSummary, error) {
 	kept, _, err := s.keptLists()
 	all := []ListSummary{}
 	for _, l := range sortedLists(kept) {
@@ -161,7 +161,7 @@ func (s *Service) Lists() ([]ListSummary, error) {
 
 // Watchlist returns the book's lists and decisions. Extra lists count as well, instead of those of their names,
 // or beside them if they lack many names.
-func (s *Service) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error) {
+func (s *Store) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error) {
 	kept, watchlist, err := s.keptLists()
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (s *Service) Watchlist(extra ...*sanctions.List) (*screen.Watchlist, error)
 		}
 		watchlist = sanctions.Watchlist(sortedLists(kept)...)
 	}
-	decisions, err := book.JSONNotes[screen.Decision](s.Book, book.MatchDecision)
+	decisions, err := book.JSONNotes[screen.Decision](s.book, book.MatchDecision)
 	return watchlist.WithDecisions(decisions), err
 }
 
@@ -192,15 +192,15 @@ type listCache struct {
 	watchlist *screen.Watchlist
 }
 
-func (s *Service) keptLists() (map[string]*sanctions.List, *screen.Watchlist, error) {
+func (s *Store) keptLists() (map[string]*sanctions.List, *screen.Watchlist, error) {
 	c := &s.lists
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	version, err := s.Book.NotesVersion(book.SanctionsList)
+	version, err := s.book.NotesVersion(book.SanctionsList)
 	if err != nil || c.watchlist != nil && version == c.version {
 		return c.lists, c.watchlist, err
 	}
-	lists, err := book.JSONNotes[*sanctions.List](s.Book, book.SanctionsList)
+	lists, err := book.JSONNotes[*sanctions.List](s.book, book.SanctionsList)
 	if err != nil {
 		return nil, nil, err
 	}
