@@ -75,8 +75,8 @@ func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID
 	ctx := context.Background()
 	draft := Must(s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, Cosign: &dealer.Cosigning{ByFile: true}})).Draft
 	for _, other := range others {
-		received := Must(other.ReadDraft(Must(dealer.EncodeDraft(draft))))
-		if last := Must(other.Countersign(received)); last != nil {
+		received := Must(other.Drafts.ReadDraft(Must(dealer.EncodeDraft(draft))))
+		if last := Must(other.Drafts.Countersign(received)); last != nil {
 			recorded = Must(other.Commit(ctx, "", last))[0].Receipt.Event
 		}
 		draft = received.Draft

@@ -62,9 +62,9 @@ func (c *Cosigning) draft(ctx context.Context, s *Service, b *Batch) (o Outcome,
 	switch {
 	case err != nil:
 	case c.ByFile:
-		o.Draft, err = s.draftBy(ctx, signer, p, c.Keys)
+		o.Draft, err = s.Drafts.draftBy(ctx, signer, p, c.Keys)
 	default:
-		o.Posted, err = s.postPlan(ctx, signer, p, c.Keys)
+		o.Posted, err = s.Drafts.postPlan(ctx, signer, p, c.Keys)
 	}
 	return o, err
 }
@@ -74,17 +74,17 @@ func (p *Plan) hasBody(body any) bool {
 	return ok && proto.Equal(p.body, message)
 }
 
-func (s *Service) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (*ledger.Draft, error) {
-	keys, err := Countersigners(ctx, s.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
+func (s *Drafts) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (*ledger.Draft, error) {
+	keys, err := Countersigners(ctx, s.core.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
 	if err != nil {
 		return nil, err
 	}
-	unlock, err := s.Book.LockOutbox(ctx, true)
+	unlock, err := s.core.Book.LockOutbox(ctx, true)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	if err := s.checkUnlocked(ctx, []*Plan{p}); err != nil {
+	if err := s.core.checkUnlocked(ctx, []*Plan{p}); err != nil {
 		return nil, err
 	}
 	return signer.Author.Draft(ledger.EventOf(p.body), nil, keys...)
@@ -122,7 +122,7 @@ type ReceivedDraft struct {
 }
 
 // ReadDraft decodes a draft for this ledger and verifies the signatures that it has.
-func (s *Service) ReadDraft(content []byte) (*ReceivedDraft, error) {
+func (s *Drafts) ReadDraft(content []byte) (*ReceivedDraft, error) {
 	draft, event, err := DecodeDraft(ledger.RulesVersionNewest, content)
 	if err != nil {
 		return nil, fault.New(fault.Invalid, "", "%w; ask the sender to make it again", err)
@@ -130,9 +130,9 @@ func (s *Service) ReadDraft(content []byte) (*ReceivedDraft, error) {
 	return s.received(draft, event)
 }
 
-func (s *Service) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedDraft, error) {
-	if event.Ledger != s.Client.LedgerID() {
-		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s", event.Ledger, s.Client.LedgerID())
+func (s *Drafts) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedDraft, error) {
+	if event.Ledger != s.core.Client.LedgerID() {
+		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s", event.Ledger, s.core.Client.LedgerID())
 	}
 	d := &ReceivedDraft{Draft: draft, Event: event, Message: &custodyv1.Event{}}
 	return d, proto.Unmarshal(draft.Event, d.Message)
@@ -140,14 +140,14 @@ func (s *Service) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedD
 
 // Countersign adds the party's signature to d. If that completes it, Countersign returns the plan
 // that records it. Otherwise the plan is nil, and d.Draft goes to the next signer. A dry run gets the plan unsigned.
-func (s *Service) Countersign(d *ReceivedDraft) (*Plan, error) {
-	if s.DryRun {
-		if !slices.Contains(d.Draft.Signers, s.publicKey()) {
+func (s *Drafts) Countersign(d *ReceivedDraft) (*Plan, error) {
+	if s.core.DryRun {
+		if !slices.Contains(d.Draft.Signers, s.core.publicKey()) {
 			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others", len(d.Draft.Signers))
 		}
 		return d.plan(), nil
 	}
-	signer, err := s.Signer()
+	signer, err := s.core.Signer()
 	if err != nil {
 		return nil, err
 	}

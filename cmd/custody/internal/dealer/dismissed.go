@@ -24,15 +24,15 @@ func DismissedText(id ledger.EventID, event *ledger.Event) string {
 }
 
 // nameDismissed makes the draft of a dismissal say what it ends, if the node shows that.
-func (s *Service) nameDismissed(ctx context.Context, d *PostedDraft) {
+func (s *Drafts) nameDismissed(ctx context.Context, d *PostedDraft) {
 	body, ok := d.Received.Event.Body.(*custodyv1.Dismiss)
 	if !ok {
 		return
 	}
 	var id ledger.EventID
 	copy(id[:], body.Event)
-	if event, err := s.RecordedEvent(ctx, id); err == nil && event != nil {
-		d.What = "Lifted " + s.Named(DismissedText(id, event))
+	if event, err := s.core.RecordedEvent(ctx, id); err == nil && event != nil {
+		d.What = "Lifted " + s.core.Named(DismissedText(id, event))
 	}
 }
 

@@ -105,11 +105,16 @@ func (s *Service) MayPost() bool {
 	return ok
 }
 
+// Drafts has the events that several parties sign. Execute starts them.
+type Drafts struct {
+	core *Service
+}
+
 // postPlan signs a plan that needs a draft, and posts it for the other signers. It records nothing.
 // If the same request is waiting already, it posts that again instead.
-func (s *Service) postPlan(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (_ *Posting, err error) {
+func (s *Drafts) postPlan(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (_ *Posting, err error) {
 	signer.Author, err = client.NewAuthor(client.AuthorConfig{
-		Ledger: s.Client.LedgerID(), Party: s.Book.Party, Key: signer.Key, Now: s.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
+		Ledger: s.core.Client.LedgerID(), Party: s.core.Book.Party, Key: signer.Key, Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
 	})
 	if err != nil {
 		return nil, err
@@ -128,13 +133,13 @@ func (s *Service) postPlan(ctx context.Context, signer Signer, p *Plan, keyIDs [
 }
 
 // PostDraft posts a draft that an association has signed as its own.
-func (s *Service) PostDraft(ctx context.Context, d *ledger.Draft) (*Posting, error) {
+func (s *Drafts) PostDraft(ctx context.Context, d *ledger.Draft) (*Posting, error) {
 	return s.deliver(ctx, contract.PostedDraft(d))
 }
 
 // SignPosted adds the party's signature, unless the draft has ended meanwhile. If that completes it, SignPosted
 // returns the plan for Execute. Otherwise it posts the signature.
-func (s *Service) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Posting, error) {
+func (s *Drafts) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Posting, error) {
 	d, err := s.FindDraft(ctx, 0, id.String())
 	if err != nil {
 		return nil, nil, err
@@ -142,7 +147,7 @@ func (s *Service) SignPosted(ctx context.Context, id ledger.EventID) (*Plan, *Po
 	if err := d.Check(); err != nil {
 		return nil, nil, err
 	}
-	if _, _, err := s.signerOf(d); err != nil && !s.DryRun {
+	if _, _, err := s.signerOf(d); err != nil && !s.core.DryRun {
 		return nil, nil, err
 	}
 	if plan, err := s.Countersign(d.Received); plan != nil || err != nil {
@@ -162,12 +167,12 @@ func (d *PostedDraft) Check() error {
 
 // CloseDraft withdraws the party's own draft, or declines another's. It does not cancel a signature: a signer who
 // kept a copy can still complete it until it expires.
-func (s *Service) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, error) {
+func (s *Drafts) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, error) {
 	d, err := s.FindDraft(ctx, 0, id.String())
 	if err != nil {
 		return nil, err
 	}
-	if d.State != DraftRecorded && d.closedBy == s.Book.Party {
+	if d.State != DraftRecorded && d.closedBy == s.core.Book.Party {
 		return s.deliver(ctx, d.posted)
 	}
 	if !d.Ended.IsZero() {
@@ -177,14 +182,14 @@ func (s *Service) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, 
 	if err != nil {
 		return nil, err
 	}
-	now := uint64(s.Now().UnixMilli())
+	now := uint64(s.core.Now().UnixMilli())
 	d.posted.Closing = &custodyv1.DraftClosing{Signer: uint32(at), ClosedMs: now, Signature: signer.Key.Sign(contract.DraftClosingBytes(id, now))}
 	return s.deliver(ctx, d.posted)
 }
 
 // signerOf opens the key and returns its position among a draft's signers.
-func (s *Service) signerOf(d *PostedDraft) (Signer, int, error) {
-	signer, err := s.Signer()
+func (s *Drafts) signerOf(d *PostedDraft) (Signer, int, error) {
+	signer, err := s.core.Signer()
 	if err != nil {
 		return signer, 0, err
 	}
@@ -198,21 +203,21 @@ func (s *Service) signerOf(d *PostedDraft) (Signer, int, error) {
 
 // DraftInbox returns the drafts for the inbox: those to sign first, then those that wait or ended in the last days.
 // A node without drafts is no reason to warn a dealer.
-func (s *Service) DraftInbox(ctx context.Context) ([]*PostedDraft, []Warning, error) {
+func (s *Drafts) DraftInbox(ctx context.Context) ([]*PostedDraft, []Warning, error) {
 	drafts, warnings, err := s.PostedDrafts(ctx)
-	if !s.MayPost() {
+	if !s.core.MayPost() {
 		warnings = slices.DeleteFunc(warnings, func(w Warning) bool { return w.Routine })
 	}
 	return slices.DeleteFunc(drafts, func(d *PostedDraft) bool {
-		return !d.Ended.IsZero() && s.Now().Sub(d.Ended) > outcomeShown || !d.Own && (d.State == DraftRecorded || d.closedBy == s.Book.Party)
+		return !d.Ended.IsZero() && s.core.Now().Sub(d.Ended) > outcomeShown || !d.Own && (d.State == DraftRecorded || d.closedBy == s.core.Book.Party)
 	}), warnings, err
 }
 
 // FindDraft returns a posted draft by its number in the inbox that a terminal window showed, or by the start of its id.
-func (s *Service) FindDraft(ctx context.Context, terminal int, text string) (*PostedDraft, error) {
+func (s *Drafts) FindDraft(ctx context.Context, terminal int, text string) (*PostedDraft, error) {
 	prefix := strings.ToLower(text)
 	if number, _ := strconv.Atoi(text); len(text) < ShortDigits {
-		shown, err := s.Book.ShownInbox(terminal)
+		shown, err := s.core.Book.ShownInbox(terminal)
 		if err != nil {
 			return nil, err
 		}
@@ -251,7 +256,7 @@ func (n Namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 	if len(status.Parties) != len(draft.Signers) {
 		return nil, errors.New("it has not one party for each signer")
 	}
-	received, err := n.received(draft, event)
+	received, err := n.Drafts.received(draft, event)
 	if err != nil {
 		return nil, err
 	}

@@ -27,15 +27,15 @@ const (
 )
 
 // nodesOf returns the nodes of the associations among the parties, and of the others' sponsors.
-func (s *Service) nodesOf(ctx context.Context, parties ...ledger.PartyID) ([]ledger.PolicyNode, error) {
-	members := s.Client.Members()
+func (s *Drafts) nodesOf(ctx context.Context, parties ...ledger.PartyID) ([]ledger.PolicyNode, error) {
+	members := s.core.Client.Members()
 	var names []string
 	for _, party := range parties {
 		if a, ok := members.Association(party.String()); ok {
 			names = append(names, a.Name)
 			continue
 		}
-		response, err := s.Client.GetParty(ctx, party, client.Linearizable)
+		response, err := s.core.Client.GetParty(ctx, party, client.Linearizable)
 		if err != nil {
 			return nil, err
 		}
@@ -69,15 +69,15 @@ func askNodes(nodes []ledger.PolicyNode, ask func(node string) ([]*custodyv1.Dra
 	return answers
 }
 
-func (s *Service) callDrafts(ctx context.Context, node string, op func(context.Context, custodyv1.MailServiceClient) error) error {
-	return s.Client.CallMail(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) error {
+func (s *Drafts) callDrafts(ctx context.Context, node string, op func(context.Context, custodyv1.MailServiceClient) error) error {
+	return s.core.Client.CallMail(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) error {
 		ctx, cancel := context.WithTimeout(ctx, draftCallTimeout)
 		defer cancel()
 		return op(ctx, c)
 	})
 }
 
-func (s *Service) listDrafts(ctx context.Context, node string) (drafts []*custodyv1.DraftStatus, err error) {
+func (s *Drafts) listDrafts(ctx context.Context, node string) (drafts []*custodyv1.DraftStatus, err error) {
 	request := &custodyv1.ListDraftsRequest{}
 	for range draftPagesMax {
 		var page *custodyv1.ListDraftsResponse
@@ -93,7 +93,7 @@ func (s *Service) listDrafts(ctx context.Context, node string) (drafts []*custod
 	return drafts, errors.New("its list of drafts does not end")
 }
 
-func (s *Service) postTo(ctx context.Context, nodes []ledger.PolicyNode, d *custodyv1.PostedDraft) []nodeAnswer {
+func (s *Drafts) postTo(ctx context.Context, nodes []ledger.PolicyNode, d *custodyv1.PostedDraft) []nodeAnswer {
 	return askNodes(nodes, func(node string) ([]*custodyv1.DraftStatus, error) {
 		var response *custodyv1.PostDraftResponse
 		err := s.callDrafts(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) (err error) {
@@ -123,8 +123,8 @@ func (a nodeAnswer) trouble() Warning {
 }
 
 // mergeAnswers returns each draft once, with all that any node has of it. It drops copies that do not verify.
-func (s *Service) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
-	n, merged := s.Namer(), map[ledger.EventID]*custodyv1.DraftStatus{}
+func (s *Drafts) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
+	n, merged := s.core.Namer(), map[ledger.EventID]*custodyv1.DraftStatus{}
 	for _, a := range answers {
 		for _, status := range a.drafts {
 			_, event, err := contract.OpenDraft(status.GetDraft())
@@ -146,12 +146,12 @@ func (s *Service) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
 	return drafts
 }
 
-func (s *Service) nodesOfEvent(ctx context.Context, event *ledger.Event) ([]ledger.PolicyNode, error) {
-	return s.nodesOf(ctx, append(event.Parties(), event.Party, s.Book.Party)...)
+func (s *Drafts) nodesOfEvent(ctx context.Context, event *ledger.Event) ([]ledger.PolicyNode, error) {
+	return s.nodesOf(ctx, append(event.Parties(), event.Party, s.core.Book.Party)...)
 }
 
 // deliver posts a draft to the nodes of its signers' associations. One node that takes it is enough.
-func (s *Service) deliver(ctx context.Context, d *custodyv1.PostedDraft) (*Posting, error) {
+func (s *Drafts) deliver(ctx context.Context, d *custodyv1.PostedDraft) (*Posting, error) {
 	_, event, err := contract.OpenDraft(d)
 	if err != nil {
 		return nil, fault.New(DraftNotPosted, "", "the draft cannot be posted: %w", err)
@@ -184,17 +184,17 @@ func (s *Service) deliver(ctx context.Context, d *custodyv1.PostedDraft) (*Posti
 // PostedDrafts returns all drafts that name the party, those to sign first. A dealer asks the nodes of its sponsors.
 // An association asks all nodes, and posts what one of them has missed. Warnings name the party's own nodes
 // that gave no answer.
-func (s *Service) PostedDrafts(ctx context.Context) (drafts []*PostedDraft, warnings []Warning, err error) {
-	if _, err := s.Client.RecentMembers(ctx); err != nil {
+func (s *Drafts) PostedDrafts(ctx context.Context) (drafts []*PostedDraft, warnings []Warning, err error) {
+	if _, err := s.core.Client.RecentMembers(ctx); err != nil {
 		return nil, nil, err
 	}
-	own, err := s.nodesOf(ctx, s.Book.Party)
+	own, err := s.nodesOf(ctx, s.core.Book.Party)
 	if err != nil {
 		return nil, nil, err
 	}
 	asked := own
-	if s.MayPost() || len(own) == 0 {
-		asked = s.Client.Members().InForce.Nodes
+	if s.core.MayPost() || len(own) == 0 {
+		asked = s.core.Client.Members().InForce.Nodes
 	}
 	answers := askNodes(asked, func(node string) ([]*custodyv1.DraftStatus, error) { return s.listDrafts(ctx, node) })
 	for _, a := range answers {
@@ -205,7 +205,7 @@ func (s *Service) PostedDrafts(ctx context.Context) (drafts []*PostedDraft, warn
 		}
 	}
 	drafts = s.mergeAnswers(answers)
-	if s.MayPost() {
+	if s.core.MayPost() {
 		s.repairDrafts(ctx, drafts, answers)
 	}
 	return drafts, warnings, ctx.Err()
@@ -217,9 +217,9 @@ func hasNode(nodes []ledger.PolicyNode, n ledger.PolicyNode) bool {
 
 // repairDrafts posts drafts to those of their nodes that answered without the latest copy. After a failure, the next
 // list tries again.
-func (s *Service) repairDrafts(ctx context.Context, drafts []*PostedDraft, answers []nodeAnswer) {
+func (s *Drafts) repairDrafts(ctx context.Context, drafts []*PostedDraft, answers []nodeAnswer) {
 	for _, d := range drafts {
-		if d.State == DraftRecorded || d.State == DraftStale || s.Now().After(d.Expires) {
+		if d.State == DraftRecorded || d.State == DraftStale || s.core.Now().After(d.Expires) {
 			continue
 		}
 		nodes, _ := s.nodesOfEvent(ctx, d.Received.Event)

@@ -59,6 +59,7 @@ type Service struct {
 
 	// Connect sets these.
 	Watchlists *watchlist.Store
+	Drafts     *Drafts
 	hooks      Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites

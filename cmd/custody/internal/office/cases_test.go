@@ -95,7 +95,7 @@ func (d *desks) planAccreditation(lab *office.Service) (*dealer.Plan, error) {
 
 func (d *desks) wantInbox(s *office.Service, want ...dealer.DraftState) {
 	d.t.Helper()
-	drafts, _, err := s.Dealer.DraftInbox(d.t.Context())
+	drafts, _, err := s.Dealer.Drafts.DraftInbox(d.t.Context())
 	var got []dealer.DraftState
 	for _, draft := range drafts {
 		got = append(got, draft.State)
@@ -151,14 +151,14 @@ func TestDraftReachesExactlyItsSigners(t *testing.T) {
 func TestEndedDraftsCannotBeSigned(t *testing.T) {
 	d, ctx := newDesks(t, nil), t.Context()
 	declined := d.post(d.planRecall("Declined Mining")).Draft
-	valueOf(d.second.Dealer.CloseDraft(ctx, declined.ID))
-	valueOf(d.first.Dealer.PostDraft(ctx, declined.Received.Draft)) // an old copy does not reopen it
+	valueOf(d.second.Dealer.Drafts.CloseDraft(ctx, declined.ID))
+	valueOf(d.first.Dealer.Drafts.PostDraft(ctx, declined.Received.Draft)) // an old copy does not reopen it
 	d.wantInbox(d.first, dealer.DraftDeclined)
 	d.wantInbox(d.second)
 	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, declined.ID))
 
 	withdrawn := d.post(d.planRecall("Withdrawn Mining")).Draft.ID
-	valueOf(d.first.Dealer.CloseDraft(ctx, withdrawn))
+	valueOf(d.first.Dealer.Drafts.CloseDraft(ctx, withdrawn))
 	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, withdrawn))
 
 	expired := d.post(d.planRecall("Expired Mining")).Draft.ID
@@ -268,7 +268,7 @@ func TestOlderNodesAreNamed(t *testing.T) {
 	if said := strings.Join(valueOf(d.first.Inbox(ctx)).Incomplete, " "); !strings.Contains(said, "keeps no drafts") || !strings.Contains(said, "has no lists") {
 		t.Errorf("the inbox says %q", said)
 	}
-	if _, warnings, err := d.open(d.Dealer()).Dealer.DraftInbox(ctx); len(warnings) > 0 || err != nil {
+	if _, warnings, err := d.open(d.Dealer()).Dealer.Drafts.DraftInbox(ctx); len(warnings) > 0 || err != nil {
 		t.Errorf("a dealer is told %v, %v", warnings, err)
 	}
 }

@@ -26,12 +26,12 @@ func (s *Service) Submit(ctx context.Context, decide func(*dealer.Batch) error, 
 
 // Draft returns a posted draft, to be shown in full before Countersign. An accredited laboratory's service has it too.
 func (s *Service) Draft(ctx context.Context, id ledger.EventID) (*dealer.PostedDraft, error) {
-	return s.Dealer.FindDraft(ctx, 0, id.String())
+	return s.Dealer.Drafts.FindDraft(ctx, 0, id.String())
 }
 
 // Countersign signs a posted draft, and records it if this was the last signature. s.Dealer.CloseDraft declines or withdraws it.
 func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, error) {
-	plan, posting, err := s.Dealer.SignPosted(ctx, id)
+	plan, posting, err := s.Dealer.Drafts.SignPosted(ctx, id)
 	if plan == nil {
 		return Outcome{Posted: posting}, err
 	}

@@ -37,7 +37,7 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	in.note("Requests to join", err)
 
 	if s.Dealer.MayPost() { // a reader signs no drafts
-		drafts, warnings, err := s.Dealer.DraftInbox(ctx)
+		drafts, warnings, err := s.Dealer.Drafts.DraftInbox(ctx)
 		in.Drafts = append(in.Drafts, drafts...)
 		in.note("Drafts", err)
 		for _, w := range warnings {

@@ -51,7 +51,7 @@ func readDraft(s *business.Service, path string) (*dealer.ReceivedDraft, error) 
 	if err != nil {
 		return nil, err
 	}
-	d, err := s.ReadDraft(content)
+	d, err := s.Drafts.ReadDraft(content)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -83,11 +83,11 @@ func countersign(a *cli.App, s *business.Service, path string, yes, post bool) (
 	if err := confirmDraft(a, d, yes); err != nil {
 		return nil, err
 	}
-	if plan, err := s.Countersign(d); plan != nil || err != nil {
+	if plan, err := s.Drafts.Countersign(d); plan != nil || err != nil {
 		return []*dealer.Plan{plan}, err
 	}
 	if post {
-		posting, err := s.PostDraft(a.Context(), d.Draft)
+		posting, err := s.Drafts.PostDraft(a.Context(), d.Draft)
 		if err != nil {
 			return nil, err
 		}

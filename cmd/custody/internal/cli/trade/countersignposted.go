@@ -28,7 +28,7 @@ func isPostedDraft(text string) bool {
 
 // countersignPosted shows and signs a posted draft. If others have yet to sign, it returns no plan.
 func countersignPosted(ctx context.Context, a *cli.App, s *business.Service, which string, yes bool) ([]*dealer.Plan, error) {
-	d, err := s.FindDraft(ctx, account.SessionLeader(), which)
+	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), which)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func countersignPosted(ctx context.Context, a *cli.App, s *business.Service, whi
 	if err := confirmDraft(a, d.Received, yes); err != nil {
 		return nil, err
 	}
-	plan, posting, err := s.SignPosted(ctx, d.ID)
+	plan, posting, err := s.Drafts.SignPosted(ctx, d.ID)
 	if plan != nil || err != nil {
 		return []*dealer.Plan{plan}, err
 	}
@@ -58,11 +58,11 @@ func postedDraftCommands(a *cli.App) []*cobra.Command {
 }
 
 func closeDraft(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
-	d, err := s.FindDraft(ctx, account.SessionLeader(), args[0])
+	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), args[0])
 	if err != nil {
 		return err
 	}
-	posting, err := s.CloseDraft(ctx, d.ID)
+	posting, err := s.Drafts.CloseDraft(ctx, d.ID)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func closeDraft(ctx context.Context, a *cli.App, s *business.Service, args []str
 }
 
 func showDraft(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
-	d, err := s.FindDraft(ctx, account.SessionLeader(), args[0])
+	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), args[0])
 	return a.Show(shownDraft{d}, err)
 }
 
@@ -81,7 +81,7 @@ func (d shownDraft) Text(w io.Writer) {
 }
 
 func listDrafts(ctx context.Context, a *cli.App, s *business.Service, _ []string) error {
-	drafts, warnings, err := s.PostedDrafts(ctx)
+	drafts, warnings, err := s.Drafts.PostedDrafts(ctx)
 	for _, warning := range cli.Advised(warnings) {
 		a.Warn(errors.New(warning))
 	}

@@ -85,7 +85,7 @@ type inbox struct {
 
 // addDrafts adds what the business has to countersign. A failure hides nothing else.
 func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
-	drafts, warnings, err := r.shop.DraftInbox(ctx)
+	drafts, warnings, err := r.shop.Drafts.DraftInbox(ctx)
 	if r.Drafts = drafts; err != nil {
 		a.Warn(fmt.Errorf("drafts to countersign could not be read: %w", err))
 	}

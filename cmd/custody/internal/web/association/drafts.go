@@ -15,7 +15,7 @@ func (v *visit) showDrafts() error {
 	if !v.Dealer.MayPost() {
 		return v.Render("office-drafts", "To sign", map[string]any{})
 	}
-	drafts, warnings, err := v.Dealer.PostedDrafts(v.R.Context())
+	drafts, warnings, err := v.Dealer.Drafts.PostedDrafts(v.R.Context())
 	if err != nil {
 		return err
 	}

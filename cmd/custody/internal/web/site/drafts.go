@@ -120,7 +120,7 @@ func (t *Task) CloseDraft(describe Describer) error {
 	if err := t.AgreeToSign(r); err != nil {
 		return err
 	}
-	posting, err := t.Dealer.CloseDraft(t.Ctx, d.ID)
+	posting, err := t.Dealer.Drafts.CloseDraft(t.Ctx, d.ID)
 	if err != nil {
 		return err
 	}
