@@ -119,7 +119,7 @@ func (a *App) explain(err error) errorReport {
 	case a.writes && a.shopIfAny() != nil:
 		err = a.shop.Explain(a.Context(), a.items[0], err)
 	case a.items[0] != (ledger.ItemID{}) && a.BookPath() != "" && a.shopIfAny() != nil:
-		err = a.shop.ExplainLoss(a.items[0], err)
+		err = a.shop.LossCheck.ExplainLoss(a.items[0], err)
 	}
 	f := reportOf(err, a.writes)
 	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid

@@ -102,7 +102,7 @@ func (a *App) SyncedIfOwnShop() (*business.Service, error) {
 func (a *App) sync(s *business.Service) error {
 	if !a.synced && s.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
-		if revived := s.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
+		if revived := s.LossCheck.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
 			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))
 		}
 	}

@@ -87,7 +87,7 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 	if err != nil {
 		return nil, err
 	}
-	warnings = append(s.findings(), warnings...)
+	warnings = append(s.LossCheck.findings(), warnings...)
 	var renumbered []book.Renumbering
 	if renumbered, err = s.Book.Renumberings(time.Now().Add(-failureShown)); err != nil {
 		return nil, err

@@ -52,6 +52,7 @@ func (s *Service) Connect(hooks Hooks) {
 	}
 	s.Watchlists = watchlist.New(s.Book)
 	s.Drafts = &Drafts{core: s}
+	s.LossCheck = &LossCheck{core: s}
 	s.hooks = hooks
 }
 

@@ -28,23 +28,30 @@ type marks struct {
 	stored book.Mark // the book's mark when latest was taken, which covers it
 }
 
+// LossCheck finds what a restored ledger has lost. Each sync runs it before it trusts the copy.
+type LossCheck struct {
+	core *Service
+
+	marks marks // guarded by core.syncing
+}
+
 // findLosses checks that the ledger still has all that the book has seen of it, and otherwise compares everything.
 // It needs no record of a recovery. The caller holds s.syncing.
-func (s *Service) findLosses(ctx context.Context) error {
-	stored, storedErr := s.Book.Mark()
-	synced, syncedErr := s.Book.Synced()
-	next, err := s.Book.NewMark()
+func (s *LossCheck) findLosses(ctx context.Context) error {
+	stored, storedErr := s.core.Book.Mark()
+	synced, syncedErr := s.core.Book.Synced()
+	next, err := s.core.Book.NewMark()
 	if err := cmp.Or(storedErr, syncedErr, err); err != nil {
 		return err
 	}
 	// The head comes first, so a restore during the checks fails this call or the next.
-	head, err := s.Client.TreeHead(ctx, 0, client.Linearizable)
+	head, err := s.core.Client.TreeHead(ctx, 0, client.Linearizable)
 	if err != nil {
 		return err
 	}
 	next.Size = head.Size
 	next.Root = head.Root
-	next.Recoveries = max(stored.Recoveries, len(s.Client.Members().Recoveries))
+	next.Recoveries = max(stored.Recoveries, len(s.core.Client.Members().Recoveries))
 	intact, err := s.continues(ctx, next, s.marks.latest)
 	if intact && stored != s.marks.stored && stored != s.marks.latest {
 		intact, err = s.continues(ctx, next, stored)
@@ -82,8 +89,8 @@ func (s *Service) findLosses(ctx context.Context) error {
 
 // lossReturned reports whether the ledger has a lost admission again, or the first open loss, as after a restore
 // from a later backup.
-func (s *Service) lossReturned(ctx context.Context) (bool, error) {
-	losses, err := s.Book.Losses()
+func (s *LossCheck) lossReturned(ctx context.Context) (bool, error) {
+	losses, err := s.core.Book.Losses()
 	for i, l := range slices.DeleteFunc(losses, func(l book.Loss) bool { return l.Settled }) {
 		if i > 0 && book.LostEvent(l).GetPartyAdmit() == nil {
 			continue
@@ -96,8 +103,8 @@ func (s *Service) lossReturned(ctx context.Context) (bool, error) {
 }
 
 // storeMark ignores a full disk, because an older mark only means more to check.
-func (s *Service) storeMark(m book.Mark) error {
-	err := s.Book.UpdateCopy(func(t *book.Tx) error {
+func (s *LossCheck) storeMark(m book.Mark) error {
+	err := s.core.Book.UpdateCopy(func(t *book.Tx) error {
 		t.SetMark(m)
 		return nil
 	})
@@ -108,25 +115,25 @@ func (s *Service) storeMark(m book.Mark) error {
 }
 
 // continues reports whether the ledger, whose head is now, begins with the entries of an earlier mark.
-func (s *Service) continues(ctx context.Context, now, earlier book.Mark) (bool, error) {
+func (s *LossCheck) continues(ctx context.Context, now, earlier book.Mark) (bool, error) {
 	switch {
 	case earlier.Size == 0:
 		return true, nil
 	case earlier.Size >= now.Size:
 		return earlier.Root == now.Root, nil
 	}
-	head, err := s.Client.TreeHead(ctx, earlier.Size, client.Linearizable)
+	head, err := s.core.Client.TreeHead(ctx, earlier.Size, client.Linearizable)
 	return head.Root == earlier.Root, err
 }
 
 // recentRecords returns what the book got after a mark, except known losses. A ledger loses only its end, so the last
 // of the items that were imported together stands for all.
-func (s *Service) recentRecords(m book.Mark) (recent []book.Loss, err error) {
-	all, err := s.Book.RecordedSince(m)
+func (s *LossCheck) recentRecords(m book.Mark) (recent []book.Loss, err error) {
+	all, err := s.core.Book.RecordedSince(m)
 	if len(all) == 0 || err != nil {
 		return nil, err
 	}
-	losses, err := s.Book.Losses()
+	losses, err := s.core.Book.Losses()
 	known := map[ledger.EventID]book.Loss{}
 	for _, l := range losses {
 		known[l.Event] = l
@@ -144,12 +151,12 @@ func (s *Service) recentRecords(m book.Mark) (recent []book.Loss, err error) {
 }
 
 // compareAll notes each record of the book that the ledger lacks, and has the book's copy read again.
-func (s *Service) compareAll(ctx context.Context, next *book.Mark, changed bool) error {
-	members, _ := s.Client.AskMembers(ctx) // a record of the recovery only explains the loss
+func (s *LossCheck) compareAll(ctx context.Context, next *book.Mark, changed bool) error {
+	members, _ := s.core.Client.AskMembers(ctx) // a record of the recovery only explains the loss
 	next.Recoveries = max(next.Recoveries, len(members.Recoveries))
-	own, ownErr := s.Book.RecordedSince(book.Mark{})
-	copied, copiedErr := s.Book.CopiedOffers()
-	known, err := s.Book.Losses()
+	own, ownErr := s.core.Book.RecordedSince(book.Mark{})
+	copied, copiedErr := s.core.Book.CopiedOffers()
+	known, err := s.core.Book.Losses()
 	if err := cmp.Or(ownErr, copiedErr, err); err != nil {
 		return err
 	}
@@ -164,8 +171,8 @@ func (s *Service) compareAll(ctx context.Context, next *book.Mark, changed bool)
 			own[i].Title = s.titleOfLoss(l)
 		}
 	}
-	s.synced = 0
-	return s.Book.UpdateCopy(func(t *book.Tx) error {
+	s.core.synced = 0
+	return s.core.Book.UpdateCopy(func(t *book.Tx) error {
 		for _, l := range own {
 			t.AddLoss(l)
 		}
@@ -180,7 +187,7 @@ func (s *Service) compareAll(ctx context.Context, next *book.Mark, changed bool)
 			}
 		}
 		if changed {
-			t.SetSetting(lossNoticedAt, s.Now().Format(time.RFC3339))
+			t.SetSetting(lossNoticedAt, s.core.Now().Format(time.RFC3339))
 		}
 		t.ReadAllAgain()
 		t.SetMark(*next)
@@ -189,7 +196,7 @@ func (s *Service) compareAll(ctx context.Context, next *book.Mark, changed bool)
 }
 
 // missing returns the events of the records that the ledger lacks.
-func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.EventID]bool, error) {
+func (s *LossCheck) missing(ctx context.Context, records []book.Loss) (map[ledger.EventID]bool, error) {
 	lost := map[ledger.EventID]bool{}
 	if len(records) == 0 {
 		return lost, nil
@@ -208,36 +215,36 @@ func (s *Service) missing(ctx context.Context, records []book.Loss) (map[ledger.
 }
 
 // IsLost asks a node whether the ledger lacks a record of the book.
-func (s *Service) IsLost(ctx context.Context, l book.Loss) (bool, error) {
+func (s *LossCheck) IsLost(ctx context.Context, l book.Loss) (bool, error) {
 	if !l.Imported {
-		receipt, _, err := s.Client.Receipt(ctx, l.Event, client.Linearizable)
+		receipt, _, err := s.core.Client.Receipt(ctx, l.Event, client.Linearizable)
 		if admit := book.LostEvent(l).GetPartyAdmit(); admit != nil && receipt == nil && err == nil {
 			return s.isUnknownParty(ctx, admit) // it may have joined again by a new invitation
 		}
 		return receipt == nil && err == nil, err
 	}
-	_, err := s.Client.GetItem(ctx, l.Item, client.Linearizable)
+	_, err := s.core.Client.GetItem(ctx, l.Item, client.Linearizable)
 	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return true, nil
 	}
 	return false, err
 }
 
-func (s *Service) isUnknownParty(ctx context.Context, admit *custodyv1.PartyAdmit) (bool, error) {
+func (s *LossCheck) isUnknownParty(ctx context.Context, admit *custodyv1.PartyAdmit) (bool, error) {
 	key, err := sign.ParsePublicKey(admit.Key)
 	if err != nil {
 		return true, nil
 	}
-	_, err = s.Client.GetParty(ctx, ledger.NewPartyID(key.ID()), client.Linearizable)
+	_, err = s.core.Client.GetParty(ctx, ledger.NewPartyID(key.ID()), client.Linearizable)
 	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return true, nil
 	}
 	return false, err
 }
 
-func (s *Service) titleOfLoss(l book.Loss) string {
-	private, _ := s.Book.PrivateOf(l.Item) // the id will do
-	name := cmp.Or(words.OneLine(private.Stock), s.ShortID(l.Item))
+func (s *LossCheck) titleOfLoss(l book.Loss) string {
+	private, _ := s.core.Book.PrivateOf(l.Item) // the id will do
+	name := cmp.Or(words.OneLine(private.Stock), s.core.ShortID(l.Item))
 	if l.Imported {
 		return "Register " + name
 	}
@@ -245,21 +252,21 @@ func (s *Service) titleOfLoss(l book.Loss) string {
 }
 
 // lossNoticed returns when the book last found entries missing, or zero.
-func (s *Service) lossNoticed() time.Time {
-	text, _ := s.Book.Setting(lossNoticedAt)
+func (s *LossCheck) lossNoticed() time.Time {
+	text, _ := s.core.Book.Setting(lossNoticedAt)
 	at, _ := time.Parse(time.RFC3339, text)
 	return at
 }
 
 // wasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
-func (s *Service) wasRestored() bool {
-	return len(s.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
+func (s *LossCheck) wasRestored() bool {
+	return len(s.core.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
 }
 
 // CheckLedger compares the book with the ledger, and notes what is lost. The loss of this computer's key is no error.
-func (s *Service) CheckLedger(ctx context.Context) error {
-	s.syncing.Lock()
-	defer s.syncing.Unlock()
+func (s *LossCheck) CheckLedger(ctx context.Context) error {
+	s.core.syncing.Lock()
+	defer s.core.syncing.Unlock()
 	if err := s.findLosses(ctx); !IsKeyLost(err) {
 		return err
 	}
@@ -267,11 +274,11 @@ func (s *Service) CheckLedger(ctx context.Context) error {
 }
 
 // findings warns of misused keys, and of a loss that the ledger does not explain.
-func (s *Service) findings() (warnings []Warning) {
+func (s *LossCheck) findings() (warnings []Warning) {
 	for _, text := range s.SignedAfterRemoval(100) {
 		warnings = append(warnings, Warning{Code: KeyMisused, Message: text})
 	}
-	if at := s.lossNoticed(); s.Now().Sub(at) < recoveryNews && len(s.RecentRecoveries()) == 0 {
+	if at := s.lossNoticed(); s.core.Now().Sub(at) < recoveryNews && len(s.core.RecentRecoveries()) == 0 {
 		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + format.ISODay(at) + " this computer found that " +
 			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
 	}

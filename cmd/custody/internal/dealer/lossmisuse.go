@@ -17,15 +17,15 @@ import (
 const keyMisuse book.Kind = "key misuse"
 
 // shareMisuses copies the key log's findings into the book. A full disk leaves that to a later sync.
-func (s *Service) shareMisuses() error {
-	if s.Book.Absent() || s.Mail.CheckWrite() != nil {
+func (s *LossCheck) shareMisuses() error {
+	if s.core.Book.Absent() || s.core.Mail.CheckWrite() != nil {
 		return nil
 	}
-	for _, m := range s.Mail.KeyLog().Misuses() {
+	for _, m := range s.core.Mail.KeyLog().Misuses() {
 		subject := fmt.Sprint(ledger.KeyIDText(m.Key), " ", m.Found.UnixMilli())
-		noted, err := s.Book.Note(keyMisuse, subject)
+		noted, err := s.core.Book.Note(keyMisuse, subject)
 		if noted == "" && err == nil {
-			err = s.Book.SetNote(keyMisuse, subject, book.JSONText(m))
+			err = s.core.Book.SetNote(keyMisuse, subject, book.JSONText(m))
 		}
 		if err != nil && !book.IsFull(err) {
 			return err
@@ -35,9 +35,9 @@ func (s *Service) shareMisuses() error {
 }
 
 // recentMisuses returns one finding for each key: this computer's own, or else the book's longest.
-func (s *Service) recentMisuses() (recent []keylog.Misuse) {
+func (s *LossCheck) recentMisuses() (recent []keylog.Misuse) {
 	var shared []keylog.Misuse
-	notes, _ := s.Book.Notes(keyMisuse) // the key log must warn without them too
+	notes, _ := s.core.Book.Notes(keyMisuse) // the key log must warn without them too
 	for subject, text := range notes {
 		keyText, _, _ := strings.Cut(subject, " ")
 		key, err := ledger.ParseKeyID(keyText)
@@ -48,9 +48,9 @@ func (s *Service) recentMisuses() (recent []keylog.Misuse) {
 	slices.SortFunc(shared, func(a, b keylog.Misuse) int {
 		return cmp.Or(len(b.Acts)-len(a.Acts), b.Found.Compare(a.Found), a.Key.Compare(b.Key))
 	})
-	for _, m := range append(s.Mail.KeyLog().Misuses(), shared...) {
+	for _, m := range append(s.core.Mail.KeyLog().Misuses(), shared...) {
 		named := slices.ContainsFunc(recent, func(other keylog.Misuse) bool { return other.Key == m.Key })
-		if !named && s.Now().Sub(m.Found) <= recoveryNews {
+		if !named && s.core.Now().Sub(m.Found) <= recoveryNews {
 			recent = append(recent, m)
 		}
 	}

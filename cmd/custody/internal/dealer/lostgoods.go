@@ -30,25 +30,25 @@ const (
 
 // ExplainLoss turns the refusal of an item as not found into a *Refusal that names a recovery of the ledger as its
 // cause, or as a possible one. On a ledger without a recovery, and for any other error, it returns err.
-func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
+func (s *LossCheck) ExplainLoss(item ledger.ItemID, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
 	if _, done := errors.AsType[*Refusal](err); !ok || done || refused.EarlierSendUnknown ||
 		refused.Reason != contract.ReasonNotFound && refused.Reason != ledger.UnknownItem {
 		return err
 	}
-	losses, _ := s.Book.Losses() // without them the cause is only possible
+	losses, _ := s.core.Book.Losses() // without them the cause is only possible
 	if slices.ContainsFunc(losses, func(l book.Loss) bool { return !l.Settled && l.Item == item }) {
-		return NewRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
+		return NewRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.core.ItemName(item)+".")
 	}
 	if !s.wasRestored() {
 		return err
 	}
-	return NewRefusal(refused, LostInRecovery, "The ledger does not have "+s.ItemName(item)+", or does not show it to you. "+
+	return NewRefusal(refused, LostInRecovery, "The ledger does not have "+s.core.ItemName(item)+", or does not show it to you. "+
 		"It was restored after a breakdown, and may have lost the entries then.")
 }
 
 // formerIDs returns the ids that goods had before the ledger lost them.
-func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.ItemID) {
+func (s *LossCheck) formerIDs(goods *Line, losses []book.Loss) (items []ledger.ItemID) {
 	if len(losses) == 0 {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.Ite
 	}
 	for _, l := range losses { // only the next sync settles a list that was just imported again
 		if !l.Settled && l.Imported && l.Item != goods.ID && goods.Stock != "" {
-			if private, _ := s.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
+			if private, _ := s.core.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
 				items = append(items, l.Item)
 			}
 		}
@@ -68,14 +68,14 @@ func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.Ite
 }
 
 // warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
-func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
-	if p.item == nil || p.Obstacle != nil || !s.Owns(p.item.View) && !p.Line.OnMemo() {
+func (s *LossCheck) warnOfLostSale(ctx context.Context, p *Plan) {
+	if p.item == nil || p.Obstacle != nil || !s.core.Owns(p.item.View) && !p.Line.OnMemo() {
 		return
 	}
-	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
-	losses, _ := s.Book.Losses()
+	sales, _ := s.core.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
+	losses, _ := s.core.Book.Losses()
 	for _, item := range s.formerIDs(p.Line, losses) {
-		earlier, _ := s.Book.TradesOf(item, book.Sales)
+		earlier, _ := s.core.Book.TradesOf(item, book.Sales)
 		sales = append(sales, earlier...)
 	}
 	for _, sale := range sales {
@@ -89,20 +89,20 @@ func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
 		}
 		// Unless the history has the offer without its acceptance, ask: a node may show only a part of a history.
 		if !slices.ContainsFunc(p.item.History, func(e client.Entry) bool { return e.Event.ID == sale.Event }) {
-			if receipt, _, err := s.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
+			if receipt, _, err := s.core.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
 				continue
 			}
 		}
-		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
+		to := cmp.Or(words.OneLine(sale.Name), s.core.Contacts()[sale.Partner], "a buyer")
 		p.Warn(Warning{Code: SoldBefore, Message: fmt.Sprintf(
 			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Line.Title(), to, format.ISODay(sale.At))})
 	}
 }
 
 // ReplacedIDs returns the new id of each event that was recorded again, and of the items that it made.
-func (s *Service) ReplacedIDs(losses []book.Loss) map[string][]byte {
+func (s *LossCheck) ReplacedIDs(losses []book.Loss) map[string][]byte {
 	ids := map[string][]byte{}
-	received, _ := s.Book.Notes(book.ReceivedAs) // without them the goods count as missing
+	received, _ := s.core.Book.Notes(book.ReceivedAs) // without them the goods count as missing
 	for subject, value := range received {
 		old, oldErr := ledger.ParseItemID(subject)
 		if id, err := ledger.ParseItemID(value); cmp.Or(oldErr, err) == nil {

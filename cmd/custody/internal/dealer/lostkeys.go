@@ -31,12 +31,12 @@ func IsKeyLost(err error) bool {
 }
 
 // findLostKeys compares the key log with the ledger. It leaves other refusals than that of IsKeyLost to later calls.
-func (s *Service) findLostKeys(ctx context.Context, restored, wasMember bool) error {
-	keys := s.Mail.KeyLog()
+func (s *LossCheck) findLostKeys(ctx context.Context, restored, wasMember bool) error {
+	keys := s.core.Mail.KeyLog()
 	if keys.Dir == "" {
 		return nil
 	}
-	_, err := keys.Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Book.Party, Restored: restored, WasMember: wasMember})
+	_, err := keys.Compare(ctx, keylog.Comparison{Client: s.core.Client, Party: s.core.Book.Party, Restored: restored, WasMember: wasMember})
 	refused, isRefused := errors.AsType[*client.Refused](err)
 	switch {
 	case err == nil:
@@ -54,13 +54,15 @@ func (s *Service) findLostKeys(ctx context.Context, restored, wasMember bool) er
 }
 
 // IsFirstKey reports whether the business was admitted with a key.
-func (s *Service) IsFirstKey(key sign.KeyID) bool { return ledger.NewPartyID(key) == s.Book.Party }
+func (s *LossCheck) IsFirstKey(key sign.KeyID) bool {
+	return ledger.NewPartyID(key) == s.core.Book.Party
+}
 
 // RevivedKeys names the removed computers that the ledger accepts again, and those that they let in, or returns "".
 // It asks no node.
-func (s *Service) RevivedKeys() string {
+func (s *LossCheck) RevivedKeys() string {
 	var removed, intruders, sentences []string
-	for _, c := range s.Mail.KeyLog().Lost() {
+	for _, c := range s.core.Mail.KeyLog().Lost() {
 		if c.Intruder {
 			intruders = append(intruders, s.ComputerName(c.Key))
 		} else if c.Revoked {
@@ -85,18 +87,18 @@ var actVerbs = map[string]string{
 
 // SignedAfterRemoval returns a notice for each computer that signed entries while the ledger lacked its removal.
 // It names up to namesMax goods for each day and kind of entry. It asks no node.
-func (s *Service) SignedAfterRemoval(namesMax int) (notices []string) {
+func (s *LossCheck) SignedAfterRemoval(namesMax int) (notices []string) {
 	for _, m := range s.recentMisuses() {
 		var deeds []string
 		names := map[string][]string{}
 		for _, act := range m.Acts {
 			verb := cmp.Or(actVerbs[act.Kind], "signed an entry ("+words.OneLine(act.Kind)+") on")
 			if act.Mode != 0 {
-				verb = "sent to " + s.PartyName(act.To) + " (" + words.Of(act.Mode) + ")"
+				verb = "sent to " + s.core.PartyName(act.To) + " (" + words.Of(act.Mode) + ")"
 			}
 			name := "your business"
 			if act.Item != (ledger.ItemID{}) {
-				name = s.ItemName(act.Item)
+				name = s.core.ItemName(act.Item)
 			} else if act.Key != (sign.KeyID{}) {
 				name = s.ComputerName(act.Key)
 			}
@@ -117,11 +119,11 @@ func (s *Service) SignedAfterRemoval(namesMax int) (notices []string) {
 }
 
 // ComputerName names the computer of a key in a sentence.
-func (s *Service) ComputerName(key sign.KeyID) string {
-	if key == s.Mail.KeyLog().Own {
+func (s *LossCheck) ComputerName(key sign.KeyID) string {
+	if key == s.core.Mail.KeyLog().Own {
 		return "this computer"
 	}
-	if name, _ := s.Book.Note(book.ComputerName, ledger.KeyIDText(key)); name != "" {
+	if name, _ := s.core.Book.Note(book.ComputerName, ledger.KeyIDText(key)); name != "" {
 		return fmt.Sprintf("the computer %s (key %.8s)", words.OneLine(name), ledger.KeyIDText(key))
 	}
 	return fmt.Sprintf("the computer with key %.8s", ledger.KeyIDText(key))

@@ -79,7 +79,7 @@ func (s *Service) CheckGoods(ctx context.Context, p *Plan, others ...*Line) erro
 // CheckTrade is CheckGoods for goods that change hands.
 func (s *Service) CheckTrade(ctx context.Context, p *Plan) error {
 	if p.item != nil && p.Obstacle == nil {
-		s.warnOfLostSale(ctx, p)
+		s.LossCheck.warnOfLostSale(ctx, p)
 	}
 	return s.CheckGoods(ctx, p)
 }

@@ -46,8 +46,8 @@ func (s *Service) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 // WarnFromCopy warns of the concerns that the last sync found, and of numbers that other goods have too.
 func (s *Service) WarnFromCopy(ctx context.Context, p *Plan) error {
 	s.WarnOfConcerns(p, p.Line)
-	if s.wasRestored() {
-		s.warnOfLostSale(ctx, p)
+	if s.LossCheck.wasRestored() {
+		s.LossCheck.warnOfLostSale(ctx, p)
 	}
 	_, err := s.FindDuplicates(ctx, p)
 	return err

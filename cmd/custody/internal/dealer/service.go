@@ -60,6 +60,7 @@ type Service struct {
 	// Connect sets these.
 	Watchlists *watchlist.Store
 	Drafts     *Drafts
+	LossCheck  *LossCheck
 	hooks      Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites
@@ -69,7 +70,6 @@ type Service struct {
 
 	syncing   sync.Mutex
 	synced    uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
-	marks     marks  // guarded by syncing
 	reading   sync.Mutex
 	shelf     shelf         // guarded by reading
 	table     tableCache    // guarded by reading

@@ -62,7 +62,7 @@ func (s *Service) SyncLedger(ctx context.Context) error {
 	}
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
-	if err := s.findLosses(ctx); err != nil {
+	if err := s.LossCheck.findLosses(ctx); err != nil {
 		return err
 	}
 	saved, err := s.Book.Synced()
@@ -74,7 +74,7 @@ func (s *Service) SyncLedger(ctx context.Context) error {
 		from = 0
 	}
 	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
-	u.recovered = from == 0 && s.wasRestored()
+	u.recovered = from == 0 && s.LossCheck.wasRestored()
 	complete, err := u.findChanges(ctx, from)
 	switch {
 	case err != nil:
@@ -99,10 +99,10 @@ func (s *Service) SyncLedger(ctx context.Context) error {
 	if !u.beyondMark {
 		return nil
 	}
-	if err := s.findLosses(ctx); err != nil {
+	if err := s.LossCheck.findLosses(ctx); err != nil {
 		return err
 	}
-	return s.storeMark(s.marks.latest)
+	return s.LossCheck.storeMark(s.LossCheck.marks.latest)
 }
 
 // CopyWrites brings what this service has recorded into the book's copy, if it has one, so that reads without a node
@@ -138,7 +138,7 @@ type update struct {
 }
 
 // covered returns the size from which the next sync goes on. A loss beyond the mark would not be noticed.
-func (u *update) covered() uint64 { return min(u.size, u.marks.latest.Size) }
+func (u *update) covered() uint64 { return min(u.size, u.LossCheck.marks.latest.Size) }
 
 // findChanges asks what happened since an entry. It gives up where listing is quicker, and at
 // a node of an earlier version.
@@ -182,7 +182,7 @@ func (u *update) findUnannounced(ctx context.Context) error {
 }
 
 func (u *update) listAll(ctx context.Context) error {
-	u.size = u.marks.latest.Size
+	u.size = u.LossCheck.marks.latest.Size
 	known, err := u.Book.Rows(everywhere)
 	if err != nil {
 		return err
@@ -245,7 +245,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			if u.sold {
 				t.FillPrices()
 			}
-			t.SetMark(u.marks.latest)
+			t.SetMark(u.LossCheck.marks.latest)
 			if len(ids) == 0 {
 				t.SetSynced(u.covered())
 			}
@@ -285,7 +285,7 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 	if !u.screens && u.isPlain(&book.Row{Copy: f.Copy}) && !statesRoute(f.View) {
 		t.SkipSummary(f.Copy)
 	}
-	u.beyondMark = u.beyondMark || f.Entry >= u.marks.latest.Size
+	u.beyondMark = u.beyondMark || f.Entry >= u.LossCheck.marks.latest.Size
 	u.keepRulings(t, f)
 	var stillOpen []ledger.EventID
 	for _, open := range f.View.OpenOffers {

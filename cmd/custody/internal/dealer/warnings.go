@@ -43,7 +43,7 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	}
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
-	if revived := s.RevivedKeys(); revived != "" {
+	if revived := s.LossCheck.RevivedKeys(); revived != "" {
 		warnings = slices.Insert(warnings, 0, Warning{Code: KeyRevived, Message: revived})
 	}
 	if own.GetParty().GetSuspended() {

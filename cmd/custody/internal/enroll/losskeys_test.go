@@ -230,7 +230,7 @@ func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 
 func (c counter) wantMisuseNamed() {
 	c.t.Helper()
-	text := fmt.Sprint(c.SignedAfterRemoval(10))
+	text := fmt.Sprint(c.LossCheck.SignedAfterRemoval(10))
 	if !c.warns(dealer.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
 		c.t.Errorf("the notices are %s", text)
 	}

@@ -83,7 +83,7 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (d
 
 func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if err := s.core.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+	if err := s.core.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
 	fresh, err := importer.Refresh(ctx, s.core.Client, s.core.Book, i.List)

@@ -78,7 +78,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 			return nil, fault.New(LossWaits, "", "This must be recorded first: %s.", first.Text)
 		}
 	}
-	if lost, err := s.core.IsLost(ctx, l); !lost {
+	if lost, err := s.core.LossCheck.IsLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
 	switch wire.Body(book.LostEvent(l)).(type) {
@@ -87,7 +87,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	case *custodyv1.Accept, *custodyv1.Decline:
 		return s.planAnswerAgain(ctx, g)
 	}
-	return s.planEventAgain(ctx, l, s.core.ReplacedIDs(all))
+	return s.planEventAgain(ctx, l, s.core.LossCheck.ReplacedIDs(all))
 }
 
 func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*dealer.Plan, error) {

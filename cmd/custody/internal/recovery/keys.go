@@ -20,9 +20,9 @@ func keyLossID(c keylog.Change) ledger.EventID {
 }
 
 func (s *Service) describeKeyLoss(c keylog.Change) Loss {
-	l := Loss{Event: keyLossID(c), Text: "Add " + s.core.ComputerName(c.Key), Revocation: c.Revoked}
+	l := Loss{Event: keyLossID(c), Text: "Add " + s.core.LossCheck.ComputerName(c.Key), Revocation: c.Revoked}
 	if c.Revoked {
-		l.Text = "Remove " + s.core.ComputerName(c.Key)
+		l.Text = "Remove " + s.core.LossCheck.ComputerName(c.Key)
 	}
 	switch {
 	case s.core.MayPost():
@@ -30,7 +30,7 @@ func (s *Service) describeKeyLoss(c keylog.Change) Loss {
 	case c.Revoked && (c.Key == s.core.Mail.KeyLog().Own || dealer.CheckScopes(s.core.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
 		l.Needs = "Tell the owner at once: this computer cannot record that."
 	case c.Revoked || s.resendable(c.Event) != nil:
-	case s.core.IsFirstKey(c.Key):
+	case s.core.LossCheck.IsFirstKey(c.Key):
 		l.Text = "Your admission"
 		l.Needs = "Ask your association to record it again, or for a new invitation. You keep your party id and your book."
 	default:

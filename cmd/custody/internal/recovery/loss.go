@@ -60,7 +60,7 @@ func (s *Service) Losses() (open []Loss, err error) {
 // FindLosses is Losses after comparing the book with the ledger. A computer whose own key is lost learns of its
 // other entries once that is recorded again.
 func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
-	if err := s.core.CheckLedger(ctx); err != nil {
+	if err := s.core.LossCheck.CheckLedger(ctx); err != nil {
 		return nil, err
 	}
 	return s.Losses()

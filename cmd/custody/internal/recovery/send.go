@@ -17,7 +17,7 @@ import (
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
 func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*dealer.Plan, error) {
-	newIDs := s.core.ReplacedIDs(all)
+	newIDs := s.core.LossCheck.ReplacedIDs(all)
 	leftOut := map[ledger.EventID]string{}
 	var plans []*dealer.Plan
 	for _, l := range g.lines {

@@ -88,7 +88,7 @@ type answerMatcher struct {
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	m := &answerMatcher{
-		Service: s, newIDs: s.core.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: s.core.LossCheck.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := s.core.Book.Notes(book.Manifest)

@@ -101,7 +101,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 			if len(report.Recorded) > 0 {
 				_, _ = s.Recovery.FindLosses(a.Context()) // reads what a removed computer signed; the next sync retries
 			}
-			report.Notices = s.SignedAfterRemoval(math.MaxInt32)
+			report.Notices = s.LossCheck.SignedAfterRemoval(math.MaxInt32)
 			report.rows, err = s.Recovery.Losses()
 			for i, l := range report.rows {
 				report.rows[i].Needs += waits[l.Event.String()]

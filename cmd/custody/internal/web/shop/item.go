@@ -84,7 +84,7 @@ func (v *visit) showItem() error {
 	case dealer.IsUnavailable(err):
 		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
 	default:
-		err = v.Dealer.ExplainLoss(l.ID, err)
+		err = v.Dealer.LossCheck.ExplainLoss(l.ID, err)
 		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
 			p.Missing = "Its history could not be verified. " + p.Missing
 		}
