@@ -166,7 +166,7 @@ func (a *App) ownAssociation() string {
 	case a.shop == nil:
 		return own.Name
 	}
-	return a.shop.WhomToCall(own.ID[:])
+	return a.shop.AddressBook.WhomToCall(own.ID[:])
 }
 
 // report prints an error for a person or, with -o json, for a program.

@@ -111,11 +111,11 @@ func (a *App) Party(text string) (ledger.PartyID, error) {
 		return id, err
 	}
 	a.typedName = true
-	if id, err = s.ResolveParty(text); err == nil {
+	if id, err = s.AddressBook.ResolveParty(text); err == nil {
 		return id, nil
 	}
 	if cards := ReadCards(text); len(cards) == 1 {
-		return cards[0].Party, s.AddCard(cards[0])
+		return cards[0].Party, s.AddressBook.AddCard(cards[0])
 	}
 	return id, err
 }

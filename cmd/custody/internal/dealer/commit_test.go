@@ -180,7 +180,7 @@ func TestWarningsMustBeAccepted(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
-	Must(0, s.AddContact(m.Dealer().Party(), "North Gems"))
+	Must(0, s.AddressBook.AddContact(m.Dealer().Party(), "North Gems"))
 	if _, err := sell(s, "", item, retail.Sale{Customer: "north gems"}); fault.CodeOf(err) != dealer.BuyerIsMember {
 		t.Error(err)
 	}

@@ -50,40 +50,45 @@ func Cards(text string) (cards []Card) {
 	return cards
 }
 
+// AddressBook looks up and edits the names of other businesses.
+type AddressBook struct {
+	core *Service
+}
+
 // AddCard puts a card into the address book, unless that has a name for the party.
-func (s *Service) AddCard(c Card) error {
-	if s.Contacts()[c.Party] == "" {
+func (s *AddressBook) AddCard(c Card) error {
+	if s.core.Contacts()[c.Party] == "" {
 		if err := s.AddContact(c.Party, c.Name); err != nil {
 			return err
 		}
 	}
-	if known, err := s.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" || s.DryRun {
+	if known, err := s.core.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" || s.core.DryRun {
 		return err
 	}
-	return s.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
+	return s.core.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
 }
 
 const nameBytesMax = 256
 
 // AddContact names a party. It refuses the name of another one, whose goods might then go astray.
-func (s *Service) AddContact(party ledger.PartyID, name string) error {
+func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
 	if name = words.OneLine(name); parse.Key(name) == "" || len(name) > nameBytesMax {
 		return fmt.Errorf("%.40q cannot be a name: expected letters or digits, at most %d", name, nameBytesMax)
 	}
-	for other, taken := range s.Contacts() {
+	for other, taken := range s.core.Contacts() {
 		if other != party && parse.Key(taken) == parse.Key(name) {
 			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); call them to find out which is right", taken, other, party)
 		}
 	}
-	if s.DryRun {
+	if s.core.DryRun {
 		return nil
 	}
-	return s.Book.SetNote(book.PartyName, party.String(), name)
+	return s.core.Book.SetNote(book.PartyName, party.String(), name)
 }
 
 // ResolveParty finds the party that a person means: by its id, its name, the first words of its
 // name, or the start of its id. A card, or NAME=ID, also goes into the address book.
-func (s *Service) ResolveParty(text string) (ledger.PartyID, error) {
+func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
 	if cards := Cards(text); len(cards) == 1 {
 		return cards[0].Party, s.AddCard(cards[0])
 	}
@@ -95,7 +100,7 @@ func (s *Service) ResolveParty(text string) (ledger.PartyID, error) {
 	case idErr == nil:
 		return id, nil
 	}
-	contacts := s.Contacts()
+	contacts := s.core.Contacts()
 	var choices []string
 	for party, name := range contacts {
 		if prefix := idPrefix(text); fitsName(text, name) || prefix != "" && len(prefix) < nearlyID && strings.HasPrefix(party.String(), prefix) {
@@ -156,11 +161,11 @@ func fitsName(typed, name string) bool {
 }
 
 // WhomToCall names associations, with their telephone numbers where the book has them.
-func (s *Service) WhomToCall(associations ...[]byte) string {
+func (s *AddressBook) WhomToCall(associations ...[]byte) string {
 	var names []string
 	for _, id := range associations {
-		name := s.PartyName(wire.PartyID(id))
-		if telephone, _ := s.Book.Note(book.Telephone, wire.PartyID(id).String()); telephone != "" {
+		name := s.core.PartyName(wire.PartyID(id))
+		if telephone, _ := s.core.Book.Note(book.Telephone, wire.PartyID(id).String()); telephone != "" {
 			name += " (" + telephone + ")"
 		}
 		names = append(names, name)
@@ -184,13 +189,13 @@ func (c Contact) Line(wholeID bool) string {
 }
 
 // FindContacts searches the address book; empty text finds all.
-func (s *Service) FindContacts(text string) []Contact {
+func (s *AddressBook) FindContacts(text string) []Contact {
 	found := []Contact{}
 	wanted, prefix := strings.TrimSuffix(fold(text), " "), idPrefix(text)
-	for party, name := range s.Contacts() {
+	for party, name := range s.core.Contacts() {
 		fits := text == "" || len(wanted) > len(" f") && strings.Contains(fold(name), wanted) || prefix != "" && strings.HasPrefix(party.String(), prefix)
-		if fits && party != s.Book.Party {
-			telephone, _ := s.Book.Note(book.Telephone, party.String())
+		if fits && party != s.core.Book.Party {
+			telephone, _ := s.core.Book.Note(book.Telephone, party.String())
 			found = append(found, Contact{party.String(), name, telephone})
 		}
 	}
@@ -201,7 +206,9 @@ func (s *Service) FindContacts(text string) []Contact {
 }
 
 // RemoveContact deletes a party's name, address and telephone number, and overwrites them in the book's file.
-func (s *Service) RemoveContact(party ledger.PartyID) error { return s.Book.ForgetContact(party) }
+func (s *AddressBook) RemoveContact(party ledger.PartyID) error {
+	return s.core.Book.ForgetContact(party)
+}
 
 // Names returns the names in the address book, the business's own included. If the book cannot be read it is empty.
 func (s *Service) Names() map[ledger.PartyID]string {
@@ -211,10 +218,10 @@ func (s *Service) Names() map[ledger.PartyID]string {
 }
 
 // Card returns the business's own card.
-func (s *Service) Card() (Card, error) {
-	own, err := s.Book.Business()
+func (s *AddressBook) Card() (Card, error) {
+	own, err := s.core.Book.Business()
 	if err == nil && own.Name == "" {
 		err = fault.New(NoLetterhead, "", "your private book does not have your name and address yet")
 	}
-	return Card{Party: s.Book.Party, Name: own.Name, Telephone: own.Telephone}, err
+	return Card{Party: s.core.Book.Party, Name: own.Name, Telephone: own.Telephone}, err
 }

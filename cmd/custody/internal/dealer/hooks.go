@@ -53,6 +53,7 @@ func (s *Service) Connect(hooks Hooks) {
 	s.Watchlists = watchlist.New(s.Book)
 	s.Drafts = &Drafts{core: s}
 	s.LossCheck = &LossCheck{core: s}
+	s.AddressBook = &AddressBook{core: s}
 	s.hooks = hooks
 }
 

@@ -58,10 +58,11 @@ type Service struct {
 	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
 
 	// Connect sets these.
-	Watchlists *watchlist.Store
-	Drafts     *Drafts
-	LossCheck  *LossCheck
-	hooks      Hooks
+	Watchlists  *watchlist.Store
+	Drafts      *Drafts
+	LossCheck   *LossCheck
+	AddressBook *AddressBook
+	hooks       Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites
 

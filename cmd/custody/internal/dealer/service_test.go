@@ -116,11 +116,11 @@ func TestPartyNames(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	for i, name := range []string{"North Gems BV", "North Star", "Émile & Fils"} {
-		Must(s.ResolveParty(dealer.Card{Party: ledger.PartyID{byte(i + 1)}, Name: name}.String()))
+		Must(s.AddressBook.ResolveParty(dealer.Card{Party: ledger.PartyID{byte(i + 1)}, Name: name}.String()))
 	}
 	impostor := dealer.Card{Party: ledger.PartyID{9}, Name: "NORTH-STAR"}.String()
 	for typed, want := range map[string]byte{"north gems": 1, "northstar ltd": 2, "emile": 3, "North": 0, "North Gems Ltd": 0, "Nort Star": 0, "": 0, impostor: 0} {
-		if got, err := s.ResolveParty(typed); (err == nil) != (want != 0) || err == nil && got[0] != want {
+		if got, err := s.AddressBook.ResolveParty(typed); (err == nil) != (want != 0) || err == nil && got[0] != want {
 			t.Errorf("%q: %v, %v", typed, got, err)
 		}
 	}

@@ -212,7 +212,7 @@ func fillBook(a *account.Account, p *pendingJoin) error {
 		if card.Party == s.Book.Party {
 			continue
 		}
-		if err := s.AddCard(card); err != nil {
+		if err := s.AddressBook.AddCard(card); err != nil {
 			a.Warn(err)
 		}
 	}

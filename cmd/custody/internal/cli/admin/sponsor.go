@@ -47,7 +47,7 @@ func nameMember(a *cli.App, party ledger.PartyID, name string) error {
 	case name != "" && err != nil:
 		return err
 	case name != "":
-		return s.AddContact(party, name)
+		return s.AddressBook.AddContact(party, name)
 	case err == nil && s.Contacts()[party] == "":
 		a.Warn(fmt.Errorf("this computer has no name for that member, and the ledger keeps none; "+
 			"add it with 'custody contact add NAME %s'", party))

@@ -45,7 +45,7 @@ func Card(a *cli.App) *cobra.Command {
 party id. Send it to partners, or put it under your e-mails. A partner gives it once in
 place of your name, or to 'custody contact add'.`,
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, args []string) error {
-			own, err := s.Card()
+			own, err := s.AddressBook.Card()
 			if err != nil {
 				return err
 			}

@@ -38,7 +38,7 @@ func (r contacts) Text(w io.Writer) {
 }
 
 func listContacts(_ context.Context, a *cli.App, s *business.Service, _ []string) error {
-	return a.Print(contacts{s.FindContacts(""), a.IDs})
+	return a.Print(contacts{s.AddressBook.FindContacts(""), a.IDs})
 }
 
 func addContact(_ context.Context, a *cli.App, s *business.Service, args []string) (err error) {
@@ -49,7 +49,7 @@ func addContact(_ context.Context, a *cli.App, s *business.Service, args []strin
 			cards[0].Party, err = a.Party(args[1])
 		}
 		if err == nil {
-			err = s.AddContact(cards[0].Party, args[0])
+			err = s.AddressBook.AddContact(cards[0].Party, args[0])
 		}
 	}
 	if err != nil || len(cards) == 0 {
@@ -57,7 +57,7 @@ func addContact(_ context.Context, a *cli.App, s *business.Service, args []strin
 	}
 	var added []string
 	for _, c := range cards {
-		if err := s.AddCard(c); err != nil {
+		if err := s.AddressBook.AddCard(c); err != nil {
 			return err
 		}
 		added = append(added, fmt.Sprintf("%s is in your address book. To compare by telephone: %s", s.PartyName(c.Party), enroll.PartyWords(c.Party)))
@@ -71,7 +71,7 @@ func removeContact(_ context.Context, a *cli.App, s *business.Service, args []st
 		return err
 	}
 	name := s.PartyName(party)
-	if err := s.RemoveContact(party); err != nil {
+	if err := s.AddressBook.RemoveContact(party); err != nil {
 		return err
 	}
 	return a.Say("%s is no longer in your address book.", name)

@@ -48,7 +48,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	r := &searchResult{itemList: list, Parties: s.FindContacts(text)}
+	r := &searchResult{itemList: list, Parties: s.AddressBook.FindContacts(text)}
 	if len(found.Lines)+len(r.Parties) == 0 {
 		if r.Claims, err = s.Claims(ctx, text); err != nil {
 			return err

@@ -95,7 +95,7 @@ func askName(a *cli.App, partner ledger.PartyID) {
 		return
 	}
 	if name, _ := a.Ask("What is the name of the business "+s.PartyName(partner)+"? Enter skips this", ""); name != "" {
-		if err := s.AddContact(partner, name); err != nil {
+		if err := s.AddressBook.AddContact(partner, name); err != nil {
 			a.Warn(err)
 		}
 	}

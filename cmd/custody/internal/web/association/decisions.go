@@ -115,7 +115,7 @@ func (t *task) member(text string) (ledger.PartyID, error) {
 	}
 	switch named := slices.DeleteFunc(members, func(m office.Member) bool { return !enroll.SameName(m.Name, text) }); len(named) {
 	case 0:
-		return t.Dealer.ResolveParty(text)
+		return t.Dealer.AddressBook.ResolveParty(text)
 	case 1:
 		return named[0].Party, nil
 	}

@@ -158,7 +158,7 @@ func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 		if strings.Contains(text, "=") || dealer.Cards(text) != nil { // these would write to the address book
 			return nil, fault.New(fault.Invalid, "from", "give the member's name or id")
 		}
-		from.Party, err = v.Dealer.ResolveParty(text)
+		from.Party, err = v.Dealer.AddressBook.ResolveParty(text)
 	case fromDocument:
 		sum, _ := hex.DecodeString(text)
 		if len(text) != 2*len(from.Document) || copy(from.Document[:], sum) != len(from.Document) {

@@ -89,7 +89,7 @@ func saveContacts(t *task) error {
 		return fault.New(fault.Invalid, "card", "this is not a card; paste the dealer's whole line")
 	}
 	for _, card := range cards {
-		if err := t.Dealer.AddCard(card); err != nil {
+		if err := t.Dealer.AddressBook.AddCard(card); err != nil {
 			return fault.At("card", err)
 		}
 		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n", t.Dealer.PartyName(card.Party), enroll.PartyWords(card.Party))

@@ -166,7 +166,7 @@ func completeShipping(v *visit, f *filled) error {
 func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 	r = shipping.ShipmentRequest{
 		Kind: shipping.ShipmentKind(t.Values["kind"]), Number: t.Values["number"],
-		To: site.Parsed(t, "to", t.Dealer.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue),
+		To: site.Parsed(t, "to", t.Dealer.AddressBook.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue),
 	}
 	if t.Values["list"] != "" {
 		typed, err := shipping.ReadLineList(t.Upload)

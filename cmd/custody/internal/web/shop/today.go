@@ -142,7 +142,7 @@ func (v *visit) list() (*listing, error) {
 }
 
 func (v *visit) showCard() error {
-	card, err := v.Dealer.Card()
+	card, err := v.Dealer.AddressBook.Card()
 	if err != nil {
 		return err
 	}
