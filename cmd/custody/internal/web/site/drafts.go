@@ -12,12 +12,15 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// DraftID is the field that names a draft.
 var DraftID = Field{Name: "draft", Type: "hidden", Required: true}
 
+// DraftArrival says who asks for which signature.
 func DraftArrival(d *dealer.PostedDraft) string {
 	return fmt.Sprintf("%s asks you to sign %s.", d.From, draftKind(d))
 }
 
+// DraftSubject returns the heading of a draft.
 func DraftSubject(d *dealer.PostedDraft) string {
 	return telling.Capital(draftKind(d)) + " from " + d.From
 }
@@ -87,6 +90,7 @@ func (t *Task) reviewDraft(describe Describer) (*dealer.PostedDraft, Review, err
 	return d, r, nil
 }
 
+// Countersign shows the form's draft, and signs it if the person agrees.
 func (t *Task) Countersign(describe Describer) error {
 	d, r, err := t.reviewDraft(describe)
 	if err != nil {
@@ -107,6 +111,7 @@ func (t *Task) Countersign(describe Describer) error {
 	return nil
 }
 
+// CloseDraft shows the form's draft, and declines or withdraws it if the person agrees.
 func (t *Task) CloseDraft(describe Describer) error {
 	d, r, err := t.reviewDraft(describe)
 	if err != nil {

@@ -46,4 +46,5 @@ func (f Form) isMoney(name string) bool {
 	return slices.ContainsFunc(f.Fields, func(field Field) bool { return field.Name == name && field.Money })
 }
 
+// LossID is the field that names a lost entry.
 var LossID = Field{Name: "event", Type: "hidden", Required: true}

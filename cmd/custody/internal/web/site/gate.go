@@ -28,8 +28,10 @@ type Addresses struct {
 	Reused      bool   `json:"reused,omitempty"` // another process serves the page
 }
 
+// Computer returns the entrance for this computer's browser.
 func (g *Gate) Computer() *Entrance { return g.entrances[0] }
 
+// Addresses returns the current address of each entrance.
 func (g *Gate) Addresses() Addresses {
 	at := Addresses{Computer: g.Computer().Address(), Fingerprint: g.fingerprint}
 	if len(g.entrances) > 1 {

@@ -74,6 +74,7 @@ func (j *Job) update(change func(*Progress)) {
 	j.changed = make(chan struct{})
 }
 
+// Progress returns how far the job is, and a channel that is closed at the next change.
 func (j *Job) Progress() (Progress, <-chan struct{}) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

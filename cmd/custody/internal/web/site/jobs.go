@@ -20,6 +20,7 @@ const (
 	JobPatience = 2 * time.Second
 )
 
+// Jobs has a server's latest jobs.
 type Jobs struct {
 	mu  sync.Mutex
 	all []*Job // guarded by mu; oldest first
@@ -49,12 +50,14 @@ func (js *Jobs) add(j *Job) (added bool, err error) {
 	return true, nil
 }
 
+// Where returns the wanted jobs, oldest first.
 func (js *Jobs) Where(wanted func(*Job) bool) []*Job {
 	js.mu.Lock()
 	defer js.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(js.all), func(j *Job) bool { return !wanted(j) })
 }
 
+// Asking returns the jobs that wait for an answer.
 func (js *Jobs) Asking() []*Job {
 	return js.Where(func(j *Job) bool {
 		p, _ := j.Progress()
@@ -76,6 +79,7 @@ func (js *Jobs) cancelReplaced(j *Job) {
 	}
 }
 
+// Working returns the jobs that have not ended, and wait for no answer.
 func (js *Jobs) Working() []*Job {
 	return js.Where(func(j *Job) bool {
 		p, _ := j.Progress()
@@ -83,6 +87,7 @@ func (js *Jobs) Working() []*Job {
 	})
 }
 
+// Job returns the job that the address names.
 func (v *Visit) Job() (*Job, error) {
 	if found := v.server.Jobs.Where(func(j *Job) bool { return j.ID == v.R.PathValue("job") }); len(found) > 0 {
 		return found[0], nil
@@ -145,6 +150,7 @@ func (v *Visit) FollowJob(j *Job) JobPage {
 	return p
 }
 
+// AnswerJob answers a job's prompt, or cancels the job. A phone may do neither.
 func (v *Visit) AnswerJob() error {
 	j, err := v.Job()
 	switch {
@@ -161,6 +167,7 @@ func (v *Visit) AnswerJob() error {
 	return v.Redirect("job/" + j.ID)
 }
 
+// SendDownload sends the file that a job made.
 func (v *Visit) SendDownload() error {
 	j, err := v.Job()
 	if err != nil {

@@ -24,6 +24,7 @@ func (t *Task) RetryPassphrase(open func() (dealer.Signer, error)) func() (deale
 	}
 }
 
+// LockKey locks the key for this page and for commands.
 func (t *Task) LockKey() error {
 	t.server.Locks.Add(1)
 	t.server.Account.CloseKey()

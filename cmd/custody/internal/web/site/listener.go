@@ -55,14 +55,17 @@ func (e *Entrance) renewSecret() {
 	e.secret = rand.Text()
 }
 
+// Base returns the secret start of every path.
 func (e *Entrance) Base() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return "/" + e.secret + "/"
 }
 
+// Address returns the URL of the first screen.
 func (e *Entrance) Address() string { return e.Origin + e.Base() }
 
+// NewTicket returns a path that leads to Base once.
 func (e *Entrance) NewTicket() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -23,6 +23,7 @@ import (
 // AnyLAN lets the page choose among the private addresses of this computer.
 const AnyLAN = "auto"
 
+// ListenForPhone adds an entrance with TLS at an IP address, or at AnyLAN.
 func (g *Gate) ListenForPhone(settings *account.Account, chosen string, port uint16) error {
 	address, err := lanAddress(chosen)
 	if err != nil {
@@ -100,6 +101,7 @@ func newCertificate(address netip.Addr, now time.Time) ([]byte, error) {
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})), err
 }
 
+// ShowPhoneCode shows the phone's address, on the computer only.
 func (v *Visit) ShowPhoneCode() error {
 	if v.Phone {
 		return ErrNoPage

@@ -29,6 +29,7 @@ type Problem struct {
 
 func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
 
+// Explain words an error as the page does, with names in place of ids.
 func (s *Server) Explain(err error) Problem {
 	p := s.Page.ProblemOf(err)
 	p.Text = s.Dealer.Named(p.Text)
@@ -36,6 +37,7 @@ func (s *Server) Explain(err error) Problem {
 	return p
 }
 
+// ProblemOf words an error for a member business.
 func ProblemOf(err error) Problem {
 	switch {
 	case errors.Is(err, client.ErrTampered), errors.Is(err, client.ErrOtherHistory):
@@ -91,6 +93,7 @@ func refusalProblem(refused *client.Refused) Problem {
 	return p
 }
 
+// ReasonText words a refusal of the ledger.
 func ReasonText(reason ledger.Reason) string {
 	return cmp.Or(reasonTexts[reason], words.Sentence(reason), "The ledger refused this. Call your association.")
 }
@@ -98,6 +101,7 @@ func ReasonText(reason ledger.Reason) string {
 // Advised returns a warning with its next step.
 func Advised(w dealer.Warning) string { return words.Join(" ", Sentence(w.Message), NextSteps[w.Code]) }
 
+// Sentence gives text a capital letter and a period.
 func Sentence(text string) string {
 	if !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") {
 		text += "."
@@ -105,6 +109,7 @@ func Sentence(text string) string {
 	return telling.Capital(text)
 }
 
+// WarningTexts returns warnings as sentences, without next steps.
 func WarningTexts(warnings []dealer.Warning) (texts []string) {
 	for _, w := range warnings {
 		texts = append(texts, Sentence(w.Message))

@@ -27,6 +27,7 @@ type Review struct {
 // BackLink leads from a finished job to the list that it was started from.
 type BackLink struct{ Address, Text string }
 
+// Office returns the service for drafts and decisions, with the task's key.
 func (t *Task) Office() *office.Service { return office.New(t.Account, t.Dealer) }
 
 // Agree shows a review until it is confirmed with all its ticks, or cancelled.

@@ -64,6 +64,7 @@ func NewServer(ctx context.Context, g *Gate, a *account.Account, service *busine
 	return s
 }
 
+// Close stops the server, waits for its goroutines, and closes its account and book.
 func (s *Server) Close() {
 	s.stop()
 	s.Running.Wait()

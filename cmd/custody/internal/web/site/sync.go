@@ -30,6 +30,7 @@ type ledgerCopy struct {
 	began time.Time // guarded by mu; of the running sync, else zero
 }
 
+// CopyState says how current the page's data is.
 type CopyState struct {
 	At        time.Time        // of the last sync that worked
 	Problem   string           // of the last sync
@@ -96,6 +97,7 @@ func (s *Server) Sync(patience time.Duration) {
 	<-ctx.Done()
 }
 
+// IsLoggedOut reports whether a read failed for lack of a login.
 func IsLoggedOut(err error) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
 	return ok && refused.Reason == client.ReasonReadsClosed || errors.Is(err, keyfile.ErrNoTerminal)

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
+// ErrDeclined ends a job that the person said no to. It is not shown.
 var ErrDeclined = errors.New("declined")
 
 // Task is the working state of a job. Only the job's goroutine uses it.

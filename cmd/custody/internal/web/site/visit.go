@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
+// ErrNoPage is answered with status 404.
 var ErrNoPage = errors.New("there is no such page, or not any more; go back to the first page")
 
 // Visit is one request. The fields from Base on are for the frame around every page.
@@ -33,6 +34,7 @@ type Visit struct {
 	Content                       any
 }
 
+// Render executes a template with the page's visit, whose Content is content.
 func (v *Visit) Render(name, title string, content any) error {
 	own, _ := v.server.Dealer.Settings.Letterhead() // an error of the book must be shown too
 	v.Title, v.Content = title, content
@@ -52,27 +54,32 @@ func (v *Visit) showError(err error) {
 	_ = v.Render("error", "That did not work", v.server.Explain(err)) // the browser has gone
 }
 
+// Redirect leads to a path below Base.
 func (v *Visit) Redirect(path string) error {
 	http.Redirect(v.W, v.R, v.Base+path, http.StatusSeeOther)
 	return nil
 }
 
+// Send answers with content for the browser to show.
 func (v *Visit) Send(mediaType string, content []byte) error {
 	v.W.Header().Set("Content-Type", mediaType)
 	http.ServeContent(v.W, v.R, "", time.Time{}, bytes.NewReader(content))
 	return nil
 }
 
+// SendScript sends the shared script that the path names.
 func (v *Visit) SendScript() error {
 	script, err := assets.ReadFile("assets" + v.R.URL.Path)
 	return cmp.Or(err, v.Send("text/javascript", script))
 }
 
+// Download answers with a file for the browser to save.
 func (v *Visit) Download(name, mediaType string, content []byte) error {
 	v.W.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 	return v.Send(mediaType, content)
 }
 
+// SendAttachment answers with a binary file whose name needs no quoting.
 func SendAttachment(w http.ResponseWriter, name string, content []byte) {
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Disposition", "attachment; filename="+name)
