@@ -2,9 +2,7 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"io/fs"
-	"slices"
 	"syscall"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -25,32 +23,29 @@ var bookAdvice = advice{
 
 // stepForError returns the next step after an error of the system or a library, or "".
 func stepForError(err error) string {
-	is := func(targets ...error) bool {
-		return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
-	}
 	switch {
-	case is(keyfile.ErrPassphrase):
+	case isAny(err, keyfile.ErrPassphrase):
 		return "Try again. If you have forgotten it, 'custody recover' makes a new key from the recovery key on paper " +
 			"('custody key restore' is its first step alone)."
-	case book.IsFull(err), is(syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG):
+	case isDiskFull(err):
 		return "The disk is full or failing. Your private book is as it was; free some space and run the command again."
 	case book.IsBusy(err):
 		return "Another program is using your private book. Close it, and run the command again."
-	case is(fs.ErrNotExist, syscall.EISDIR, syscall.ENOTDIR):
+	case isAny(err, fs.ErrNotExist, syscall.EISDIR, syscall.ENOTDIR):
 		return "Check the name of the file, and the folder that you are in."
-	case is(fs.ErrPermission, syscall.EROFS):
+	case isAny(err, fs.ErrPermission, syscall.EROFS):
 		return "Choose a file or folder that your user may use."
-	case is(fs.ErrExist):
+	case isAny(err, fs.ErrExist):
 		return "Name a new file; nothing is overwritten."
-	case is(client.ErrTampered, proof.ErrInconsistent):
+	case isAny(err, client.ErrTampered, proof.ErrInconsistent):
 		return distrustNode
-	case is(context.Canceled):
+	case isAny(err, context.Canceled):
 		return "Run the command again when you are ready."
-	case is(enroll.ErrNoInvitation, enroll.ErrDamagedInvitation):
+	case isAny(err, enroll.ErrNoInvitation, enroll.ErrDamagedInvitation):
 		return enrollAdvice[enroll.NotAnInvitation]
-	case is(dealer.ErrDraft, enroll.ErrRequest):
+	case isAny(err, dealer.ErrDraft, enroll.ErrRequest):
 		return "Ask whoever sent the file to make it again."
-	case is(proof.ErrForeign, proof.ErrDamaged):
+	case isAny(err, proof.ErrForeign, proof.ErrDamaged):
 		return "Export into a new, empty folder, and keep this one as it is."
 	}
 	return ""

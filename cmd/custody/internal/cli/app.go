@@ -137,7 +137,12 @@ func (a *App) root(commands ...*cobra.Command) *cobra.Command {
 		Args:              noSuchCommand,
 		RunE:              a.alone,
 	}
-	root.SetFlagErrorFunc(flagError)
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if cmd.Flag("output") == root.Flag("output") { // 'custody bundle' names a file with it
+			a.Output = cmp.Or(typedOutput(a.args), a.Output)
+		}
+		return flagError(cmd, err)
+	})
 	a.globalFlags(root.PersistentFlags())
 	demandArguments(commands)
 	addWithHelp(root, commands)

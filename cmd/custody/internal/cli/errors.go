@@ -21,7 +21,7 @@ import (
 // errorReport is what is reported of an error, in JSON as it stands here.
 type errorReport struct {
 	Exit     int           `json:"exit"`
-	Code     fault.Code    `json:"code,omitempty"`
+	Code     fault.Code    `json:"code"`
 	Reason   ledger.Reason `json:"reason,omitempty"`
 	Sentence string        `json:"sentence,omitempty"` // for the person, by reason
 	Message  string        `json:"message"`            // where, what was found, what was expected
@@ -42,7 +42,10 @@ func reportOf(err error, writes bool) errorReport {
 	if writes {
 		nothing = "Nothing was recorded. "
 	}
-	f := errorReport{Exit: ExitCode(err), Message: err.Error()}
+	f := errorReport{Exit: ExitCode(err), Code: codeOf(err), Message: err.Error()}
+	if value, ok := errors.AsType[*valueError](err); ok {
+		f.Field = value.flag
+	}
 	if stopped, ok := errors.AsType[*dealer.Stopped](err); ok {
 		f.Concerns = stopped.Concerns
 	}
@@ -94,7 +97,6 @@ func reportOf(err error, writes bool) errorReport {
 		f.Message = "interrupted"
 	}
 	if typed, ok := errors.AsType[*fault.Error](err); ok {
-		f.Code = typed.Code
 		if step := nextStep(typed.Code, typed.Values); strings.IndexAny(step, ":;") == 0 {
 			f.Message += step
 		} else {
@@ -142,6 +144,7 @@ func (a *App) explain(err error) errorReport {
 		}
 	}
 	if a.AgentLost() && f.Exit != ExitUnknown {
+		f.Code = cmp.Or(fault.CodeOf(err), codeKeyLocked)
 		f.Message, f.Hint = "your key was locked while the command ran", "Nothing is lost. Run it again: it asks for the passphrase."
 	}
 	return f

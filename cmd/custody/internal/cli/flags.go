@@ -24,15 +24,26 @@ func Parsed[T any](cmd *cobra.Command, value *T, parse func(string) (T, error), 
 		if err != nil || *text == "" && !isRequired(cmd.Flag(name)) {
 			return err
 		}
-		*value, err = parse(*text)
-		switch {
-		case err == nil:
-			return nil
-		case strings.HasPrefix(err.Error(), strconv.Quote(*text)):
-			return fmt.Errorf("--%s %w", name, err)
+		if *value, err = parse(*text); err != nil {
+			return &valueError{name, *text, err}
 		}
-		return fmt.Errorf("--%s %q: %w", name, *text, err)
+		return nil
 	}
+}
+
+// valueError is a flag whose text cannot be parsed.
+type valueError struct {
+	flag, text string
+	err        error
+}
+
+func (e *valueError) Unwrap() error { return e.err }
+
+func (e *valueError) Error() string {
+	if strings.HasPrefix(e.err.Error(), strconv.Quote(e.text)) {
+		return fmt.Sprintf("--%s %v", e.flag, e.err)
+	}
+	return fmt.Sprintf("--%s %q: %v", e.flag, e.text, e.err)
 }
 
 func isRequired(flag *pflag.Flag) bool { return flag.Annotations[cobra.BashCompOneRequiredFlag] != nil }

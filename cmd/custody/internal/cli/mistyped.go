@@ -86,3 +86,21 @@ func checkFlags(cmd *cobra.Command) error {
 	}
 	return Usage(cmd, "something is missing; add %s", telling.List(missing, conjunction))
 }
+
+var outputFlag = regexp.MustCompile(`^(?:-y?o=?|--output=?)(json|text|)$`)
+
+// typedOutput returns the value of --output, or "". Parsing stops at a wrong flag, and may not have reached it.
+func typedOutput(args []string) (output string) {
+	for i, arg := range args {
+		switch m := outputFlag.FindStringSubmatch(arg); {
+		case arg == "--":
+			return output
+		case m == nil:
+		case m[1] != "":
+			output = m[1]
+		case i+1 < len(args):
+			output = args[i+1]
+		}
+	}
+	return output
+}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -32,14 +31,6 @@ func (a *App) Show(r Result, err error) error {
 		return err
 	}
 	return a.Print(r)
-}
-
-// WriteJSON writes a value as people and programs can read it.
-func WriteJSON(w io.Writer, value any) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	return e.Encode(value)
 }
 
 // Said is a result that is one sentence.

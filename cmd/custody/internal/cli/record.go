@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -27,6 +28,8 @@ type Written struct {
 	Index      uint64     `json:"index"`
 	RecordedAt uint64     `json:"recorded_at_ms"`
 	LeafHash   string     `json:"leaf_hash"`
+	// StockNumbers are those that the event gave to items in the private book.
+	StockNumbers []stockNumber `json:"stock_numbers,omitempty"`
 	// Duplicate tells that it had been recorded before.
 	Duplicate bool `json:"duplicate,omitempty"`
 	// State is committed: a majority of the nodes has it; or final: it is under a
@@ -40,6 +43,11 @@ type Written struct {
 	Warnings []dealer.CodedWarning `json:"warnings,omitzero"`
 	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
+}
+
+type stockNumber struct {
+	Item  string `json:"item"`
+	Stock string `json:"stock"`
 }
 
 // Separated is a new item that was a part of another one.
@@ -154,6 +162,9 @@ func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) 
 // Executed is Written for the result of a plan.
 func (a *App) Executed(r *dealer.Result, done string) *Written {
 	w := a.Written(r.Receipt, r.Proof, done)
+	for _, n := range r.Numbered {
+		w.StockNumbers = append(w.StockNumbers, stockNumber{n.Item.String(), n.Stock})
+	}
 	w.Concerns = r.Concerns
 	w.Warnings = append([]dealer.CodedWarning{}, r.Accepted...)
 	return w
@@ -163,7 +174,7 @@ func (a *App) Executed(r *dealer.Result, done string) *Written {
 // is recorded, and whoever asked for final must not go on as if it were.
 func NotFinal(event ledger.EventID, waited time.Duration) error {
 	return &ExitError{
-		Code: ExitUnknown, Err: fmt.Errorf("event %s is recorded, and was not final within %v", event, waited),
+		Code: ExitUnknown, Err: fault.New(codeNotFinal, "", "event %s is recorded, and was not final within %v", event, waited),
 		Hint: fmt.Sprintf("'custody receipt %s --wait final' goes on waiting.", event),
 	}
 }

@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -120,4 +121,23 @@ type Replacement struct {
 	Event   ledger.EventID    `json:"event"`
 	Outputs int               `json:"outputs,omitzero"`
 	Receipt *book.ReceiptMove `json:"receipt,omitzero"` // of an acceptance
+}
+
+// Numbered is an item with the stock number that it was given.
+type Numbered struct {
+	Item  ledger.ItemID `json:"item"`
+	Stock string        `json:"stock"`
+}
+
+// appendNumbered adds the stock numbers that apply writes. A number that moves to a new item is listed once.
+func (c Change) appendNumbered(all []Numbered, item ledger.ItemID, event ledger.EventID) []Numbered {
+	if c.OfOutput {
+		item = ledger.NewItemID(event, 0)
+	}
+	for _, n := range []Numbered{{item, c.Label.Stock}, {ledger.NewItemID(event, TakenOutput), c.Taken.Stock}} {
+		if n.Stock != "" {
+			all = append(slices.DeleteFunc(all, func(old Numbered) bool { return old.Stock == n.Stock }), n)
+		}
+	}
+	return all
 }

@@ -36,6 +36,8 @@ const (
 type Result struct {
 	Summary
 	Receipt ledger.Receipt `json:"receipt"`
+	// Numbered has the stock numbers that the event gave, and the splits that prepared it.
+	Numbered []Numbered `json:"numbered,omitzero"`
 	// Proof is nil unless the caller waited for it and it came in time.
 	Proof *client.Proof `json:"-"`
 }

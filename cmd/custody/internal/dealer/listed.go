@@ -74,5 +74,6 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 		}
 	}
 	slices.SortFunc(lines, Compare)
-	return &Stock{q.page(lines), Total(lines)}, nil
+	page, more := q.page(lines)
+	return &Stock{Lines: page, Totals: Total(lines), More: more}, nil
 }

@@ -154,11 +154,14 @@ func (s *Service) receipts(ctx context.Context, r *request) (receipts []ledger.R
 // settle moves a recorded request from the outbox into the book, in one transaction.
 func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client.Proof) []*Result {
 	var results []*Result
+	var numbered []Numbered
 	for i, e := range r.Events {
+		numbered = e.Change.appendNumbered(numbered, e.Item, receipts[i].Event)
 		if e.Auxiliary {
 			continue
 		}
-		result := &Result{Summary: e.Summary, Receipt: receipts[i]}
+		result := &Result{Summary: e.Summary, Receipt: receipts[i], Numbered: numbered}
+		numbered = nil
 		if proofs != nil {
 			result.Proof = proofs[i]
 		}

@@ -25,12 +25,15 @@ type Query struct {
 	// Offset and Limit cut out a page; a Limit of 0 is none.
 	Offset, Limit int
 	Brief         bool // lines may lack View and Goods
+	// After, if set, orders the lines by id, and starts the page after this one. The usual order changes with time.
+	After *ledger.ItemID
 }
 
 // Stock is a page of lines: the stock number searched for, then late ones, then what is due, then by stock number.
 type Stock struct {
 	Lines  []*Line
 	Totals Totals // of all pages
+	More   bool   // lines follow this page
 }
 
 // Totals adds lines up.
@@ -51,8 +54,9 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := &Stock{Totals: Total(counted)}
-	result.Lines, err = s.completed(q.page(lines), q.Brief)
+	page, more := q.page(lines)
+	result := &Stock{Totals: Total(counted), More: more}
+	result.Lines, err = s.completed(page, q.Brief)
 	return result, err
 }
 
@@ -85,6 +89,22 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 		brief[row.ID].Row = *row
 	}
 	return copies, err
+}
+
+// Described returns copies of lines, which may be brief, with their goods and summaries.
+func (s *Service) Described(lines []*Line) ([]*Line, error) {
+	copies, err := s.completed(lines, false)
+	if err != nil {
+		return nil, err
+	}
+	for i, l := range copies {
+		if l.Entry != lines[i].Entry || l.Cached.Stale != lines[i].Cached.Stale || l.Cached.At != lines[i].Cached.At {
+			copies[i] = s.Namer().Line(&l.Row) // another program has synced meanwhile
+		}
+		copies[i].Label = lines[i].Label
+	}
+	copies = slices.DeleteFunc(copies, func(l *Line) bool { return l.View == nil }) // or has dropped the item
+	return copies, s.Describe(copies...)
 }
 
 // Matching returns all lines of a query. They are shared, may be brief, and have no labels.
@@ -146,12 +166,16 @@ func exactFirst(lines []*Line, text string) []*Line {
 	return append(exact, rest...)
 }
 
-func (q Query) page(lines []*Line) []*Line {
-	lines = lines[min(max(q.Offset, 0), len(lines)):]
-	if q.Limit > 0 {
-		lines = lines[:min(q.Limit, len(lines))]
+func (q Query) page(lines []*Line) (page []*Line, more bool) {
+	if q.After != nil {
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return bytes.Compare(l.ID[:], q.After[:]) <= 0 })
+		slices.SortFunc(lines, func(a, b *Line) int { return bytes.Compare(a.ID[:], b.ID[:]) })
 	}
-	return lines
+	lines = lines[min(max(q.Offset, 0), len(lines)):]
+	if q.Limit > 0 && q.Limit < len(lines) {
+		return lines[:q.Limit], true
+	}
+	return lines, false
 }
 
 func (q Query) admits(l *Line) bool {

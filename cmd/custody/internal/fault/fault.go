@@ -10,7 +10,7 @@ import (
 )
 
 // Code identifies a kind of error or warning. Each service declares its own. Codes appear
-// in -o json, so they never change.
+// in -o json, so they never change, and docs/reference/codes.md has their meanings.
 type Code string
 
 // Codes that all services share.

@@ -41,9 +41,9 @@ func parseTotalOrPerCarat(text string) (Price, error) {
 	}
 	switch _, places := parse.MarkShown(text); {
 	case err != nil || places > 2 || len(codes) == 0 || cell.Cents > CentsMax:
-		return Price{}, fmt.Errorf("the price %.40q is not clear: expected an amount and its currency, such as 4500EUR or 4500.50 USD", text)
+		return Price{}, unclear("the price %.40q is not clear: expected an amount and its currency, such as 4500EUR or 4500.50 USD", text)
 	case len(codes) > 1:
-		return Price{}, fmt.Errorf("%s can mean %s; write the price with its code, such as %s%s",
+		return Price{}, unclear("%s can mean %s; write the price with its code, such as %s%s",
 			cell.Sign, words.Some(codes, 3, "or"), Decimal(cell.Cents), codes[0])
 	case cell.PerCarat:
 		return New(cell.Cents, codes[0]).Per(PerCarat), nil
@@ -65,3 +65,12 @@ func ParseLike(text string, other Price) (Price, error) {
 
 // IsBare reports whether text is a number without a currency.
 func IsBare(text string) bool { return text != "" && strings.Trim(text, "0123456789.,' ") == "" }
+
+// ErrUnclear matches the errors of Parse.
+var ErrUnclear = errors.New("the price is not clear")
+
+type unclearError struct{ error }
+
+func (unclearError) Is(target error) bool { return target == ErrUnclear }
+
+func unclear(format string, args ...any) error { return unclearError{fmt.Errorf(format, args...)} }

@@ -18,11 +18,12 @@ import (
 )
 
 type loginResult struct {
-	Party   string   `json:"party,omitempty"`
-	Key     string   `json:"key"`
-	Expires string   `json:"expires"`
-	Files   []string `json:"files,omitempty"`
-	Node    string   `json:"node,omitempty"` // whose certificate is among the files
+	Party     string   `json:"party,omitempty"`
+	Key       string   `json:"key"`
+	Expires   string   `json:"expires"`
+	ExpiresMs int64    `json:"expires_ms"`
+	Files     []string `json:"files,omitempty"`
+	Node      string   `json:"node,omitempty"` // whose certificate is among the files
 }
 
 func (r loginResult) Text(w io.Writer) {
@@ -65,6 +66,7 @@ grpcurl and other programs.`,
 				return err
 			}
 			result := loginResult{Key: key.Private.Public().ID().String(), Expires: end.UTC().Format(time.RFC3339)}
+			result.ExpiresMs = end.UnixMilli()
 			if party, err := a.OwnParty(); err == nil {
 				result.Party = party.String()
 			}

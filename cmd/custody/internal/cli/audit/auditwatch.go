@@ -2,7 +2,6 @@ package audit
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -111,7 +110,11 @@ func (v *watching) show(report *audit.Report, recoveries format.Recoveries) erro
 		}
 	}
 	if v.app.Output == "json" {
-		return json.NewEncoder(v.app.Out).Encode(line)
+		object, err := cli.JSONLine(line)
+		if err == nil {
+			_, err = fmt.Fprintf(v.app.Out, "%s\n", object)
+		}
+		return err
 	}
 	return v.app.Print(line)
 }

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"bytes"
-	"encoding/json"
 
 	"github.com/spf13/cobra"
 
@@ -48,7 +47,7 @@ The whole log is read and audited first: from all nodes, or from --dir, --data o
 
 type statsResult struct{ *volume.Table }
 
-func (r statsResult) MarshalJSON() ([]byte, error) { return json.Marshal(r.Report()) }
+func (r statsResult) MarshalJSON() ([]byte, error) { return cli.JSONLine(r.Report()) }
 
 // referenceBytesMax bounds a reference table.
 const referenceBytesMax = 16 << 20

@@ -40,7 +40,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.Stock(dealer.Query{Text: text, Past: true, Brief: a.Output != "json"})
+	found, err := s.Stock(dealer.Query{Text: text, Past: true, Brief: true})
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 		}
 		r.Claims = slices.DeleteFunc(claims, func(d dealer.Duplicate) bool { return !d.Stolen })
 	}
-	return a.Print(r)
+	return list.print(a, r)
 }
 
 func (r *searchResult) Text(w io.Writer) {

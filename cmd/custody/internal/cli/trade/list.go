@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -18,7 +19,7 @@ import (
 type listFlags struct {
 	held, owned, registered, offered, had bool
 	csv, xlsx, memo                       bool
-	of, with, state                       string
+	of, with, state, cursor               string
 	query                                 dealer.Query
 }
 
@@ -46,6 +47,7 @@ Customers' pieces that are here for repair are no stock; --state repair lists th
 	f.BoolVar(&flags.query.Late, "late", false, "only what is late")
 	f.BoolVar(&flags.query.Contested, "contested", false, "only what has a stop or a warning, such as a theft, recall or dispute")
 	f.IntVar(&flags.query.Limit, "limit", 0, "show at most this many lines; the totals count all")
+	f.StringVar(&flags.cursor, "cursor", "", "with -o json and --limit, the `page` to show: start, or the next_cursor of the last one")
 	f.BoolVar(&flags.held, "holder", false, "items that the party holds")
 	f.BoolVar(&flags.owned, "owner", false, "items that the party owns")
 	f.BoolVar(&flags.registered, "registrant", false, "items that the party registered")
@@ -54,7 +56,7 @@ Customers' pieces that are here for repair are no stock; --state repair lists th
 	f.StringVar(&flags.of, "of", "", "the `party`; default: you")
 	f.BoolVar(&flags.csv, "csv", false, "write CSV, with the separator and decimal mark of the last list that you imported")
 	f.BoolVar(&flags.xlsx, "xlsx", false, "write an Excel workbook")
-	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
+	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx", "cursor")
 	cmd.MarkFlagsMutuallyExclusive("state", "memo")
 	cmd.MarkFlagsMutuallyExclusive("holder", "owner", "registrant", "offered", "had")
 	return cmd
@@ -74,8 +76,8 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	} else if err := cmp.Or(cli.Arguments("[FILE]")(cmd, args), checkExport(a, f.xlsx, file)); err != nil {
 		return err
 	}
-	f.query.Brief = !export && a.Output != "json"
-	if err := f.readFilters(a, cmd); err != nil {
+	f.query.Brief = !export
+	if err := cmp.Or(f.readFilters(a, cmd), f.readCursor(a, cmd)); err != nil {
 		return err
 	}
 	of, err := a.OwnParty()
@@ -113,7 +115,29 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if len(queries) > 1 {
 		list.title = "held or owned by"
 	}
-	return a.Print(list)
+	if f.query.After != nil && found.More {
+		list.Next = found.Lines[len(found.Lines)-1].ID.String()
+	}
+	return list.print(a, list)
+}
+
+func (f *listFlags) readCursor(a *cli.App, cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("cursor") {
+		return nil
+	}
+	if a.Output != "json" {
+		return cli.Usage(cmd, "--cursor is for programs; add -o json")
+	}
+	if f.cursor == "start" {
+		f.query.After = new(ledger.ItemID)
+		return nil
+	}
+	after, err := ledger.ParseItemID(f.cursor)
+	if err != nil {
+		return fault.New(fault.Invalid, "cursor", "%.60q: expected start, or the next_cursor of the last page", f.cursor)
+	}
+	f.query.After = &after
+	return nil
 }
 
 func (f *listFlags) readFilters(a *cli.App, cmd *cobra.Command) (err error) {

@@ -1,9 +1,11 @@
 package trade
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -17,7 +19,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// lineResult is a shop.Line for programs.
+// listBatch is the number of items whose goods and summaries are in memory at once.
+const listBatch = 250
+
+// lineResult is a dealer.Line for programs.
 type lineResult struct {
 	Label    string            `json:"label"`
 	Stock    string            `json:"stock,omitempty"`
@@ -51,14 +56,21 @@ func newLineResult(l *dealer.Line, names map[ledger.PartyID]string) lineResult {
 type listedItem struct {
 	*format.ItemReport
 	lineResult
+	PartDetails []partResult `json:"part_details"`
+}
+
+// newListedItem describes a line that has its Summary.
+func newListedItem(l *dealer.Line, names map[ledger.PartyID]string) listedItem {
+	return listedItem{l.ItemReport(), newLineResult(l, names), newPartResults(l.Summary)}
 }
 
 // itemList is what list and find give. With -o json it is one object.
 type itemList struct {
 	By     string        `json:"by"`
 	Party  string        `json:"party"`
-	Items  []listedItem  `json:"items"`
+	Items  []listedItem  `json:"items"` // empty for JSON, which print streams
 	Totals dealer.Totals `json:"totals"`
+	Next   string        `json:"next_cursor,omitempty"`
 
 	shop     *business.Service
 	lines    []*dealer.Line
@@ -70,16 +82,38 @@ type itemList struct {
 func newItemList(a *cli.App, s *business.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
 	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party}
 	l.title = listTitles[by]
-	if l.scripted = a.ShowsIDs() && l.title != ""; l.scripted || a.Output == "json" {
+	if l.scripted = a.ShowsIDs() && l.title != "" && a.Output != "json"; l.scripted {
 		if err := s.Describe(l.lines...); err != nil {
 			return nil, err
 		}
 		names := s.Contacts()
 		for _, line := range l.lines {
-			l.Items = append(l.Items, listedItem{line.ItemReport(), newLineResult(line, names)})
+			l.Items = append(l.Items, newListedItem(line, names))
 		}
 	}
 	return l, nil
+}
+
+// print prints r, which is l or embeds it.
+func (l *itemList) print(a *cli.App, r cli.Result) error {
+	if a.Output != "json" {
+		return a.Print(r)
+	}
+	names := l.shop.Contacts()
+	return cli.StreamJSON(a.Out, r, func(yield func(listedItem, error) bool) {
+		for batch := range slices.Chunk(l.lines, listBatch) {
+			lines, err := l.shop.Described(batch)
+			if err = cmp.Or(err, a.Context().Err()); err != nil {
+				yield(listedItem{}, err)
+				return
+			}
+			for _, line := range lines {
+				if !yield(newListedItem(line, names), nil) {
+					return
+				}
+			}
+		}
+	})
 }
 
 func (l *itemList) Text(w io.Writer) {

@@ -2,7 +2,6 @@ package trade
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -183,7 +182,7 @@ func (r reconcileResult) Text(w io.Writer) {
 }
 
 func (r reconcileResult) MarshalJSON() ([]byte, error) {
-	return json.Marshal(struct {
+	return cli.JSONLine(struct {
 		*reconcile.Report
 		MadeFrom madeFrom `json:"made_from"`
 	}{r.Report(), r.from})

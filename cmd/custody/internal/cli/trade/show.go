@@ -130,11 +130,11 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
 	cost, costErr := s.Workshop.CostShare(line)
 	reported, reportedErr := s.Supplier.ReportedOrigins(line.ID)
-	report := line.ItemReport()
+	listed := newListedItem(line, s.Contacts())
 	if line.Record != nil {
-		report.AddEvidence(line.Record)
+		listed.AddEvidence(line.Record)
 	}
-	return &shownItem{listedItem{report, newLineResult(line, s.Contacts())}, duplicates, reported, cost, trades, inherited},
+	return &shownItem{listed, duplicates, reported, cost, trades, inherited},
 		cmp.Or(pictureErr, err, inheritedErr, reportedErr, costErr)
 }
 

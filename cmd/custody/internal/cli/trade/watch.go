@@ -3,7 +3,6 @@ package trade
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -303,7 +302,7 @@ func (w *watcher) tell(update watched) error {
 	} else if update.Event != "" {
 		text = w.app.Named(update.text(w.shop.Party.String()))
 	}
-	object, err := json.Marshal(update)
+	object, err := cli.JSONLine(update)
 	if err != nil {
 		return err
 	}

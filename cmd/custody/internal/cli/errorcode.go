@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"slices"
+	"syscall"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Codes of the errors that no service has given one.
+const (
+	codeUsage           fault.Code = "usage"
+	codeBadPrice        fault.Code = "bad-price"
+	codeOutputExists    fault.Code = "output-exists"
+	codeNoSuchFile      fault.Code = "no-such-file"
+	codeFileDenied      fault.Code = "file-denied"
+	codeDiskFull        fault.Code = "disk-full"
+	codeBookBusy        fault.Code = "book-busy"
+	codeKeyLocked       fault.Code = "key-locked"
+	codeWrongPassphrase fault.Code = "wrong-passphrase"
+	codeInterrupted     fault.Code = "interrupted"
+	codeRefused         fault.Code = "refused"
+	codeUnreachable     fault.Code = "unreachable"
+	codeOutcomeUnknown  fault.Code = "outcome-unknown"
+	codeNotFinal        fault.Code = "not-final"
+	codeNotVerified     fault.Code = "not-verified"
+	codeFailed          fault.Code = "failed"
+)
+
+// codeOf returns the code of any error. What became of the request counts before the cause.
+func codeOf(err error) fault.Code {
+	_, isUsage := errors.AsType[*usageError](err)
+	_, isValue := errors.AsType[*valueError](err)
+	switch exit := ExitCode(err); {
+	case fault.CodeOf(err) != "":
+		return fault.CodeOf(err)
+	case exit == ExitUnknown:
+		return codeOutcomeUnknown
+	case exit == ExitTampered:
+		return codeNotVerified
+	case exit == ExitRefused:
+		return codeRefused
+	case errors.Is(err, context.Canceled):
+		return codeInterrupted
+	case exit == ExitUnreachable:
+		return codeUnreachable
+	case isUsage:
+		return codeUsage
+	case errors.Is(err, money.ErrUnclear):
+		return codeBadPrice
+	case errors.Is(err, keyfile.ErrPassphrase):
+		return codeWrongPassphrase
+	case errors.Is(err, keyfile.ErrNoTerminal):
+		return codeKeyLocked
+	case isDiskFull(err):
+		return codeDiskFull
+	case book.IsBusy(err):
+		return codeBookBusy
+	case isAny(err, fs.ErrExist, account.ErrExists):
+		return codeOutputExists
+	case isAny(err, fs.ErrNotExist, syscall.EISDIR, syscall.ENOTDIR, account.ErrNoFolder):
+		return codeNoSuchFile
+	case isAny(err, fs.ErrPermission, syscall.EROFS):
+		return codeFileDenied
+	case isValue:
+		return fault.Invalid
+	}
+	return codeFailed
+}
+
+func isAny(err error, targets ...error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
+}
+
+func isDiskFull(err error) bool {
+	return book.IsFull(err) || isAny(err, syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG)
+}

@@ -1,0 +1,79 @@
+package trade
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// partResult is a summary.Part for programs. A concern's part counts these from 1.
+type partResult struct {
+	Item           string         `json:"item"`
+	Line           uint32         `json:"line,omitempty"` // of the item's bill, from 1
+	Unlisted       bool           `json:"unlisted,omitempty"`
+	Material       string         `json:"material,omitempty"`
+	Metal          string         `json:"metal,omitempty"` // the main one
+	Species        string         `json:"species,omitempty"`
+	Nature         string         `json:"nature,omitempty"`
+	NatureDisputed bool           `json:"nature_disputed,omitempty"`
+	Micrograms     uint64         `json:"micrograms,omitempty"`
+	MassBasis      string         `json:"mass_basis,omitempty"`
+	Pieces         uint32         `json:"pieces,omitempty"`
+	CountBasis     string         `json:"count_basis,omitempty"`
+	Treatments     []string       `json:"treatments,omitempty"`
+	Origins        []originResult `json:"origins"`
+}
+
+// originResult is a summary.Origin for programs.
+type originResult struct {
+	Kind          string   `json:"kind"`
+	Metal         string   `json:"metal,omitempty"`
+	Alloying      bool     `json:"alloying,omitempty"`
+	Micrograms    uint64   `json:"micrograms,omitempty"`
+	Countries     []string `json:"countries,omitempty"`
+	Mine          string   `json:"mine,omitempty"`
+	Producer      string   `json:"producer,omitempty"`
+	Refiners      []string `json:"refiners,omitempty"`
+	Basis         string   `json:"basis,omitempty"`
+	ProducerBasis string   `json:"producer_basis,omitempty"`
+	ReportedAt    uint64   `json:"reported_at_ms,omitempty"`
+	Disputed      bool     `json:"disputed,omitempty"`
+}
+
+func newPartResults(s *dealer.ItemSummary) []partResult {
+	parts := make([]partResult, len(s.Parts))
+	for i, p := range s.Parts {
+		m := p.Matter
+		parts[i] = partResult{
+			Item: s.Places[i].Item.String(), Line: s.Places[i].Line, Unlisted: p.Unlisted,
+			Material: words.Of(m.Material), Metal: words.Of(provenance.MainMetal(m)), Species: m.Species,
+			Nature: words.Of(m.Nature), NatureDisputed: p.NatureDisputed, Treatments: p.Treatments(),
+			Micrograms: m.Mass, MassBasis: words.Of(m.Basis), Pieces: m.Count, CountBasis: words.Of(m.CountBasis),
+			Origins: make([]originResult, len(p.Origins)),
+		}
+		for j, o := range p.Origins {
+			parts[i].Origins[j] = newOriginResult(o, s.Current)
+		}
+	}
+	return parts
+}
+
+// newOriginResult says whose word an origin is only if the record was read.
+func newOriginResult(o summary.Origin, checked bool) originResult {
+	r := originResult{
+		Kind: words.Of(o.Kind), Metal: words.Of(o.Metal), Alloying: o.Alloying, Micrograms: o.Micrograms,
+		Countries: strings.Fields(o.Countries), Mine: o.Mine, Producer: o.Producer, Refiners: o.Refiners(),
+		ReportedAt: o.ReportedAt, Disputed: o.Disputed,
+	}
+	if o.Harvested {
+		r.Kind = strings.Replace(r.Kind, "mined", "harvested", 1)
+	}
+	if checked {
+		r.Basis = o.Word.Basis.String()
+		r.ProducerBasis = o.ProducerWord.Basis.String()
+	}
+	return r
+}
