@@ -70,8 +70,8 @@ ENTRIES ?= 1000000
 bench-screen: ## time 'custody screen --stock' with ITEMS items on a ledger of ENTRIES entries
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 60m -run TestLargeScreening ./cmd/custody -screen-items $(ITEMS) -screen-entries $(ENTRIES)
 
-bench-import: ## time 'custody import' with up to 100,000 rows, beside the same rows signed beforehand; on Linux
-	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeImport ./cmd/custody
+bench-import: ## time 'custody import' with up to 100,000 rows, beside the same rows signed beforehand, and 'list' of 50,000 rings; on Linux
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run 'TestLargeImport|TestLargeList' ./cmd/custody
 
 lan: build ## run a day's trade on seven machines, each a network namespace; needs root; STOCK=FILE for another list
 	$(GO) run ./scripts/lan bin $(or $(STOCK),scripts/lan/trade-headers.csv)

@@ -38,12 +38,7 @@ func TestLargeImport(t *testing.T) {
 	}
 	t.Run("jewelry", func(t *testing.T) {
 		d := &pageDealer{t: t, home: t.TempDir(), env: []string{"CUSTODY_HOME=" + t.TempDir()}}
-		list := []byte("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Stone,Stone Wt,Supplier,Invoice No,Price\n")
-		for n := range 20_000 {
-			list = fmt.Appendf(list, "R-%d,Ruby and diamond ring %[1]d,18K,4.%02d,0.%02d,%d,Ruby,1.%02d,Example Works %d,INV-%d,%d\n",
-				n, n%100, 10+n%89, 1+n%30, n%97, n%3, n/50, 300+n)
-		}
-		sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), list, 0o600))
+		sure(0, os.WriteFile(filepath.Join(d.home, "list.csv"), madeUpRings(20_000), 0o600))
 		for range 3 {
 			d.measureImport("20000 lines, 0 of them bad", "list.csv", "--check")
 		}
@@ -81,6 +76,15 @@ func importBesideStream(t *testing.T, count int, apart bool) (d *pageDealer, pac
 	d.types("unlock")                      // at a terminal, the agent signs
 	took := d.measureImport(fmt.Sprintf("registered %d, already there 0", count), "list.csv", "--to-leader")
 	return d, yardstick.Seconds() / took.Seconds()
+}
+
+func madeUpRings(count int) []byte {
+	list := []byte("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Stone,Stone Wt,Supplier,Invoice No,Price\n")
+	for n := range count {
+		list = fmt.Appendf(list, "R-%d,Ruby and diamond ring %[1]d,18K,4.%02d,0.%02d,%d,Ruby,1.%02d,Example Works %d,INV-%d,%d\n",
+			n, n%100, 10+n%89, 1+n%30, n%97, n%3, n/50, 300+n)
+	}
+	return list
 }
 
 func madeUpList(count int, format sheet.Format) []byte {

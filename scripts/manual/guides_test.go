@@ -30,7 +30,6 @@ var (
 		"docs/auditor/verify.md",
 		"docs/auditor/screen.md",
 		"docs/dealer/sell.md",
-		"docs/developer/shop-software.md",
 		"docs/auditor/audit.md",
 		"docs/dealer/private-book.md",
 	}
@@ -46,6 +45,7 @@ var (
 		"docs/dealer/screening.md",
 		"docs/dealer/shipments.md",
 		"docs/association/disputes.md",
+		"docs/developer/shop-software.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 )
@@ -55,6 +55,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 func TestGuides(t *testing.T) {
 	suitetest.NeedLong(t)
 	s := newStage(t)
+	defer s.run("shop", "custody lock") // in case a guide fails after it has started an agent
 	s.follow(shopGuides)
 	t.Run("screenshots", s.screenshots)
 	s.follow(laterGuides)
