@@ -7,7 +7,5 @@ const (
 	ForeignJournal fault.Code = "foreign-journal"
 	NoSharedSecret fault.Code = "no-shared-secret"
 	DamagedValue   fault.Code = "damaged-value"
+	BadBook        fault.Code = "bad-book"
 )
-
-// BadBook is the code of a book that cannot be opened or read.
-const BadBook fault.Code = "bad-book"

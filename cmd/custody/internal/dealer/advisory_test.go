@@ -17,7 +17,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	t.Parallel()
 	w := apitest.New(t)
 	serve := func(edit func(*api.Config)) Market {
-		return Market{w, t, w.Serve(0, w.Backend, func(c *api.Config) {
+		return Market{World: w, TB: t, Server: w.Serve(0, w.Backend, func(c *api.Config) {
 			c.LocalReads, c.OnFault = false, func(error) {}
 			c.Finality, c.StatementSigner = w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 			edit(c)

@@ -10,7 +10,7 @@ import (
 
 func TestLocalReadsDoNotWidenWhatConcernsAShop(t *testing.T) {
 	w, ctx := apitest.New(t), t.Context()
-	m := Market{w, t, w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = true })}
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Backend, func(c *api.Config) { c.LocalReads = true })}
 	s, other := m.Open(m.Dealer()), m.Open(m.Dealer())
 	from := s.Fresh().Synced()
 	foreign, own := other.Stone("A"), s.Stone("B")

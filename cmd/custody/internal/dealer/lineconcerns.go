@@ -102,10 +102,10 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning", l.Title())
 		}
 		for _, a := range l.Advisories.All() {
-			notes = append(notes, book.Note{book.Handled, a.Handle.String(), "yes"})
+			notes = append(notes, book.Note{Kind: book.Handled, Subject: a.Handle.String(), Value: "yes"})
 		}
 		for _, c := range l.News() {
-			notes = append(notes, book.Note{book.Handled, l.keyOf(c), "yes"})
+			notes = append(notes, book.Note{Kind: book.Handled, Subject: l.keyOf(c), Value: "yes"})
 		}
 	}
 	return s.WriteNotes(notes...)

@@ -36,7 +36,7 @@ type LossCheck struct {
 }
 
 // findLosses checks that the ledger still has all that the book has seen of it, and otherwise compares everything.
-// It needs no record of a recovery. The caller holds s.syncing.
+// It needs no record of a recovery. The caller holds core.syncing.
 func (s *LossCheck) findLosses(ctx context.Context) error {
 	stored, storedErr := s.core.Book.Mark()
 	synced, syncedErr := s.core.Book.Synced()

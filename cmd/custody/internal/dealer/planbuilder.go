@@ -85,7 +85,7 @@ func (p *Plan) Attach(value any) { p.attachment = value }
 // Attachment returns that value, or nil.
 func (p *Plan) Attachment() any { return p.attachment }
 
-// SayOf is say for a plan that is not about one of the business's items.
+// SayOf is Say for a plan that is not about one of the business's items.
 func (p *Plan) SayOf(verb, past, what string) {
 	p.Title = verb + " " + what
 	p.Question = p.Title + "?"

@@ -1,8 +1,9 @@
-// Package dealer has every operation of a business. It knows no terminal, flag or HTTP.
+// Package dealer is the core of a business: plans, the outbox, sync, look-up and summaries. It knows no feature,
+// terminal, flag or HTTP. Package business adds the features.
 //
 //	request → Plan → Execute → outbox → ledger → Result
 //
-// A method such as PlanSale checks a request and returns a Plan to show to a person. Execute signs
+// A feature checks a request and builds a Plan to show to a person. Execute signs
 // and records plans; only it needs the key. Reads use the private book's copy of the ledger,
 // which Sync updates. Errors that a user can act on wrap a *fault.Error.
 package dealer

@@ -68,7 +68,7 @@ func (s *Service) previewDocument(ctx context.Context, item *dealer.Fetched, bod
 	}
 	var parts []summary.Part
 	for i, place := range found.Places {
-		if place == (dealer.PartPlace{subject.ID, body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
+		if place == (dealer.PartPlace{Item: subject.ID, Line: body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
 			parts = append(parts, found.Parts[i])
 		}
 	}
@@ -96,7 +96,7 @@ func (s *Service) checkFinding(ctx context.Context, p *dealer.Plan, body *custod
 	case err != nil && fault.CodeOf(err) != account.OldRules:
 		return err
 	case err != nil && otherSource && (len(effect.Record.Countries) > 0 || effect.Record.Producer != ""):
-		return &dealer.Refusal{&client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, fault.New(account.OldRules, "", "%w", err)}
+		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, Fault: fault.New(account.OldRules, "", "%w", err)}
 	}
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) || effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0

@@ -29,7 +29,7 @@ func previewed(s *Shop, t *testing.T, rows string) *intake.Import {
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	w := apitest.New(t)
-	m := Market{w, t, w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
 	s := m.Open(m.Dealer())
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
 	same := previewed(s, t, oval)

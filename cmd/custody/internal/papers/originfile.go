@@ -46,7 +46,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 	var notes []book.Note
 	for _, v := range products.Values {
 		if !products.Written(v) {
-			notes = append(notes, book.Note{exportedOrigin, key(v), "yes"})
+			notes = append(notes, book.Note{Kind: exportedOrigin, Subject: key(v), Value: "yes"})
 		}
 	}
 	if notes == nil || s.core.Mail.CheckWrite() != nil {

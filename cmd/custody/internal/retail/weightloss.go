@@ -122,7 +122,7 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	}
 	refuse := func(code fault.Code, field, why string) error {
 		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(workshop.UnitHint(in.Mass, was), why))
-		return &dealer.Refusal{&client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, fault.New(code, field, "%s", what)}
+		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(code, field, "%s", what)}
 	}
 	if now > was {
 		return refuse(WeightGained, "mass", "A gain is no loss: something was added, or these are other goods.")

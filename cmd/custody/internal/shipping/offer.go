@@ -148,7 +148,7 @@ func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer 
 // checkTerm tells apart what the ledger refuses under one reason.
 func checkTerm(n dealer.Namer, o Sending, l *dealer.Line) error {
 	refusal := func(what string, field string, code fault.Code) error {
-		return &dealer.Refusal{&client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, fault.New(code, field, "%s", what)}
+		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, Fault: fault.New(code, field, "%s", what)}
 	}
 	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:

@@ -16,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
-// Result compares the scans with the book as it is now. Each item or unknown code is in one list.
+// StockTake compares the scans with the book as it is now. Each item or unknown code is in one list.
 type StockTake struct {
 	Began      time.Time     `json:"began,omitzero"` // zero before the first scan
 	Missing    []CountedLine `json:"missing"`

@@ -51,7 +51,9 @@ type Material struct {
 	part       *summary.Part // nil until loadParts
 }
 
-func (m *Material) id() dealer.PartPlace { return dealer.PartPlace{cmp.Or(m.Part, m.Item), m.Line} }
+func (m *Material) id() dealer.PartPlace {
+	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
+}
 
 // loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
 func (s *Service) loadParts(materials []*Material) error {
@@ -165,7 +167,7 @@ func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 			m.Part = place.Item
 		}
 		for _, split := range m.splits {
-			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{split.From, m.Line}.String()])
+			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{Item: split.From, Line: m.Line}.String()])
 		}
 		l.addPurchase(m, &line.Row)
 		l.found = append(l.found, m)

@@ -45,7 +45,9 @@ func (r orderRecord) id() string {
 	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before)))
 }
 
-func (r orderRecord) note() book.Note { return book.Note{importedOrder, r.id(), book.JSONText(r)} }
+func (r orderRecord) note() book.Note {
+	return book.Note{Kind: importedOrder, Subject: r.id(), Value: book.JSONText(r)}
+}
 
 var formattedNumber = regexp.MustCompile(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
 

@@ -97,7 +97,7 @@ func (m *orderMatcher) rememberInstallments(l *OrderLine) {
 	for t, cents := range l.tenders() {
 		i := installment{orderKey(l.Order), l.SKU, t, cents, l.from.Open}
 		if l.from.Itemized && (i.Deposit || t.Day != l.Day) && !slices.Contains(m.installments[orderSKU{i.Order, i.SKU}], i) {
-			m.notes = append(m.notes, book.Note{seenInstallment, i.id(), book.JSONText(i)})
+			m.notes = append(m.notes, book.Note{Kind: seenInstallment, Subject: i.id(), Value: book.JSONText(i)})
 		}
 	}
 }

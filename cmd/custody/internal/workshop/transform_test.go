@@ -68,7 +68,7 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*dealer.Plan{
 		documents.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
-		dealer.OthersMustSign:       Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{{s.Book.Party, 1}, {m.Dealer().Party(), 1}})),
+		dealer.OthersMustSign:       Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1}})),
 	} {
 		if _, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)

@@ -118,8 +118,8 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 	}
 	item := wire.ItemID(view.Item).String()
 	return &dealer.Refusal{
-		&client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
-		fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),
+		Refused: &client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
+		Fault:   fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),
 	}
 }
 

@@ -41,5 +41,5 @@ func (v *visit) showPurchases() error {
 	if err != nil {
 		return err
 	}
-	return v.Render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": site.Excerpt[retail.PurchaseRecord]{records, earlier}})
+	return v.Render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": site.Excerpt[retail.PurchaseRecord]{Shown: records, More: earlier}})
 }
