@@ -13,7 +13,7 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 TEST_FIRST ?= ./node ./node/localnet
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... \
-	./cmd/custody/internal/account ./cmd/custody/internal/dealer
+	$(addprefix ./cmd/custody/internal/,account dealer intake papers screening shipping supplier)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
 # How long the chaos targets search for faults.

@@ -76,6 +76,34 @@ func checkClient(f file) (bad []string) {
 	return bad
 }
 
+func TestCheckerKeepsFeaturesOutOfTheCore(t *testing.T) {
+	for _, feature := range slices.Concat(clientLayers[clientLayer("business"):clientLayer("dealer")]...) {
+		for _, c := range []struct {
+			dir, name, imported string
+			want                int
+		}{
+			{"dealer", "a.go", feature, 1},
+			{"dealer", "a_test.go", feature, 0},
+			{"book", "a_test.go", feature, 1},
+			{feature, "a.go", "dealer", 0},
+		} {
+			f := file{dir: clientRoot + c.dir, name: c.name, imports: []string{module + "/" + clientRoot + c.imported}}
+			if bad := check([]file{f}); len(bad) != c.want {
+				t.Errorf("%s imports %s: complaints %q, want %d", f, c.imported, bad, c.want)
+			}
+		}
+	}
+}
+
+func TestOnlyBusinessOpensTheCore(t *testing.T) {
+	opens := regexp.MustCompile(`\bdealer\.(Open\(|Hooks\{)`)
+	for path, source := range texts(t) {
+		if strings.HasSuffix(path, ".go") && !below(path, clientRoot+"business") && opens.MatchString(source) {
+			t.Errorf("%s opens or connects the core; use package business", path)
+		}
+	}
+}
+
 func TestCheckerKeepsTheCommandLineOut(t *testing.T) {
 	for name, want := range map[string]int{"dealer": 1, "enroll": 1, "web": 1, "unlisted": 1, "cli/trade": 0} {
 		for _, imported := range []string{module + "/" + clientRoot + "cli", "github.com/spf13/cobra"} {

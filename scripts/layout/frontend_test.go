@@ -23,6 +23,14 @@ var reserved = map[string][]string{
 	"AppendFinal":      signsForMembers,
 	"AppendGroup":      nil,
 	"AppendGroupFinal": nil,
+	// The core exports these for features.
+	"NewPlan":        nil,
+	"StartPlan":      nil,
+	"StartPlanAbout": nil,
+	"PlansFromCopy":  nil,
+	"SetBody":        nil,
+	"WriteNotes":     nil,
+	"WriteNotesAnd":  nil,
 }
 
 func reservedIn(t *testing.T, name, source string) (found []string) {

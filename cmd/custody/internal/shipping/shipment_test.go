@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -335,4 +336,27 @@ func FuzzManifest(f *testing.F) {
 			}
 		}
 	})
+}
+
+// A released program may finish a request that this one has stored, and the other way around.
+func TestPendingManifestKeepsItsStoredForm(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t)
+	seller := m.Trader("North Gems")
+	buyer := m.Trader("Corner Shop")
+	lines := m.Stones(seller, 1, "1000 USD")
+	Must(0, seller.Fresh().SetLabel(lines[0].Item, dealer.Label{Name: "<A & B>"}))
+	seller.KillAfter(t, "stored", func() { seller.Ship(shipping.SaleShipment, buyer, lines...) })
+	pending := Must(seller.Book.Outbox())[0]
+	WantEqual(t, "next number", Must(seller.Shipping.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")
+
+	seller = m.Restart(seller).Fresh()
+	id := Must(seller.Book.ShipmentIDs())[0]
+	if manifest := Must(seller.Book.Note(book.Manifest, id)); !strings.HasSuffix(pending, `,"manifests":[`+manifest+`]}`) {
+		t.Errorf("the outbox had %s, and the book has %s", pending, manifest)
+	}
+	queued := Must(seller.Book.Note(book.Unposted, id))
+	if !regexp.MustCompile(`^{"since":"[^"]+","nonce":"\w+"}$`).MatchString(queued) {
+		t.Errorf("queued as %s", queued)
+	}
 }

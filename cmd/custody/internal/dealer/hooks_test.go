@@ -1,0 +1,28 @@
+package dealer
+
+import (
+	"reflect"
+	"testing"
+)
+
+func TestConnectRefusesEachMissingHook(t *testing.T) {
+	connects := func(missing string) (ok bool) {
+		var hooks Hooks
+		for field, value := range reflect.ValueOf(&hooks).Elem().Fields() {
+			if field.Name != missing {
+				value.Set(reflect.MakeFunc(field.Type, nil))
+			}
+		}
+		defer func() { ok = recover() == nil }()
+		new(Service).Connect(hooks)
+		return
+	}
+	if !connects("") {
+		t.Error("Connect refuses complete hooks")
+	}
+	for field := range reflect.TypeFor[Hooks]().Fields() {
+		if connects(field.Name) {
+			t.Errorf("Connect accepts hooks without %s", field.Name)
+		}
+	}
+}
