@@ -66,7 +66,7 @@ func TestNoMetadata(t *testing.T) {
 }
 
 func TestOrientation(t *testing.T) {
-	for i, white := range []image.Point{{X: 0, Y: 0}, {X: 31, Y: 0}, {X: 31, Y: 15}, {X: 0, Y: 15}, {X: 0, Y: 0}, {X: 15, Y: 0}, {X: 15, Y: 31}, {X: 0, Y: 31}} {
+	for i, white := range []image.Point{{0, 0}, {31, 0}, {31, 15}, {0, 15}, {0, 0}, {15, 0}, {15, 31}, {0, 31}} {
 		all := samples(t, 32, 16, byte(i+1))
 		for _, format := range []string{"jpeg", "png"} {
 			picture := cleaned(t, all[format])

@@ -181,7 +181,8 @@ func TestWarningsMustBeAccepted(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A-1")
 	Must(0, s.AddressBook.AddContact(m.Dealer().Party(), "North Gems"))
-	if _, err := sell(s, "", item, retail.Sale{Customer: "north gems"}); fault.CodeOf(err) != dealer.BuyerIsMember {
+	sale := Must(s.Retail.PlanSale(t.Context(), item, retail.Sale{Customer: "north gems"}))
+	if _, err := s.Execute(t.Context(), dealer.Operation{Plan: dealer.Planned(sale)}); fault.CodeOf(err) != dealer.BuyerIsMember {
 		t.Error(err)
 	}
 	s.CheckSales(t, item, 0)

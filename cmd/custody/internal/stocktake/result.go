@@ -28,7 +28,7 @@ type StockTake struct {
 	Found      []CountedLine `json:"found"`
 }
 
-// CountedLine is a line of a Result.
+// CountedLine is a line of a StockTake.
 type CountedLine struct {
 	Item     string `json:"item,omitempty"` // empty for an unknown code
 	Label    string `json:"label"`
@@ -38,7 +38,7 @@ type CountedLine struct {
 	Reported bool   `json:"reported,omitempty"` // as lost or stolen
 }
 
-// CountedList is one list of a Result.
+// CountedList is one list of a StockTake.
 type CountedList struct {
 	Name, Title string
 	Lines       []CountedLine
