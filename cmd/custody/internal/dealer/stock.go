@@ -25,6 +25,7 @@ type Query struct {
 	// Offset and Limit cut out a page; a Limit of 0 is none.
 	Offset, Limit int
 	Brief         bool // lines may lack View and Goods
+	Shared        bool // lines are as Matching returns them, which saves a copy of each; see Described
 	// After, if set, orders the lines by id, and starts the page after this one. The usual order changes with time.
 	After *ledger.ItemID
 }
@@ -55,8 +56,10 @@ func (s *Service) Stock(q Query) (*Stock, error) {
 		return nil, err
 	}
 	page, more := q.page(lines)
-	result := &Stock{Totals: Total(counted), More: more}
-	result.Lines, err = s.completed(page, q.Brief)
+	result := &Stock{Lines: page, Totals: Total(counted), More: more}
+	if !q.Shared {
+		result.Lines, err = s.completed(page, q.Brief)
+	}
 	return result, err
 }
 
@@ -91,7 +94,7 @@ func (s *Service) completed(lines []*Line, stayBrief bool) (copies []*Line, err 
 	return copies, err
 }
 
-// Described returns copies of lines, which may be brief, with their goods and summaries.
+// Described returns copies of lines, which may be brief, with their labels, goods and summaries.
 func (s *Service) Described(lines []*Line) ([]*Line, error) {
 	copies, err := s.completed(lines, false)
 	if err != nil {
@@ -101,7 +104,7 @@ func (s *Service) Described(lines []*Line) ([]*Line, error) {
 		if l.Entry != lines[i].Entry || l.Cached.Stale != lines[i].Cached.Stale || l.Cached.At != lines[i].Cached.At {
 			copies[i] = s.Namer().Line(&l.Row) // another program has synced meanwhile
 		}
-		copies[i].Label = lines[i].Label
+		copies[i].Label = cmp.Or(lines[i].Label, l.Label)
 	}
 	copies = slices.DeleteFunc(copies, func(l *Line) bool { return l.View == nil }) // or has dropped the item
 	return copies, s.Describe(copies...)
