@@ -55,7 +55,8 @@ const (
 
 // PlanGoods plans the registration of typed goods.
 func (s *Shop) PlanGoods(is string, bill ...string) (*dealer.Plan, error) {
-	return s.Registry.PlanRegistration(context.Background(), Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...)))
+	return s.Registry.PlanRegistration(context.Background(),
+		Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...)))
 }
 
 // Matter syncs, and returns what an item is.
@@ -66,7 +67,9 @@ func (s *Shop) Matter(t dealer.Target) *custodyv1.MatterView {
 // SetInPiece assembles a piece of a stone and typed material.
 func (s *Shop) SetInPiece(stone dealer.Target, add string) dealer.Target {
 	ctx := context.Background()
-	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item}, Add: []string{add}}))
+	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
+		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item}, Add: []string{add},
+	}))
 	return dealer.Target{Item: Must(s.Commit(ctx, "", p))[0].Made()[0]}
 }
 
@@ -86,5 +89,7 @@ func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID
 
 // OriginDocument returns a made-up document about origin.
 func OriginDocument(kind custodyv1.DocumentKind, issuer, countries string) documents.Document {
-	return documents.Document{Kind: kind, SHA256: make([]byte, 32), Claims: []string{"origin"}, Issuer: issuer, Number: "no. 7/a", Countries: countries}
+	return documents.Document{
+		Kind: kind, SHA256: make([]byte, 32), Claims: []string{"origin"}, Issuer: issuer, Number: "no. 7/a", Countries: countries,
+	}
 }

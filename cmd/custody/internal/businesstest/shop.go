@@ -40,12 +40,16 @@ func (s *Shop) Fresh() *Shop { return Must(s, s.Sync(context.Background())) }
 
 // Stone registers a stone.
 func (s *Shop) Stone(number string, ids ...*custodyv1.OutsideId) dealer.Target {
-	return s.Do(s.Registry.PlanRegistration(context.Background(), registry.Registration{Goods: apitest.Stone(ids...), Label: dealer.Label{Stock: number}}))
+	return s.Do(s.Registry.PlanRegistration(context.Background(), registry.Registration{
+		Goods: apitest.Stone(ids...), Label: dealer.Label{Stock: number},
+	}))
 }
 
 // MemoTo returns the terms of a memo to a shop.
 func MemoTo(s *Shop, days int) shipping.Sending {
-	return shipping.Sending{OfferTerms: client.OfferTerms{To: s.Book.Party, Mode: custodyv1.Mode_MODE_MEMO, Until: s.Now().AddDate(0, 0, days)}}
+	return shipping.Sending{
+		OfferTerms: client.OfferTerms{To: s.Book.Party, Mode: custodyv1.Mode_MODE_MEMO, Until: s.Now().AddDate(0, 0, days)},
+	}
 }
 
 // Order is a made-up sale.

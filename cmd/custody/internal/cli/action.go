@@ -91,7 +91,9 @@ type ItemlessPlanner[Request any] func(context.Context, Request) (*dealer.Plan, 
 
 // Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
 // which later commands may need.
-func Perform[Request any](a *App, c *Action, item string, planner func(*business.Service) Planner[Request], request Request, done string) error {
+func Perform[Request any](
+	a *App, c *Action, item string, planner func(*business.Service) Planner[Request], request Request, done string,
+) error {
 	c.Print = func(r *dealer.Result) error {
 		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
 		w.Item = r.Item.String()

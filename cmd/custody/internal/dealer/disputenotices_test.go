@@ -26,7 +26,9 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 		"dismissed": custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED,
 	} {
 		item := vendor.Stone("Z-" + word)
-		vendor.Do(vendor.Shipping.PlanOffer(ctx, item, shipping.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+		vendor.Do(vendor.Shipping.PlanOffer(ctx, item, shipping.Sending{
+			OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
+		}))
 		shop.Fresh().Do(shop.Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
 		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		dispute := Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event
@@ -78,12 +80,16 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	}))
 	warned("sending an invoice", invoice.Warnings, 2)
 	id := shop.CarryOut(invoice, nil).Shipment
-	warned("accepting an invoice", Must(buyer.Fresh().Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
+	warned("accepting an invoice",
+		Must(buyer.Fresh().Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, All: true})).Warnings, 2)
 
 	// The part is a new item, which inherits the ruling.
 	part := buyer.AcceptAll(id).Lines[2].Received
-	buyer.Do(buyer.Shipping.PlanOffer(ctx, dealer.Target{Item: part}, shipping.Sending{OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
-	warned("receiving a part of a disputed lot", Must(shop.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
+	buyer.Do(buyer.Shipping.PlanOffer(ctx, dealer.Target{Item: part}, shipping.Sending{
+		OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
+	}))
+	warned("receiving a part of a disputed lot",
+		Must(shop.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {
@@ -94,7 +100,9 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	dispute := func(by *Shop, item ledger.ItemID, event []byte) ledger.EventID {
 		m.Backend.Advance(time.Minute)
-		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event}))
+		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{
+			Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event,
+		}))
 		return Must(by.Commit(ctx, "", plan))[0].Receipt.Event
 	}
 	settled, appealed := lines[0].Item, lines[1].Item
@@ -104,7 +112,9 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	WantEqual(t, "rulings", strings.Count(shop.Attention(), "upheld a dispute"), 2)
 
 	again := dispute(vendor, settled, nil)
-	vendor.Do(vendor.Oversight.PlanRuling(ctx, dealer.Target{Item: settled}, oversight.Ruling{Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}))
+	vendor.Do(vendor.Oversight.PlanRuling(ctx, dealer.Target{Item: settled}, oversight.Ruling{
+		Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED,
+	}))
 	ruling := Must(shop.DisputeNotes())[first].Ruling
 	m.Rule(appealed, dispute(shop, appealed, ruling), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	text := shop.Attention()

@@ -25,7 +25,9 @@ func halfSigned(t testing.TB) (*ledger.Draft, sign.PrivateKey) {
 	item := make([]byte, 20)
 	d, err := ledger.NewDraft(&custodyv1.Event{
 		LedgerId: make([]byte, 32), Party: make([]byte, 20), Nonce: make([]byte, 16), OccurredAtMs: 1, NotAfterMs: 2,
-		Body: &custodyv1.Event_Hold{Hold: &custodyv1.Hold{Item: item, Authority: 1, OrderSha256: make([]byte, 32), Second: make([]byte, 20)}},
+		Body: &custodyv1.Event_Hold{
+			Hold: &custodyv1.Hold{Item: item, Authority: 1, OrderSha256: make([]byte, 32), Second: make([]byte, 20)},
+		},
 	}, first.Public(), second.Public())
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,9 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		var a *dealer.Plan
 		switch choice := random.IntN(10); choice {
 		case 0, 1, 2: // sale, return, memo to sale
-			a, _ = s.Shipping.PlanOffer(ctx, item, shipping.Sending{OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]}})
+			a, _ = s.Shipping.PlanOffer(ctx, item, shipping.Sending{
+				OfferTerms: client.OfferTerms{To: other.Book.Party, Mode: []custodyv1.Mode{1, 3, 4}[choice]},
+			})
 		case 3:
 			a, _ = s.Shipping.PlanOffer(ctx, item, MemoTo(other, 5))
 		case 4:
@@ -135,7 +137,9 @@ func BenchmarkLargeStock(b *testing.B) {
 		for i := range 20_000 {
 			event := m.Register(author, stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+i), "")...)
 			m.Record(event)
-			t.Add(book.Item{ID: client.RegisteredItem(event), Private: book.Private{Stock: fmt.Sprint("A-", i), Price: money.Stored("900 EUR")}})
+			t.Add(book.Item{ID: client.RegisteredItem(event), Private: book.Private{
+				Stock: fmt.Sprint("A-", i), Price: money.Stored("900 EUR"),
+			}})
 		}
 		return nil
 	}))

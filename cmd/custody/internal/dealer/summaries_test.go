@@ -40,7 +40,9 @@ func TestCachedSummariesEqualFreshOnes(t *testing.T) {
 	if !checkCached(t, seller, stone.Item).At.IsZero() {
 		t.Error("a plain item has a stored summary")
 	}
-	seller.Do(seller.Shipping.PlanOffer(t.Context(), stone, shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}))
+	seller.Do(seller.Shipping.PlanOffer(t.Context(), stone, shipping.Sending{
+		OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
+	}))
 	Must(0, seller.Book.SetNote(book.SupplierSaid, stone.Item.String()+" 0", book.SaidGrown))
 	checkCached(t, seller, stone.Item)
 	checkCached(t, buyer, stone.Item)

@@ -59,7 +59,9 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	s, buyer := m.Open(m.Dealer()), m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)
-	p := Must(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed"))}))
+	p := Must(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{
+		Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed")),
+	}))
 	WantWarnings(t, p, registry.LessValuable)
 	s.Do(p, nil)
 	s.Do(s.Shipping.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
@@ -80,7 +82,9 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	s.Do(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Another Lab", "MZ")))
-	accreditation := oversight.Accreditation{Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party}
+	accreditation := oversight.Accreditation{
+		Party: lab.Book.Party, Name: "Example Lab", Kinds: []custodyv1.DocumentKind{report}, Second: second.Book.Party,
+	}
 	first.Jointly(Must(first.Oversight.PlanAccreditation(ctx, accreditation)), lab, second)
 
 	denial := documents.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}

@@ -48,14 +48,16 @@ func (s *Service) Copies(ctx context.Context) ([]FiledCopy, error) {
 	}
 	copies, err := s.core.Client.Copies(ctx)
 	if errors.Is(err, &client.Refused{Reason: client.ReasonMethodClosed}) {
-		return nil, fault.New(NoSuchFiling, "", "your association's node cannot list copies yet; answer each from its owner's proof file: %w", err)
+		return nil, fault.New(NoSuchFiling, "",
+			"your association's node cannot list copies yet; answer each from its owner's proof file: %w", err)
 	}
 	list := []FiledCopy{}
 	for _, c := range copies {
 		d := c.Document
 		list = append(list, FiledCopy{
 			Event: c.Event.String(), Kind: words.Of(d.Kind), Number: d.Number, SHA256: hex.EncodeToString(d.DocumentSha256),
-			States: words.Join("; ", words.After("countries ", strings.Join(d.Countries, "/")), otherFindings(d)), Answer: telling.Declared(c.Outcome), Copy: c,
+			States: words.Join("; ", words.After("countries ", strings.Join(d.Countries, "/")),
+				otherFindings(d)), Answer: telling.Declared(c.Outcome), Copy: c,
 		})
 	}
 	return list, err
@@ -74,7 +76,8 @@ func otherFindings(d *custodyv1.Attest) string {
 	if len(d.Countries) == 0 || d.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
 		source.Kind = d.OriginKind
 	}
-	return words.Join("; ", telling.Names{}.Source(source), found, quantity, words.After("treatments: ", telling.TreatmentWords(d.Treatments.GetCodes())))
+	return words.Join("; ", telling.Names{}.Source(source), found, quantity,
+		words.After("treatments: ", telling.TreatmentWords(d.Treatments.GetCodes())))
 }
 
 // IssuerRecord is one row of an issuer's own records.

@@ -18,7 +18,9 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ring := s.BuyRings(Castings, "R", 1)[0]
-	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter}))
+	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+		Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter,
+	}))
 	for country, want := range map[string]int{"BW": 0, "RU": 1} {
 		p := Must(s.StartPlanAbout(t.Context(), dealer.Target{Item: ring}))
 		Must(0, s.Documents.CheckFinding(t.Context(), p, &custodyv1.Attest{Item: ring[:], BillLine: 2, Countries: []string{country}}))

@@ -68,7 +68,8 @@ func (s *Service) previewDocument(ctx context.Context, item *dealer.Fetched, bod
 	}
 	var parts []summary.Part
 	for i, place := range found.Places {
-		if place == (dealer.PartPlace{Item: subject.ID, Line: body.BillLine}) || body.BillLine == 0 && findPart(subject, place.Item) != nil {
+		if place == (dealer.PartPlace{Item: subject.ID, Line: body.BillLine}) ||
+			body.BillLine == 0 && findPart(subject, place.Item) != nil {
 			parts = append(parts, found.Parts[i])
 		}
 	}
@@ -99,7 +100,8 @@ func (s *Service) checkFinding(ctx context.Context, p *dealer.Plan, body *custod
 		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, Fault: fault.New(account.OldRules, "", "%w", err)}
 	}
 	// Scripts stop only where a document differs from something that was registered.
-	stops := otherSource || effect.Concerns.Has(summary.NatureFound) || effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
+	stops := otherSource || effect.Concerns.Has(summary.NatureFound) ||
+		effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
 	p.Warn(dealer.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil

@@ -106,7 +106,8 @@ func (r Review) describe(p *dealer.Plan, f filing, name string) {
 		p.Warn(dealer.Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
 			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})
 	}
-	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) && r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
+	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) &&
+		r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
 		p.Warn(dealer.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
 	}
 }

@@ -183,7 +183,8 @@ func (i *Import) Refusal() error {
 	case p.Blocked:
 		return fault.New(ListUnclear, "", "it cannot be read for certain; nothing was sent")
 	case p.Unanswered > 0 && !i.SkipBadLines:
-		return fault.New(ListUnconfirmed, "", "the materials of %s are read from names and descriptions, and not confirmed; nothing was sent",
+		return fault.New(ListUnconfirmed, "",
+			"the materials of %s are read from names and descriptions, and not confirmed; nothing was sent",
 			telling.Count(p.Unanswered, "line"))
 	}
 	return nil

@@ -24,7 +24,9 @@ func previewed(s *Shop, t *testing.T, rows string) *intake.Import {
 		}
 		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{OnWait: func() { t.Fatal("an open preview blocks the import") }}))
+	return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{
+		OnWait: func() { t.Fatal("an open preview blocks the import") },
+	}))
 }
 
 func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {

@@ -30,7 +30,8 @@ func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*deal
 	var kinds []string
 	for _, kind := range slices.Compact(slices.Sorted(slices.Values(a.Kinds))) {
 		if document, _ := vocabulary.DocumentOf(kind); document.Issuer == vocabulary.Nobody {
-			return nil, fault.New(fault.Invalid, "kinds", "no member issues %s; leave it out", vocabulary.WithArticle(vocabulary.Word(kind)))
+			return nil, fault.New(fault.Invalid, "kinds", "no member issues %s; leave it out",
+				vocabulary.WithArticle(vocabulary.Word(kind)))
 		}
 		body.Kinds = append(body.Kinds, &custodyv1.AccreditedKind{Kind: kind})
 		kinds = append(kinds, vocabulary.Word(kind))

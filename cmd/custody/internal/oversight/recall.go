@@ -26,7 +26,9 @@ type Recall struct {
 
 // PlanRecall plans a recall.
 func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error) {
-	body := &custodyv1.Recall{Item: optionalItem(r.Item), DocumentSha256: r.DocumentSHA256, Producer: words.OneLine(r.Producer), Ground: r.Ground}
+	body := &custodyv1.Recall{
+		Item: optionalItem(r.Item), DocumentSha256: r.DocumentSHA256, Producer: words.OneLine(r.Producer), Ground: r.Ground,
+	}
 	switch {
 	case min(len(body.Item), 1)+min(len(body.DocumentSha256), 1)+min(len(body.Producer), 1) != 1:
 		return nil, fault.New(fault.Invalid, "", "a recall is of an item, a document or a producer; name exactly one")
@@ -91,7 +93,8 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*dealer.Plan,
 			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
 	case !known || slices.Contains(about, d.Item):
 	case d.Item != (ledger.ItemID{}):
-		return nil, fault.New(fault.Invalid, "item", "that event is not about item %s; leave it out, and the right one is filled in", d.Item)
+		return nil, fault.New(fault.Invalid, "item",
+			"that event is not about item %s; leave it out, and the right one is filled in", d.Item)
 	case len(about) > 0:
 		d.Item = about[0]
 	}

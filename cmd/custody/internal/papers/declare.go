@@ -178,8 +178,9 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 		partSold = partSold || row.Place == book.Shelf || s.core.Owns(row.View)
 	}
 	if r.Sale != "" && partSold {
-		return nil, nil, fault.New(fault.Invalid, "sale", "invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
-			"name the other goods instead", r.Sale)
+		return nil, nil, fault.New(fault.Invalid, "sale",
+			"invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
+				"name the other goods instead", r.Sale)
 	}
 	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
 		return nil, nil, fault.New(dealer.NothingToDeclare, "", "your book has no existing goods that were %s",
@@ -208,7 +209,8 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 // of them deprives a whole bundle of its statements.
 func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, []proof.Omission, error) {
 	if len(ids) > declaration.ItemsMax {
-		return nil, nil, fault.New(declaration.TooLarge, "", "%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
+		return nil, nil, fault.New(declaration.TooLarge, "",
+			"%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
 	}
 	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {

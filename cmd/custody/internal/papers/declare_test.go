@@ -53,7 +53,9 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	recut, parcel := s.Stone("A-1").Item, s.Do(Lot(s, "MEL", 100)).Item
 	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, supplier.Bought{Supplier: Castings}))
 	s.Do(s.Workshop.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))
-	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"}}))
+	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
+		Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"},
+	}))
 	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Supplier: Castings}))
 	WantEqual(t, "declared, omitted and the error", fmt.Sprint(d.Counts.Items, d.Declarant.Omitted, d.Omitted.Err()), "2 [A-1] <nil>")
 }

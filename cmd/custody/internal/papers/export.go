@@ -106,7 +106,8 @@ func (t *Export) add(item *dealer.Line, goods *custodyv1.ItemRegister) (err erro
 	if len(view.Terms) > 0 {
 		until = view.Terms[len(view.Terms)-1].UntilMs
 	}
-	row = append(append(row, priceCells(item.Price)...), item.Customer, exportDay(view.RegisteredAtMs), strings.TrimPrefix(format.NewItemReport(view, goods).StateText(), ", "),
+	row = append(append(row, priceCells(item.Price)...), item.Customer, exportDay(view.RegisteredAtMs),
+		strings.TrimPrefix(format.NewItemReport(view, goods).StateText(), ", "),
 		t.who(view.Custody), t.who(view.GetTitle().GetManagingOwner()), exportDay(until), id.String())
 	for _, fact := range t.jewelry {
 		row = append(row, fact.Of(goods))

@@ -94,7 +94,9 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 		}
 	}
 	link.printout = p
-	link.url, err = s.signLink(signer, terms, ledger.ShareLink{Item: item, Shop: linkName(p.letterhead.Name), Piece: linkName(p.pieces[item])})
+	link.url, err = s.signLink(signer, terms, ledger.ShareLink{
+		Item: item, Shop: linkName(p.letterhead.Name), Piece: linkName(p.pieces[item]),
+	})
 	return link, err
 }
 

@@ -156,21 +156,22 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 
 // summarizeAnew fetches and verifies the records of items in batches, and returns their summaries.
 func (s *Service) summarizeAnew(ctx context.Context, ids []ledger.ItemID) (summary.Known, []proof.Omission, error) {
-	batches, omitted, err := proof.Batches(ctx, s.core.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
-		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
-		if err != nil {
-			return nil, err
-		}
-		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-		if err != nil {
-			return nil, err
-		}
-		found := summary.Known{}
-		for _, id := range ids {
-			found[id] = summary.Of(g.Item(id))
-		}
-		return found, nil
-	})
+	batches, omitted, err := proof.Batches(ctx, s.core.Client, ids,
+		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
+			lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
+			if err != nil {
+				return nil, err
+			}
+			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+			if err != nil {
+				return nil, err
+			}
+			found := summary.Known{}
+			for _, id := range ids {
+				found[id] = summary.Of(g.Item(id))
+			}
+			return found, nil
+		})
 	all := summary.Known{}
 	for _, found := range batches {
 		maps.Copy(all, found)
@@ -194,7 +195,8 @@ func (list *OriginList) File(as string, products *orderfile.Products) ([]byte, e
 	format := list.format
 	format.Workbook = as == "xlsx"
 	var file bytes.Buffer
-	err := sheet.Write(&file, format, []sheet.Column{{Header: "SKU"}, {Header: "name"}, {Header: "origin"}, {Header: "link"}, {Header: "link ends"}}, rows)
+	err := sheet.Write(&file, format,
+		[]sheet.Column{{Header: "SKU"}, {Header: "name"}, {Header: "origin"}, {Header: "link"}, {Header: "link ends"}}, rows)
 	return file.Bytes(), err
 }
 

@@ -73,5 +73,7 @@ func (s *Service) resendable(signed *ledger.SignedEvent) *dealer.ReceivedDraft {
 	if rejection != nil || uint64(s.core.Now().UnixMilli()) > event.NotAfter {
 		return nil
 	}
-	return &dealer.ReceivedDraft{Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures}}
+	return &dealer.ReceivedDraft{
+		Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures},
+	}
 }

@@ -24,7 +24,8 @@ func TestCorrectedNumberWarns(t *testing.T) {
 		s := m.Open(m.Dealer())
 		item := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: proto.CloneOf(goods)})).Item
 		p := Must(s.Registry.PlanCorrection(t.Context(), dealer.Target{Item: item}, registry.Correction{Is: "report=GIA:2300000018"}))
-		WantEqual(t, "warned", slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
+		WantEqual(t, "warned",
+			slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
 		WantEqual(t, "can void", s.Registry.CanVoid(p.Fetched()), true)
 	}
 }

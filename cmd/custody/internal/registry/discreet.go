@@ -17,7 +17,8 @@ import (
 func seal(goods *custodyv1.ItemRegister) (public *custodyv1.ItemRegister, sealed string, err error) {
 	for _, line := range goods.Bill {
 		if stocklist.FormatGoods(line.Description, nil) != "" {
-			return nil, "", fault.New(fault.Invalid, "bill", "the grades of a piece's parts cannot be sealed; register each stone discreetly, then assemble them")
+			return nil, "", fault.New(fault.Invalid, "bill",
+				"the grades of a piece's parts cannot be sealed; register each stone discreetly, then assemble them")
 		}
 	}
 	public = proto.CloneOf(goods)

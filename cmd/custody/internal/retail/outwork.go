@@ -38,7 +38,9 @@ func (s *Service) PlanOutwork(ctx context.Context, t dealer.Target, with []ledge
 
 // planEach returns the plan of the target, followed by those of the other items, and the names of all.
 // The first plan has the obstacle and the warnings of all.
-func planEach(t dealer.Target, others []ledger.ItemID, plan func(dealer.Target) (*dealer.Plan, error)) (plans []*dealer.Plan, names string, err error) {
+func planEach(
+	t dealer.Target, others []ledger.ItemID, plan func(dealer.Target) (*dealer.Plan, error),
+) (plans []*dealer.Plan, names string, err error) {
 	first, err := plan(t)
 	if err != nil {
 		return nil, "", err

@@ -27,7 +27,8 @@ func ParsePayment(text string) (p book.Payment, err error) {
 	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ':' || r == '=' })
 	at := slices.IndexFunc(fields, func(word string) bool { return slices.Contains(Means, strings.ToLower(word)) })
 	if at < 0 {
-		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'", text, telling.List(words.Nearest(text, Means), "or"))
+		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'",
+			text, telling.List(words.Nearest(text, Means), "or"))
 	}
 	p.Means = strings.ToLower(fields[at])
 	p.Amount, err = ParseAmount(strings.Join(slices.Delete(fields, at, at+1), " "))
@@ -188,7 +189,8 @@ func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
 	for _, pending := range requests {
 		if slices.Contains(pending.Locks, r.Item) {
 			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
-			return nil, fault.New(dealer.ItemPending, "", "the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
+			return nil, fault.New(dealer.ItemPending, "",
+				"the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}
 	sales, err := s.payableSales(r.Item)

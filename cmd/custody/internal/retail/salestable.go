@@ -14,7 +14,8 @@ import (
 
 // Summary gives the number of sales and their sums.
 func (c *CustomerRecord) Summary() string {
-	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"), words.After("in cash ", telling.List(c.Cash, "and")))
+	return words.Join(", ", telling.Count(len(c.Sales), "sale"), telling.List(c.Total, "and"),
+		words.After("in cash ", telling.List(c.Cash, "and")))
 }
 
 // Remarks gives what is noted beside goods, price and payments.

@@ -66,12 +66,14 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 	}
 	if !wire.IsSale(reason) {
 		if to.hasDetails() {
-			return nil, fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
+			return nil, fault.New(fault.Invalid, "",
+				"price, date, invoice, address, note and payments are kept for sales only; leave them out")
 		}
 		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
 		p.Change().Notes = append(p.Change().Notes, dealer.Outwork{With: to.Customer, Due: to.Due}.Note(t.Item))
 		if !to.Due.IsZero() && to.Due.Before(s.core.Now()) {
-			return nil, fault.New(dealer.DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
+			return nil, fault.New(dealer.DueTooEarly, "until",
+				"the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
 		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err

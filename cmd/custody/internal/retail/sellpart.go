@@ -18,7 +18,9 @@ func (s *Service) separate(ctx context.Context, p *dealer.Plan, count uint32) er
 	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
 	switch {
 	case count == 0 && several:
-		p.Warn(dealer.Warning{Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count)})
+		p.Warn(dealer.Warning{
+			Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count),
+		})
 		return nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil

@@ -150,7 +150,9 @@ func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name)
 
 // CancelWaitingSale takes back a sale that still waits in the book, and says what it did. If the item has several,
 // which names the buyer, the invoice or the id of one. With the last sale it stores the notes that restore returns.
-func (s *Service) CancelWaitingSale(item ledger.ItemID, which string, restore func(memo *book.Offer, kept bool) []book.Note) (string, error) {
+func (s *Service) CancelWaitingSale(
+	item ledger.ItemID, which string, restore func(memo *book.Offer, kept bool) []book.Note,
+) (string, error) {
 	all, err := s.WaitingSales()
 	if err != nil {
 		return "", err
@@ -309,8 +311,9 @@ func (s *Service) WaitingSaleNotices() (notices []string, err error) {
 		return nil, err
 	}
 	for _, t := range canceled {
-		notices = append(notices, fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
-			s.core.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
+		notices = append(notices,
+			fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
+				s.core.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
 	}
 	sales, err := s.WaitingSales()
 	for _, sale := range sales {
@@ -341,7 +344,9 @@ const (
 
 // PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale
 // and its payments, for the caller to store.
-func (s *Service) PlanWaitingSale(ctx context.Context, line *dealer.Plan, offer ledger.EventID, sale Sale) (waiting WaitingSale, paid book.Trade, err error) {
+func (s *Service) PlanWaitingSale(
+	ctx context.Context, line *dealer.Plan, offer ledger.EventID, sale Sale,
+) (waiting WaitingSale, paid book.Trade, err error) {
 	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
 		return waiting, paid, err
 	}
@@ -365,7 +370,9 @@ func (s *Service) PlanWaitingSale(ctx context.Context, line *dealer.Plan, offer 
 func (sale WaitingSale) Release(p *dealer.Plan) {
 	p.Say("Record the sale of", "Recorded the sale of")
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country})
-	*p.Change() = dealer.Change{Trade: &sale.Trade, PaidUnder: sale.id, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}}}
+	*p.Change() = dealer.Change{
+		Trade: &sale.Trade, PaidUnder: sale.id, Notes: []book.Note{{Kind: book.WaitingSale, Subject: sale.id.String()}},
+	}
 	p.UseReservation()
 }
 

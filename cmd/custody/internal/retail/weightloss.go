@@ -121,8 +121,11 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
 	}
 	refuse := func(code fault.Code, field, why string) error {
-		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name, weight(now), weight(was), cmp.Or(workshop.UnitHint(in.Mass, was), why))
-		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(code, field, "%s", what)}
+		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name,
+			weight(now), weight(was), cmp.Or(workshop.UnitHint(in.Mass, was), why))
+		return &dealer.Refusal{
+			Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(code, field, "%s", what),
+		}
 	}
 	if now > was {
 		return refuse(WeightGained, "mass", "A gain is no loss: something was added, or these are other goods.")
@@ -148,7 +151,8 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	}
 	metal := metals[max(in.Metal, 1)-1]
 	if lost > cmp.Or(metal.Mass, was)*lossPercentMax/100 {
-		return refuse(NotPolishing, "mass", fmt.Sprintf("That is over %d %% of its metal, more than setting and polishing take.", lossPercentMax))
+		return refuse(NotPolishing, "mass",
+			fmt.Sprintf("That is over %d %% of its metal, more than setting and polishing take.", lossPercentMax))
 	}
 	body := &custodyv1.Transform{
 		Process: custodyv1.Process_PROCESS_REWORK, Inputs: []*custodyv1.ItemRef{{Item: piece.view.Item, Prev: piece.view.Prev}},
@@ -156,7 +160,9 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	if metal.item != nil {
 		body.Filings = []*custodyv1.Filing{{Item: metal.item, Micrograms: lost}}
 		for _, c := range stocklist.Composition(stocklist.Proportions(metal.composition), lost) {
-			body.Balances = append(body.Balances, &custodyv1.Balance{Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms})
+			body.Balances = append(body.Balances, &custodyv1.Balance{
+				Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms,
+			})
 		}
 	} else if available, err := s.core.OnVersion3(ctx); !available {
 		return cmp.Or(err, refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record."))

@@ -104,7 +104,8 @@ func (s *Service) chosenMatches(d MatchDecision) ([]screen.Match, error) {
 	})
 	switch {
 	case len(matches) == 0:
-		return nil, fault.New(NoMatch, "", "%.80q matches %s on your lists", d.Name, cmp.Or(words.After("no entry ", d.Entry), "nothing")).With("name", d.Name)
+		return nil, fault.New(NoMatch, "", "%.80q matches %s on your lists", d.Name,
+			cmp.Or(words.After("no entry ", d.Entry), "nothing")).With("name", d.Name)
 	case len(matches) > 1 && d.Entry == "":
 		return nil, fault.New(SeveralMatches, "entry", "%.80q matches %d entries", d.Name, len(matches)).With("name", d.Name)
 	}

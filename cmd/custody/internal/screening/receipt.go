@@ -78,7 +78,9 @@ type Delivered struct {
 
 // ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
 // It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
-func (s *Service) ScreenDelivery(ctx context.Context, plans []*dealer.Plan, withOrigin bool) (lines []Delivered, warnings []dealer.Warning) {
+func (s *Service) ScreenDelivery(
+	ctx context.Context, plans []*dealer.Plan, withOrigin bool,
+) (lines []Delivered, warnings []dealer.Warning) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(plans))*50*time.Millisecond)
 	defer cancel()
 	with, err := s.Screener(ScreenOptions{})

@@ -184,22 +184,23 @@ func (s *Service) screenRecords(
 	if err != nil {
 		return nil, err
 	}
-	_, omitted, err := proof.Batches(ctx, s.core.Client, items, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
-		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
-		if err != nil {
-			return none, err
-		}
-		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-		if err != nil {
-			return none, err
-		}
-		for _, item := range g.Subjects {
-			result := with.Item(g, item, with.asOf)
-			result.Include(noted[item.ID])
-			keep(item.ID, with.Report(result, nil))
-		}
-		return none, nil
-	})
+	_, omitted, err := proof.Batches(ctx, s.core.Client, items,
+		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+			lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
+			if err != nil {
+				return none, err
+			}
+			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+			if err != nil {
+				return none, err
+			}
+			for _, item := range g.Subjects {
+				result := with.Item(g, item, with.asOf)
+				result.Include(noted[item.ID])
+				keep(item.ID, with.Report(result, nil))
+			}
+			return none, nil
+		})
 	return omitted, err
 }
 

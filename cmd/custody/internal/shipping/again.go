@@ -60,7 +60,9 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*dea
 
 // RenewAnswers plans accepting and declining lines as the business did in the lost events.
 // leftOut says, by lost event, why each other line cannot be answered.
-func (s *Service) RenewAnswers(ctx context.Context, lost []book.Loss, answers LostAnswers) (_ *dealer.Batch, leftOut map[ledger.EventID]string, err error) {
+func (s *Service) RenewAnswers(
+	ctx context.Context, lost []book.Loss, answers LostAnswers,
+) (_ *dealer.Batch, leftOut map[ledger.EventID]string, err error) {
 	if err := s.core.SyncLedger(ctx); err != nil {
 		return nil, nil, err
 	}

@@ -53,7 +53,9 @@ func TestPartsAreCheckedWhenPlanned(t *testing.T) {
 	} {
 		plan := func(part string) (*shipping.ShipmentPlan, error) {
 			line := shipping.LineRequest{Item: c.item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("10 EUR")}
-			return seller.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line}})
+			return seller.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
+				Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line},
+			})
 		}
 		_, err := plan(c.part)
 		if err == nil || !strings.HasPrefix(err.Error(), c.label) || !strings.Contains(err.Error(), "as in "+c.example) {
@@ -75,9 +77,12 @@ func TestOfferedPartOfMetal(t *testing.T) {
 	WantText(t, sent.Text, "only 15 g, 3 pieces")
 	WantText(t, Must(buyer.Fresh().Inbox())[0].Text, "only 15 g, 3 pieces")
 	origin := Must(buyer.Shipping.Incoming(ctx, Must(buyer.Shipping.Shipments(1))[0].ID)).Lines[0].Origin
-	WantEqual(t, "origin", strings.Join(origin, "; "), "the 15 g offered, out of a parcel of gold: origin unknown; other metal: origin unknown")
+	WantEqual(t, "origin", strings.Join(origin, "; "),
+		"the 15 g offered, out of a parcel of gold: origin unknown; other metal: origin unknown")
 
-	_, err := seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: terms.To, Lines: []shipping.LineRequest{{Item: chains, Part: terms.Part}}})
+	_, err := seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: terms.To, Lines: []shipping.LineRequest{{Item: chains, Part: terms.Part}},
+	})
 	WantText(t, err, "locks the whole lot")
 	if f, ok := errors.AsType[*fault.Error](err); !ok || f.Code != dealer.ItemSent || f.Values["variant"] != "part" {
 		t.Errorf("refusal: %#v", f)

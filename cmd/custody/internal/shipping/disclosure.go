@@ -69,7 +69,8 @@ func (d *Disclosure) Check() (ledger.SignedEvent, *ledger.Event, error) {
 		return signed, nil, fmt.Errorf("salt: %w", err)
 	}
 	if event.ID.String() != d.Event || event.Ledger.String() != d.Ledger {
-		return signed, nil, fmt.Errorf("it is about event %.64q of ledger %.64q, and holds event %s of ledger %s", d.Event, d.Ledger, event.ID, event.Ledger)
+		return signed, nil, fmt.Errorf("it is about event %.64q of ledger %.64q, and holds event %s of ledger %s",
+			d.Event, d.Ledger, event.ID, event.Ledger)
 	}
 	if _, rejection := ledger.DecodeOpening(event, &custodyv1.Opening{Field: field, Salt: salt, Value: d.Value}); rejection != nil {
 		return signed, nil, rejection

@@ -45,7 +45,8 @@ func (s *Service) OpenShipments(notices []dealer.Notice) ([]*Shipment, error) {
 		}
 	}
 	return slices.DeleteFunc(open, func(sh *Shipment) bool {
-		return !slices.ContainsFunc(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning), func(l *ShipmentLine) bool { return !settling[l.Offer] })
+		return !slices.ContainsFunc(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning),
+			func(l *ShipmentLine) bool { return !settling[l.Offer] })
 	}), nil
 }
 

@@ -94,7 +94,8 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 	for i, cell := range header.Cells {
 		column := lineColumn(cell)
 		if _, twice := columns[column]; twice || column == "" && hasAmountWord(cell) {
-			return nil, fault.New(fault.Invalid, "list", "the column %.40q is not clear: expected each of %s at most once", cell, lineColumnNames)
+			return nil, fault.New(fault.Invalid, "list",
+				"the column %.40q is not clear: expected each of %s at most once", cell, lineColumnNames)
 		}
 		if column != "" {
 			columns[column] = i

@@ -351,7 +351,8 @@ func (s *Service) mailNotices() (notices []string, err error) {
 		switch sh, err := s.Shipment(id); {
 		case err != nil:
 		case !isKeep:
-			notices = append(notices, fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))
+			notices = append(notices,
+				fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))
 		case len(sh.In(LineKept)) > 0:
 			notices = append(notices, fmt.Sprintf("%s could not be told what you keep: %s. Call them.", sh.PartnerName, p.Problem))
 		}

@@ -138,7 +138,9 @@ func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, 
 		if p.Fetched() != nil {
 			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
 			c := e.Change
-			c.Notes = append(slices.Clip(c.Notes), book.Note{Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent)})
+			c.Notes = append(slices.Clip(c.Notes), book.Note{
+				Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent),
+			})
 		}
 	}
 	for _, m := range all {

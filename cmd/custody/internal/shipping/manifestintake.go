@@ -29,7 +29,8 @@ var errNoSuchOffers = errors.New("the ledger shows no such offers between you an
 // parseLetter reads the body of a letter, and checks its limits.
 func parseLetter(data []byte) (b letterBody, err error) {
 	if len(data) > bodyBytesMax || bytes.Count(data, []byte("{")) > bodyObjectsMax {
-		return b, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines and %d MiB", dealer.PlansMax, bodyBytesMax>>20)
+		return b, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines and %d MiB",
+			dealer.PlansMax, bodyBytesMax>>20)
 	}
 	text, ok := bytes.CutPrefix(data, []byte(letterFormat))
 	if !ok || json.Unmarshal(text, &b) != nil || (b.Manifest == nil) == (b.Keep == nil) {
@@ -39,7 +40,8 @@ func parseLetter(data []byte) (b letterBody, err error) {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
 	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) || b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax {
-		return letterBody{}, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines with %d documents each",
+		return letterBody{}, fault.New(ManifestTooLarge, "",
+			"the list of goods is too large: expected at most %d lines with %d documents each",
 			dealer.PlansMax, lineFilesMax)
 	}
 	return b, nil

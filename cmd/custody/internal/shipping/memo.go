@@ -57,7 +57,8 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 			err = cmp.Or(err, p.add(line))
 		}
 		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 && err == nil {
-			err = fault.New(fault.Invalid, "", "the goods that you sold are not in your stock, or were sold twice; cancel the sale that does not hold")
+			err = fault.New(fault.Invalid, "",
+				"the goods that you sold are not in your stock, or were sold twice; cancel the sale that does not hold")
 		}
 		return p, err
 	case len(r.Return)+len(r.Keep) == 0:
@@ -133,8 +134,9 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 		}
 		for _, l := range open {
 			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
-				p.Warnings = append(p.Warnings, dealer.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
-					l.Label, next.Title(), cmp.Or(l.Price.String(), "no price"), cmp.Or(agreed[l.Item].String(), "no price"))})
+				p.Warnings = append(p.Warnings,
+					dealer.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
+						l.Label, next.Title(), cmp.Or(l.Price.String(), "no price"), cmp.Or(agreed[l.Item].String(), "no price"))})
 			}
 		}
 		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
@@ -255,7 +257,8 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 		return nil, err
 	}
 	waiting.Kept = l.State == LineKept
-	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.", sh.Title(), words.After(" for ", l.Price.String()))
+	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.",
+		sh.Title(), words.After(" for ", l.Price.String()))
 	return &ShipmentPlan{
 		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, dealer.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),

@@ -83,7 +83,8 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		return number, nil, err
 	}
 	if len(number) > numberBytesMax {
-		return "", nil, fault.New(fault.Invalid, "number", "%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
+		return "", nil, fault.New(fault.Invalid, "number",
+			"%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
 	}
 	numbers, err := s.sentNumbers()
 	for _, n := range numbers {
@@ -113,7 +114,8 @@ func (s *Service) checkStillUnused(number string) error {
 	}
 	numbers, err := s.sentNumbers()
 	if slices.ContainsFunc(numbers, func(n book.ShipmentNumber) bool { return words.Lower(n.Number) == words.Lower(number) }) {
-		return fault.New(NumberUsed, "number", "nothing was sent, because another shipment has just got the number %s; send it with the next one", number)
+		return fault.New(NumberUsed, "number",
+			"nothing was sent, because another shipment has just got the number %s; send it with the next one", number)
 	}
 	return err
 }

@@ -32,7 +32,8 @@ func (o Sending) Check() error {
 	switch o.Mode {
 	case custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN:
 		if o.Until.IsZero() {
-			return fault.New(fault.Missing, "until", "a %s needs the last day on which the receiver may keep the goods; add it", words.Of(o.Mode))
+			return fault.New(fault.Missing, "until",
+				"a %s needs the last day on which the receiver may keep the goods; add it", words.Of(o.Mode))
 		}
 	case custodyv1.Mode_MODE_CARRIER:
 	default:
@@ -92,7 +93,8 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
 	}
-	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line), words.After("for ", words.OneLine(o.Price.String())))
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line),
+		words.After("for ", words.OneLine(o.Price.String())))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, o.Price.String())
@@ -148,7 +150,9 @@ func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer 
 // checkTerm tells apart what the ledger refuses under one reason.
 func checkTerm(n dealer.Namer, o Sending, l *dealer.Line) error {
 	refusal := func(what string, field string, code fault.Code) error {
-		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, Fault: fault.New(code, field, "%s", what)}
+		return &dealer.Refusal{
+			Refused: &client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, Fault: fault.New(code, field, "%s", what),
+		}
 	}
 	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:

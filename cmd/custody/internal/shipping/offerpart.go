@@ -62,12 +62,14 @@ func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {
 	case m.Form == custodyv1.Form_FORM_PIECE && len(m.Children) > 0:
 		return "has items set in it, so its pieces stay together; leave the part out"
 	case counted && part.Count >= m.Count, m.Count > 1 && part.Count > m.Count:
-		return fmt.Sprintf("has only %s; give a part of fewer, as in %s%s", telling.Count(int(m.Count), "piece"), examplePart(m, nil), orAll)
+		return fmt.Sprintf("has only %s; give a part of fewer, as in %s%s",
+			telling.Count(int(m.Count), "piece"), examplePart(m, nil), orAll)
 	case m.Micrograms == 0 && part.Micrograms != 0:
 		return "has no recorded weight; give the part as a number alone, as in " + examplePart(m, part)
 	case m.Micrograms == 0:
 	case part.Micrograms >= m.Micrograms:
-		return fmt.Sprintf("weighs only %s; give a lighter part, as in %s%s", telling.Weight(m.Micrograms, m.Material), examplePart(m, nil), orAll)
+		return fmt.Sprintf("weighs only %s; give a lighter part, as in %s%s",
+			telling.Weight(m.Micrograms, m.Material), examplePart(m, nil), orAll)
 	case counted && part.Count == 0:
 		return "is counted; say how many go, as in " + examplePart(m, part)
 	case part.Count > m.Count:

@@ -30,7 +30,9 @@ var shipmentHTML string
 var shipmentStyle string
 
 var shipmentPage = sync.OnceValue(func() *template.Template {
-	page := look.New(shipmentStyle).Funcs(template.FuncMap{"next": func(i int) int { return i + 1 }, "route": telling.Route, "ranked": format.Ranked})
+	page := look.New(shipmentStyle).Funcs(template.FuncMap{
+		"next": func(i int) int { return i + 1 }, "route": telling.Route, "ranked": format.Ranked,
+	})
 	return template.Must(page.Parse(shipmentHTML))
 })
 
@@ -70,8 +72,10 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	facts.Add("Shipment", sh.ID[:8])
 	return look.Render(w, shipmentPage(), "shipment", map[string]any{
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
-		"Letterhead": look.Letterhead{Name: cmp.Or(sender.Name, s.core.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone},
-		"Lines":      lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
+		"Letterhead": look.Letterhead{
+			Name: cmp.Or(sender.Name, s.core.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone,
+		},
+		"Lines": lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
 		"NotInTotal": sh.NotInTotal(),
 	})
 }

@@ -125,7 +125,9 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t dealer.Target) (*dealer.
 
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
-func (s *Service) answer(ctx context.Context, t dealer.Target, side func(*custodyv1.OpenOffer) []byte) (p *dealer.Plan, offer *custodyv1.OpenOffer, err error) {
+func (s *Service) answer(
+	ctx context.Context, t dealer.Target, side func(*custodyv1.OpenOffer) []byte,
+) (p *dealer.Plan, offer *custodyv1.OpenOffer, err error) {
 	if p, err = s.core.StartPlan(ctx, t); err != nil {
 		return nil, nil, err
 	}
@@ -139,7 +141,9 @@ func (s *Service) answer(ctx context.Context, t dealer.Target, side func(*custod
 		offer = &custodyv1.OpenOffer{EventId: t.Offer[:]}
 	}
 	if offer == nil {
-		return nil, nil, s.core.Explain(ctx, t.Item, &client.Refused{Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item)})
+		return nil, nil, s.core.Explain(ctx, t.Item, &client.Refused{
+			Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item),
+		})
 	}
 	return p, offer, nil
 }

@@ -154,7 +154,9 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	n := s.core.Namer()
 	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true}
-	p := &ShipmentPlan{service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}}}
+	p := &ShipmentPlan{
+		service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}},
+	}
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
 	}
@@ -198,7 +200,8 @@ func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
 }
 
 func linesText(lines []*ShipmentLine) string {
-	return words.Join(", ", telling.Count(len(lines), "line"), strings.Join(totalOfLines(lines), " and "), money.NotInTotal(sumOfLines(lines)))
+	return words.Join(", ", telling.Count(len(lines), "line"),
+		strings.Join(totalOfLines(lines), " and "), money.NotInTotal(sumOfLines(lines)))
 }
 
 func labelsOf(lines []*ShipmentLine) string {
@@ -216,7 +219,9 @@ func isPriced(mode custodyv1.Mode) bool {
 func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
 	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
 	if len(unpriced) > 0 && isPriced(mode) {
-		p.Warnings = append(p.Warnings, dealer.Warning{Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + "."})
+		p.Warnings = append(p.Warnings, dealer.Warning{
+			Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + ".",
+		})
 	}
 	if total := totalOfLines(lines); len(total) > 1 {
 		p.Warnings = append(p.Warnings, dealer.Warning{
@@ -225,7 +230,9 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 	}
 }
 
-func (s *Service) planLine(ctx context.Context, n dealer.Namer, p *dealer.Plan, r LineRequest, o Sending, askingPrice bool) (l *ShipmentLine, err error) {
+func (s *Service) planLine(
+	ctx context.Context, n dealer.Namer, p *dealer.Plan, r LineRequest, o Sending, askingPrice bool,
+) (l *ShipmentLine, err error) {
 	if isWhole(r.Part, p.Line.View.GetMatter()) {
 		r.Part = nil
 	}
@@ -239,7 +246,8 @@ func (s *Service) planLine(ctx context.Context, n dealer.Namer, p *dealer.Plan, 
 	}
 	l.Rate, l.Price = linePrice(r.Price, o.Part, &p.Line.Row)
 	if !r.Price.IsZero() && l.Price.IsZero() {
-		return nil, fault.New(fault.Invalid, "price", "%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
+		return nil, fault.New(fault.Invalid, "price",
+			"%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
 	}
 	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
 		asking, _ := money.Parse(p.Line.Price.String())                                             // free text may be readable; if not, warnOfPrices says so

@@ -257,7 +257,8 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 	case len(found) == 0:
 		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, text)
 	}
-	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s", text, len(found), words.Some(choices, 5, "or"))
+	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s",
+		text, len(found), words.Some(choices, 5, "or"))
 }
 
 // shipmentReader holds what all shipments need of the book.
@@ -434,7 +435,9 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 	}
 	for _, l := range sh.In(LineAccepted) {
 		l.State = LineHeld
-		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale retail.WaitingSale) bool { return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer })
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale retail.WaitingSale) bool {
+			return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer
+		})
 		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
 			l.State = LineKept
 		}
@@ -524,7 +527,8 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 		}
 	}
 	if len(items) == 0 && err == nil {
-		err = fault.New(dealer.NothingToDeclare, "", "%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer",
+		err = fault.New(dealer.NothingToDeclare, "",
+			"%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer",
 			telling.Capital(sh.Title()))
 	}
 	return items, leftOut, err

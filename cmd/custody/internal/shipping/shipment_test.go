@@ -58,7 +58,9 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
 	melee := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
-	lines = append(lines, shipping.LineRequest{Item: melee.Item, Part: Must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct")})
+	lines = append(lines, shipping.LineRequest{
+		Item: melee.Item, Part: Must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct"),
+	})
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
 	Must(0, seller.SetLabel(lines[0].Item, dealer.Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
@@ -70,7 +72,9 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	if l := in.Lines[0]; !in.NameIsOwnWord || !l.HasPhoto || len(l.Origin) == 0 || l.NextStock != "D-100" {
 		t.Errorf("first line: %+v", l)
 	}
-	buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, lines[2].Item, melee.Item}}))
+	buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{
+		Shipment: id, Accept: []ledger.ItemID{lines[0].Item, lines[2].Item, melee.Item},
+	}))
 	for _, s := range []*Shop{seller, buyer} {
 		WantEqual(t, "status", s.SyncedShipment(id).Status(), "3 accepted, 1 declined")
 		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "2116.66 USD")
@@ -281,7 +285,8 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	} {
 		WantEqual(t, name, deliver(box, letter(edit)), shipping.ManifestAltered)
 	}
-	WantEqual(t, "large", deliver(box, letter(func(m *shipping.Manifest) { m.Lines = slices.Repeat(m.Lines, dealer.PlansMax) })), shipping.ManifestTooLarge)
+	WantEqual(t, "large", deliver(box, letter(func(m *shipping.Manifest) { m.Lines = slices.Repeat(m.Lines, dealer.PlansMax) })),
+		shipping.ManifestTooLarge)
 	passedOn := letter(func(*shipping.Manifest) {})
 	passedOn.Trade = trade
 	WantEqual(t, "stranger", deliver(stranger.Mail, passedOn), shipping.ManifestStranger)
@@ -300,7 +305,8 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	if got := buyer.SyncedShipment(id).Lines[0]; got.Price.String() != "10 USD" || got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
 		t.Errorf("the sender's word was taken: %+v", got)
 	}
-	WantEqual(t, "second manifest", deliver(box, letter(func(m *shipping.Manifest) { m.Lines[0].Name = "Other" })), shipping.ManifestReplayed)
+	WantEqual(t, "second manifest", deliver(box, letter(func(m *shipping.Manifest) { m.Lines[0].Name = "Other" })),
+		shipping.ManifestReplayed)
 }
 
 func TestReadLineList(t *testing.T) {
@@ -331,7 +337,8 @@ func FuzzManifest(f *testing.F) {
 			return
 		}
 		if v, err := body.Manifest.Verified(offers, nil); err == nil {
-			if v.Number != "INV-0001" || len(v.Lines) != 2 || v.Lines[0].Total.String() != "10 USD" || v.Lines[1].Total.String() != "10 USD" {
+			if v.Number != "INV-0001" || len(v.Lines) != 2 || v.Lines[0].Total.String() != "10 USD" ||
+				v.Lines[1].Total.String() != "10 USD" {
 				t.Errorf("accepted values that were not signed: %+v", v)
 			}
 		}

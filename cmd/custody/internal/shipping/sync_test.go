@@ -31,7 +31,9 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 		seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 		parcel, lines := m.Melee(seller, discreet), m.Stones(seller, 2, "100 USD")
 		id := seller.Ship(shipping.SaleShipment, buyer, append(lines, PartOf(parcel, "2.37ct/118"))...)
-		buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: []ledger.ItemID{lines[0].Item, parcel}}))
+		buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{
+			Shipment: id, Accept: []ledger.ItemID{lines[0].Item, parcel},
+		}))
 		issued, part := onPaper(seller.SyncedShipment(id)), buyer.SyncedShipment(id).Lines[2]
 		WantEqual(t, "goods", part.Goods, "118 round diamonds 2.37 ct G VS2")
 
@@ -48,11 +50,14 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 func TestGoodsTextOfParts(t *testing.T) {
 	gold := []*custodyv1.Constituent{{Metal: custodyv1.Metal_METAL_GOLD, Micrograms: 75_000_000}}
 	for want, g := range map[string]*custodyv1.ItemRegister{
-		"3 equal pieces, 15.00 g in all":     {Form: custodyv1.Form_FORM_PIECE},
-		"3 pieces, 18 k gold 15.00 g in all": {Form: custodyv1.Form_FORM_PART, Material: custodyv1.Material_MATERIAL_METAL, Composition: gold},
+		"3 equal pieces, 15.00 g in all": {Form: custodyv1.Form_FORM_PIECE},
+		"3 pieces, 18 k gold 15.00 g in all": {
+			Form: custodyv1.Form_FORM_PART, Material: custodyv1.Material_MATERIAL_METAL, Composition: gold,
+		},
 	} {
 		g.Count, g.Mass = 20, &custodyv1.Mass{Micrograms: 100_000_000}
-		WantEqual(t, "text", shipping.PartText(&book.Row{Copy: book.Copy{Goods: g}}, &custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
+		WantEqual(t, "text",
+			shipping.PartText(&book.Row{Copy: book.Copy{Goods: g}}, &custodyv1.Portion{Micrograms: 15_000_000, Count: 3}), want)
 	}
 }
 
@@ -71,7 +76,8 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 			part := shop.AcceptAll(id).Lines[0].Received
 			for _, s := range []*Shop{second, owner} {
 				l := Must(s.Fresh().Item(part))
-				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Stone), fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
+				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Stone),
+					fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
 				WantEqual(t, "cost", Must(s.Workshop.CostShare(l)), "100 USD")
 				WantEqual(t, "discreet", Must(s.Book.Note(book.Sealed, part.String())) != "", discreet)
 			}
@@ -95,7 +101,9 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 	lines := m.Stones(first, 6, "10 USD")
 	second := m.OtherComputer(first)
 	plan := func(s *Shop, line int, number string) (*shipping.ShipmentPlan, error) {
-		return s.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: number, Lines: lines[line : line+1]})
+		return s.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+			Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: number, Lines: lines[line : line+1],
+		})
 	}
 	first.CarryOut(first.Shipping.PlanShipmentWithdrawal(ctx, first.CarryOut(plan(first, 0, "")).Shipment))
 	WantEqual(t, "withdrawn number", fmt.Sprint(Must(plan(first, 0, "INV-0001")).Codes()), "[number-used]")

@@ -35,7 +35,9 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 			item := shop.AcceptAll(memo).Lines[0].Item
 			counter := m.OtherComputer(shop)
 			sell := func(s *Shop, customer, amount string) {
-				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)}}))
+				s.CarryOut(s.Shipping.PlanMemoSale(ctx, item, retail.Sale{
+					Customer: customer, Price: money.Stored("1000 USD"), Payments: []book.Payment{cash(amount)},
+				}))
 			}
 			invoice := func() { owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(memo).Proposed())) }
 			want := func(sales string) {
@@ -109,6 +111,8 @@ func TestPaymentGoesToAResaleThatOnlyTheLedgerHas(t *testing.T) {
 	s.Do(s.Retail.PlanTakeBack(ctx, item, retail.TakingIn{}))
 	other := m.RestartEmpty(s)
 	other.Do(other.Retail.PlanSale(ctx, item, retail.Sale{}))
-	Must(s.Fresh().Retail.Pay(ctx, retail.PaymentRequest{Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")}}))
+	Must(s.Fresh().Retail.Pay(ctx, retail.PaymentRequest{
+		Item: item.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("50 USD")},
+	}))
 	WantEqual(t, "sales", salesByCustomer(s), "map[:[50 USD],,false A:[],,false]")
 }

@@ -36,7 +36,8 @@ const (
 	SaysOwnName  fault.Code = "says-own-name" // as producer or refiner, which are public
 )
 
-var errStockChanged = fault.New(dealer.StockChanged, "", "your stock has changed since this answer was compared with it, so nothing was signed")
+var errStockChanged = fault.New(dealer.StockChanged, "",
+	"your stock has changed since this answer was compared with it, so nothing was signed")
 
 // Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
 type Answer struct {

@@ -69,7 +69,9 @@ func TestLongestAnswersFitAGroup(t *testing.T) {
 		_, err := inquiry.Reply{Countries: code}.Parse()
 		return err != nil
 	})
-	reply := inquiry.Reply{Countries: strings.Join(countries[:ledger.CountriesMax], "/"), Producer: name, Refiner: name, RefinerID: "CID000000"}
+	reply := inquiry.Reply{
+		Countries: strings.Join(countries[:ledger.CountriesMax], "/"), Producer: name, Refiner: name, RefinerID: "CID000000",
+	}
 	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "gold", Reply: reply, File: Letter})); a.Recorded != supplier.AnswerBatch {
 		t.Errorf("%d recorded", a.Recorded)
 	}
@@ -169,7 +171,8 @@ func TestWhatIsWithheld(t *testing.T) {
 	s.BuyRings(Castings, "R", 1)
 	table := s.Ask(Castings).Set(1, "Source", "laboratory-grown").Set(3, "Source", "recycled").Set(3, "Refiner", Castings+" Ltd")
 	a := s.RecordAnswer(s.PlanTable(table))
-	if len(a.Withheld) != 2 || a.Withheld[0].Code != supplier.SaysGrown || a.Withheld[1].Code != supplier.SaysOwnName || a.Changes[0].Origin != "recycled" {
+	if len(a.Withheld) != 2 || a.Withheld[0].Code != supplier.SaysGrown ||
+		a.Withheld[1].Code != supplier.SaysOwnName || a.Changes[0].Origin != "recycled" {
 		t.Errorf("withheld %v, recorded %v", a.WithheldGroups(), a.ChangeGroups())
 	}
 	if a := Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru"))); len(a.Changes) > 0 || a.Withheld[1].Code != supplier.SaysContrary {
@@ -214,7 +217,8 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	other.RecordAnswer(other.PlanTable(table))
 	merge(other, s)
 	purchase := Must(s.Book.Trades(book.Purchases))[0]
-	if purchase.Name != Castings || format.ISODay(purchase.At) != "2001-02-03" || len(Must(s.Files.List(items[0]))) != 2 || gapsCount(s) != 1 {
+	if purchase.Name != Castings || format.ISODay(purchase.At) != "2001-02-03" ||
+		len(Must(s.Files.List(items[0]))) != 2 || gapsCount(s) != 1 {
 		t.Errorf("after the merge: %+v, files %v", purchase, Must(s.Files.List(items[0])))
 	}
 

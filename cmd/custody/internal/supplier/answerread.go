@@ -92,7 +92,8 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 // answerer returns the one supplier whose requests the rows belong to.
 func (s *Service) answerer(r *Returned, requests map[string]storedRequest) (supplier string, err error) {
 	name := book.BaseNamed(r.file).Name
-	err = fault.New(fault.Invalid, "", "no row of %s has its reference any more; ask the supplier to fill in the workbook as it was sent", name)
+	err = fault.New(fault.Invalid, "",
+		"no row of %s has its reference any more; ask the supplier to fill in the workbook as it was sent", name)
 	for _, row := range r.rows {
 		request, known := requests[row.Reference.Request]
 		switch {
@@ -102,7 +103,8 @@ func (s *Service) answerer(r *Returned, requests map[string]storedRequest) (supp
 		case !known:
 			err = fault.New(UnknownRequest, "", "%s answers a request that your private book does not have, so nothing was signed", name)
 		case supplier != "" && !equalNames(supplier, request.Supplier):
-			return "", fault.New(fault.Invalid, "", "%s has rows of both %s and %s; import each supplier's own file", name, supplier, request.Supplier)
+			return "", fault.New(fault.Invalid, "", "%s has rows of both %s and %s; import each supplier's own file",
+				name, supplier, request.Supplier)
 		default:
 			supplier = request.Supplier
 		}
@@ -218,7 +220,9 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 				}
 				r.statements = append(r.statements, stated[asked.About])
 			} else if before.origin.String() != reply.origin.String() {
-				r.Errors = append(r.Errors, RowError{reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways"})
+				r.Errors = append(r.Errors, RowError{
+					reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways",
+				})
 				r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return st == before })
 			}
 		}

@@ -73,7 +73,8 @@ func (a *Answer) WarningGroups() []AnswerGroup {
 	var groups answerGroups
 	for _, st := range a.Changes {
 		for _, c := range st.Raises {
-			groups.add(st.Material, documents.ContraryFinding, telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
+			groups.add(st.Material, documents.ContraryFinding,
+				telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
 		}
 	}
 	return groups.list

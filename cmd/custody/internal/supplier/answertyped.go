@@ -94,9 +94,11 @@ func (t TypedAnswer) check() (o inquiry.Origin, err error) {
 	case t.Supplier == "":
 		return o, fault.New(fault.Missing, "supplier", "expected the supplier's name")
 	case t.Reply == inquiry.Reply{}:
-		return o, fault.New(fault.Missing, "countries", "expected what the supplier says: countries of mining, a source such as recycled, or a refiner")
+		return o, fault.New(fault.Missing, "countries",
+			"expected what the supplier says: countries of mining, a source such as recycled, or a refiner")
 	case t.File.Name == "" && t.File.Data == nil:
-		return o, fault.New(fault.Missing, "file", "expected the supplier's letter or saved e-mail: an origin is recorded only with its document")
+		return o, fault.New(fault.Missing, "file",
+			"expected the supplier's letter or saved e-mail: an origin is recorded only with its document")
 	}
 	o, err = t.Reply.Parse()
 	return o, cmp.Or(err, book.CheckFile(t.File))
@@ -121,7 +123,8 @@ func (t TypedAnswer) choose(materials []*Material, supplier string, itemName fun
 	source := supplier + words.After(" on invoice ", words.OneLine(t.Invoice))
 	for _, item := range t.Items {
 		if !found[item] {
-			return nil, fault.New(fault.Invalid, "item", "%s has no %.40s from %s: leave it out", itemName(item), cmp.Or(t.Material, "material"), source)
+			return nil, fault.New(fault.Invalid, "item", "%s has no %.40s from %s: leave it out",
+				itemName(item), cmp.Or(t.Material, "material"), source)
 		}
 	}
 	switch {

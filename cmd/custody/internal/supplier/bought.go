@@ -64,7 +64,8 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 		case rows[item] == nil:
 			return fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, item)
 		case p.WithMember() && b.Supplier+b.Day != "":
-			return fault.New(fault.Invalid, "", "%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
+			return fault.New(fault.Invalid, "",
+				"%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
 				s.core.ItemName(item), p.Name)
 		}
 	}
@@ -175,7 +176,8 @@ func (s *Service) pastDay(text string) (time.Time, error) {
 	}
 	at, err := time.ParseInLocation(time.DateOnly, text, s.core.Now().Location())
 	if err != nil || at.After(s.core.Now()) {
-		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s", text, format.ISODay(s.core.Now()))
+		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s",
+			text, format.ISODay(s.core.Now()))
 	}
 	return at.Add(12 * time.Hour), nil // the same day in most other zones
 }

@@ -76,7 +76,9 @@ func (s *Service) updateMaterials(c *materialCache, changes book.Changes) (err e
 		all = append(all, cachedMaterial{m, keys[m.Item], i})
 	}
 	c.serial = changes.Serial
-	c.materials = dealer.MergeTail(all, len(found), func(a, b cachedMaterial) int { return cmp.Or(dealer.ByNumber(a.of, b.of), a.position-b.position) })
+	c.materials = dealer.MergeTail(all, len(found), func(a, b cachedMaterial) int {
+		return cmp.Or(dealer.ByNumber(a.of, b.of), a.position-b.position)
+	})
 	return nil
 }
 

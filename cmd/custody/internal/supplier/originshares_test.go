@@ -29,7 +29,8 @@ func TestOriginSharesFollowTheRecord(t *testing.T) {
 			t.Fatalf("materials: %v", shares.Materials)
 		}
 		got := shares.Materials[0]
-		if got.Material != declared.Material || got.Shares[known] != got.Total() || got.Total().Micrograms != declared.Mass.Micrograms || got.ToAsk != toAsk {
+		if got.Material != declared.Material || got.Shares[known] != got.Total() ||
+			got.Total().Micrograms != declared.Mass.Micrograms || got.ToAsk != toAsk {
 			t.Errorf("%+v, expected all of %+v in share %d, and %d to ask about", got, declared, known, toAsk)
 		}
 	}

@@ -17,7 +17,8 @@ func TestOriginSharesGuessNoWeight(t *testing.T) {
 		of(2, declaration.Share{Material: "gold", Knowledge: declaration.NotKnown}),
 	})
 	gold := sum.Materials[0]
-	if len(sum.Materials) != 1 || sum.Incomplete != 1 || gold.Total() != (OriginShare{5, 1}) || gold.Shares[declaration.NotKnown] != (OriginShare{0, 1}) {
+	if len(sum.Materials) != 1 || sum.Incomplete != 1 || gold.Total() != (OriginShare{5, 1}) ||
+		gold.Shares[declaration.NotKnown] != (OriginShare{0, 1}) {
 		t.Errorf("%+v, %+v", sum, gold)
 	}
 }

@@ -93,7 +93,9 @@ func (s *Service) PlanStanding(supplier string) (*Answer, error) {
 			sums[answer.File] = sha256.Sum256(f.Data)
 			a.files = append(a.files, f)
 		}
-		a.statements = append(a.statements, &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: answer.Origin, file: sums[answer.File]})
+		a.statements = append(a.statements, &Statement{
+			id: m.id(), name: m.Name, stock: m.Stock, origin: answer.Origin, file: sums[answer.File],
+		})
 	}
 	if len(a.statements) == 0 {
 		return nil, fault.New(NoStandingAnswer, "", "no standing answer of %s covers a later purchase of unknown origin", supplier)

@@ -53,7 +53,8 @@ func (m *orderMatcher) checkVanished(lines []*OrderLine) error {
 				return err
 			}
 			if _, count := st.stillSold(l); count > 0 {
-				l.Check = words.Join("; ", l.Check, "an earlier file sold "+sku+" with this order; if it was removed, take it back yourself")
+				l.Check = words.Join("; ", l.Check,
+					"an earlier file sold "+sku+" with this order; if it was removed, take it back yourself")
 			}
 		}
 	}

@@ -305,8 +305,10 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 			step.lot.count, st.sales = step.lot.count-step.record.Count, append(st.sales, step.sale)
 		}
 	}
-	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] && slices.Contains([]OrderOutcome{OrderToSell, OrderToPay, OrderDone}, l.Outcome) {
-		l.Check = words.Join("; ", l.Check, "a part of the order was refunded, and the file does not say which; if this piece came back, take it back yourself")
+	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] &&
+		slices.Contains([]OrderOutcome{OrderToSell, OrderToPay, OrderDone}, l.Outcome) {
+		l.Check = words.Join("; ", l.Check,
+			"a part of the order was refunded, and the file does not say which; if this piece came back, take it back yourself")
 	}
 	return nil
 }
@@ -454,7 +456,9 @@ func (l *OrderLine) takeBack(open []*orderSale, before, total uint32) {
 	l.Outcome = OrderToTakeBack
 	for _, sale := range open {
 		if before+sale.count <= total {
-			record := orderRecord{Kind: orderfile.Return, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: sale.count, Of: sale.order}
+			record := orderRecord{
+				Kind: orderfile.Return, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: sale.count, Of: sale.order,
+			}
 			l.steps = append(l.steps, orderStep{record, &orderLot{stock: sale.stock, count: sale.count, several: sale.count > 1}, sale})
 			before += sale.count
 		}

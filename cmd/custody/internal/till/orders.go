@@ -327,7 +327,8 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *de
 		return nil, err
 	}
 	if p.Concerns != nil {
-		l.Concerns = append(p.Line.ItemConcerns(), slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
+		l.Concerns = append(p.Line.ItemConcerns(),
+			slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
 	p.Change().Notes = append(p.Change().Notes, step.record.note())
 	return p, nil
@@ -412,7 +413,8 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
 		})
 		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) && e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
-			return nil, fault.New(dealer.SoldBefore, "", "a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
+			return nil, fault.New(dealer.SoldBefore, "",
+				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
 		}
 	}
 	return p, err

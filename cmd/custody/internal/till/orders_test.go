@@ -68,7 +68,8 @@ func TestOrdersImportedTwiceCountOnce(t *testing.T) {
 	WantEqual(t, "stock after the preview", shelfText(s), "AB-12 C×10 M×500")
 	wantOrders(s, t, file, "C sold, X-9 unknown-sku, AB-12 sold, C taken-back, AB-12 taken-back, "+rest)
 	for _, computer := range []*Shop{s, m.OtherComputer(s)} {
-		wantOrders(computer, t, file, "C already-recorded, X-9 unknown-sku, AB-12 already-recorded, C already-recorded, AB-12 already-recorded, "+rest)
+		wantOrders(computer, t, file,
+			"C already-recorded, X-9 unknown-sku, AB-12 already-recorded, C already-recorded, AB-12 already-recorded, "+rest)
 		WantEqual(t, "stock", shelfText(computer), "AB-12 C×7 C.1 M×500")
 		WantEqual(t, "sales", len(Must(computer.Book.Trades(book.Sales))), 4)
 	}
@@ -111,7 +112,8 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	stone := s.Stone("A")
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Price: money.Stored("9 EUR")}))
 	s.Do(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{}))
-	wantOrders(s, t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n", "C already-recorded, A needs-person, A already-recorded")
+	wantOrders(s, t, tillHeader+"#1,DAY,C,2,5,card,\n#2,DAY,A,1,9,card,\n#3,DAY,A,-1,9,card,\n",
+		"C already-recorded, A needs-person, A already-recorded")
 	WantEqual(t, "stock", shelfText(s), "A C×8 M×500")
 }
 
@@ -163,7 +165,8 @@ func TestForm8300(t *testing.T) {
 	}
 	reminds := func(what string, r *dealer.Result, want bool) {
 		t.Helper()
-		WantEqual(t, what, strings.Contains(r.Text, "file Form 8300 with the IRS by "+today.AddDate(0, 0, 15).Format("January 2, 2006")), want)
+		WantEqual(t, what,
+			strings.Contains(r.Text, "file Form 8300 with the IRS by "+today.AddDate(0, 0, 15).Format("January 2, 2006")), want)
 	}
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)

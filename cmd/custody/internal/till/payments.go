@@ -168,7 +168,8 @@ func (m *orderMatcher) matchPayments(st *skuState, l *OrderLine) error {
 		l.check("%s", l.from.Check)
 	}
 	if l.from.PaidOff && !l.covers(paid) {
-		l.check("the receipt is paid off, but payments of %s are missing; note them yourself", money.New(l.from.Cents-paid, l.from.Currency))
+		l.check("the receipt is paid off, but payments of %s are missing; note them yourself",
+			money.New(l.from.Cents-paid, l.from.Currency))
 	}
 	return nil
 }
@@ -190,7 +191,8 @@ func (m *orderMatcher) carryDeposits(l *OrderLine) {
 		}
 		l.Reason = "with " + deposits.text(l.from.Currency) + " from an earlier file"
 	default:
-		l.check("an earlier file had %s, which does not add up with this one; if it was paid, note it yourself", deposits.text(l.from.Currency))
+		l.check("an earlier file had %s, which does not add up with this one; if it was paid, note it yourself",
+			deposits.text(l.from.Currency))
 	}
 }
 

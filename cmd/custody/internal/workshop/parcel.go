@@ -142,7 +142,9 @@ func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error
 	taken := outputLike(l, mass, basis, cmp.Or(count, m.Count))
 	taken.Composition = stocklist.Composition(stocklist.Proportions(m.Composition), mass)
 	for i, c := range taken.Composition {
-		kept.Composition = append(kept.Composition, &custodyv1.Constituent{Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms})
+		kept.Composition = append(kept.Composition, &custodyv1.Constituent{
+			Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms,
+		})
 	}
 	return []*custodyv1.Output{dealer.KeptOutput: kept, dealer.TakenOutput: taken}, nil
 }

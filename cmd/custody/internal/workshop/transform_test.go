@@ -68,7 +68,9 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*dealer.Plan{
 		documents.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
-		dealer.OthersMustSign:       Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1}})),
+		dealer.OthersMustSign: Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{
+			{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1},
+		})),
 	} {
 		if _, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)
@@ -121,7 +123,9 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
-	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")}}))
+	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{
+		Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},
+	}))
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
 	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), dealer.BecomesStock)
 	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{}))

@@ -118,8 +118,11 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 	}
 	item := wire.ItemID(view.Item).String()
 	return &dealer.Refusal{
-		Refused: &client.Refused{Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined"},
-		Fault:   fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out", item, first, words.Of(b.body.Process)).With("item", item),
+		Refused: &client.Refused{
+			Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined",
+		},
+		Fault: fault.New(PieceIsWhole, "", "item %s is a piece: %s first, then %s what comes out",
+			item, first, words.Of(b.body.Process)).With("item", item),
 	}
 }
 
@@ -168,7 +171,8 @@ func (b *transformBuilder) addAdditions(lines []string) (err error) {
 	}
 	for i, line := range b.body.Additions {
 		if isUnweighed(line) {
-			return stocklist.ValueError("add", lines[i], errors.New("the weight or fineness is missing: what is melted needs both, such as 'gold 18k 4.2g'"))
+			return stocklist.ValueError("add", lines[i],
+				errors.New("the weight or fineness is missing: what is melted needs both, such as 'gold 18k 4.2g'"))
 		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.Micrograms, line.Composition)...)
 	}
@@ -195,7 +199,8 @@ func (b *transformBuilder) addOutputs(lines []string) error {
 			}
 		}
 		output, err := goods.Output(from)
-		if err == nil && output.Mass == nil && b.body.Process != custodyv1.Process_PROCESS_ASSEMBLE && b.inputs[0].Matter.GetMicrograms() != 0 {
+		if err == nil && output.Mass == nil && b.body.Process != custodyv1.Process_PROCESS_ASSEMBLE &&
+			b.inputs[0].Matter.GetMicrograms() != 0 {
 			err = errors.New("mass is missing: add the weight, such as mass=4.2g")
 		}
 		if err != nil {
@@ -209,7 +214,9 @@ func (b *transformBuilder) addOutputs(lines []string) error {
 // defaults returns what outputs inherit: the properties of the first input, and the blend of all metal.
 func (b *transformBuilder) defaults() *custodyv1.MatterView {
 	first := b.inputs[0].Matter
-	like := &custodyv1.MatterView{Material: first.GetMaterial(), Nature: first.GetNature(), Stage: first.GetStage(), Species: first.GetSpecies()}
+	like := &custodyv1.MatterView{
+		Material: first.GetMaterial(), Nature: first.GetNature(), Stage: first.GetStage(), Species: first.GetSpecies(),
+	}
 	for _, s := range b.in {
 		if s.material == custodyv1.Material_MATERIAL_METAL {
 			like.Material = s.material
