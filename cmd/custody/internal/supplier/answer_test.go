@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -175,8 +176,9 @@ func TestWhatIsWithheld(t *testing.T) {
 		a.Withheld[1].Code != supplier.SaysOwnName || a.Changes[0].Origin != "recycled" {
 		t.Errorf("withheld %v, recorded %v", a.WithheldGroups(), a.ChangeGroups())
 	}
-	if a := Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru"))); len(a.Changes) > 0 || a.Withheld[1].Code != supplier.SaysContrary {
-		t.Errorf("another answer would record %v", a.ChangeGroups())
+	a = Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru")))
+	if len(a.Changes) != 1 || len(a.Changes[0].Raises) != 1 || a.Changes[0].Raises[0].Code != summary.DocumentsDiffer {
+		t.Errorf("another answer would record %v, want one change with a warning", a.ChangeGroups())
 	}
 	general := supplier.TypedAnswer{Supplier: Castings, Material: "diamonds", Reply: inquiry.Reply{Countries: "Canada"}, File: Letter}
 	if a := Must(s.Supplier.PlanTypedAnswer(general)); len(a.Changes) > 0 {
