@@ -106,15 +106,15 @@ func (s *Service) addRecords(ctx context.Context, lines []*Line) (err error) {
 	if len(lines) == 0 {
 		return nil
 	}
-	var ids []ledger.ItemID
+	var rows []*book.Row
 	byID := map[ledger.ItemID][]*Line{}
 	for _, l := range lines {
 		if byID[l.ID] = append(byID[l.ID], l); len(byID[l.ID]) == 1 {
-			ids = append(ids, l.ID)
+			rows = append(rows, &l.Row)
 		}
 	}
 	var mu sync.Mutex
-	s.readRecords(ctx, ids, func(item *provenance.Item) {
+	s.readRecords(ctx, rows, func(item *provenance.Item) {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, l := range byID[item.ID] {

@@ -47,7 +47,7 @@ func (s *Service) Summaries(items ...ledger.ItemID) (map[ledger.ItemID]*ItemSumm
 	return s.SummariesOf(rows)
 }
 
-// SummariesOf is like summaries for rows that are not brief.
+// SummariesOf is like Summaries for rows that are not brief.
 func (s *Service) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*ItemSummary, error) {
 	all := make(map[ledger.ItemID]*ItemSummary, len(rows))
 	var stored []ledger.ItemID

@@ -178,14 +178,12 @@ func (s *Service) storeSummaries(all []book.Summary) error {
 
 // readSummaries summarizes the verified records of rows. It leaves out those that nodes do not deliver in time.
 func (s *Service) readSummaries(ctx context.Context, setup *screeningSetup, rows []*book.Row) (all []book.Summary, failure error) {
-	ids := make([]ledger.ItemID, len(rows))
 	cached := make(map[ledger.ItemID]book.Cached, len(rows))
-	for i, row := range rows {
-		ids[i] = row.ID
+	for _, row := range rows {
 		cached[row.ID] = row.Cached
 	}
 	var mu sync.Mutex
-	refused := s.readRecords(ctx, ids, func(item *provenance.Item) {
+	refused := s.readRecords(ctx, rows, func(item *provenance.Item) {
 		found, err := s.encodeSummary(setup, item)
 		found.Stale = cached[item.ID].Stale
 		mu.Lock()
@@ -204,10 +202,10 @@ func (s *Service) readSummaries(ctx context.Context, setup *screeningSetup, rows
 }
 
 // readRecords calls keep concurrently for each item whose record arrives, and returns those that nodes refuse.
-func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep func(*provenance.Item)) []proof.Omission {
+func (s *Service) readRecords(ctx context.Context, rows []*book.Row, keep func(*provenance.Item)) []proof.Omission {
 	// A signed list proves that a quorum answers, and that all entries so far are final.
 	err := s.awaitNews(ctx, func(ctx context.Context) error {
-		_, err := s.Client.Advisories(ctx, ids[0])
+		_, err := s.Client.Advisories(ctx, rows[0].ID)
 		return err
 	})
 	signsLists := err == nil
@@ -226,8 +224,7 @@ func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep fun
 		cancel()
 	})
 	defer idle.Stop()
-	// Goods whose record fails to arrive or to verify are shown as not checked.
-	_, refused, _ := proof.Batches(ctx, s.Client, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+	read := func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
 		idle.Reset(timeout)
 		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
 		if err != nil || lists == nil && signsLists {
@@ -241,8 +238,20 @@ func (s *Service) readRecords(ctx context.Context, ids []ledger.ItemID, keep fun
 			keep(item)
 		}
 		return none, nil
-	})
-	return refused
+	}
+	// Own goods get bundles of their own, since one item that has left deprives a whole bundle of its statements.
+	var own, others []ledger.ItemID
+	for _, row := range rows {
+		if row.Place == book.Shelf || s.Owns(row.View) {
+			own = append(own, row.ID)
+		} else {
+			others = append(others, row.ID)
+		}
+	}
+	// Goods whose record fails to arrive or to verify are shown as not checked.
+	_, refused, _ := proof.Batches(ctx, s.Client, own, read)
+	_, more, _ := proof.Batches(ctx, s.Client, others, read)
+	return append(refused, more...)
 }
 
 func (s *Service) encodeSummary(setup *screeningSetup, item *provenance.Item) (book.Summary, error) {
