@@ -3,12 +3,11 @@ package cli
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"io"
-	"iter"
 	"reflect"
 	"strings"
+	"sync"
 )
 
 // JSONLine encodes a value for -o json, with the twins of its ids and times, on one line without a line break.
@@ -40,11 +39,14 @@ func WriteJSON(w io.Writer, value any) error {
 	return err
 }
 
-// StreamJSON is like WriteJSON for an object whose field "items" is an empty array. It fills that from items, and
-// keeps one of them in memory. After an error the output is not valid JSON.
-func StreamJSON[T any](w io.Writer, object any, items iter.Seq2[T, error]) error {
+// streamAhead is the number of batches that are prepared while an earlier one is written.
+const streamAhead = 3
+
+// StreamJSON is like WriteJSON for an object whose field "items" is an empty array. It fills that with the items of
+// the batches, in order, and calls load for a few batches concurrently. After an error the output is not valid JSON.
+func StreamJSON[Batch, Item any](w io.Writer, object any, batches []Batch, load func(Batch) ([]Item, error)) error {
 	const opening = "\n  \"items\": ["
-	var frame, compact, indented bytes.Buffer
+	var frame bytes.Buffer
 	if err := WriteJSON(&frame, object); err != nil {
 		return err
 	}
@@ -54,22 +56,42 @@ func StreamJSON[T any](w io.Writer, object any, items iter.Seq2[T, error]) error
 	}
 	out := bufio.NewWriterSize(w, 64<<10) // it keeps the first error of a write
 	out.WriteString(head + opening)
-	before, closing := "\n    ", "]"
-	for item, err := range items {
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	var queue []func() ([]byte, error)
+	closing := "]"
+	for ; len(batches)+len(queue) > 0; queue = queue[1:] {
+		for ; len(batches) > 0 && len(queue) < streamAhead; batches = batches[1:] {
+			batch := batches[0]
+			encode := sync.OnceValues(func() ([]byte, error) { return encodeItems(load(batch)) })
+			workers.Go(func() { _, _ = encode() })
+			queue = append(queue, encode)
+		}
+		text, err := queue[0]()
 		if err != nil {
 			return err
 		}
-		line, err := encodeInto(&compact, item)
-		indented.WriteString(before)
-		if err := cmp.Or(err, json.Indent(&indented, line, "    ", "  ")); err != nil {
+		if len(text) > 0 && closing == "]" {
+			text = text[1:] // the first item has no comma
+			closing = "\n  ]"
+		}
+		if _, err := out.Write(text); err != nil {
 			return err
 		}
-		if _, err := indented.WriteTo(out); err != nil {
-			return err
-		}
-		before = ",\n    "
-		closing = "\n  ]"
 	}
 	out.WriteString(closing + tail)
 	return out.Flush()
+}
+
+// encodeItems returns indented elements of the array "items", each after a comma.
+func encodeItems[Item any](items []Item, err error) ([]byte, error) {
+	var compact, indented bytes.Buffer
+	for i := 0; i < len(items) && err == nil; i++ {
+		var line []byte
+		if line, err = encodeInto(&compact, items[i]); err == nil {
+			indented.WriteString(",\n    ")
+			err = json.Indent(&indented, line, "    ", "  ")
+		}
+	}
+	return indented.Bytes(), err
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,10 +49,8 @@ func TestStreamEqualsWholeOutput(t *testing.T) {
 	all := []list{{"items": []int{}}, {"b": "<\n"}}
 	for count := range len(all) + 1 {
 		var got, want strings.Builder
-		err := StreamJSON(&got, list{"a": all[0], "items": all[:0], "z": 1}, func(yield func(list, error) bool) {
-			for i := 0; i < count && yield(all[i], nil); i++ {
-			}
-		})
+		batches := append([][]list{nil, nil}, slices.Collect(slices.Chunk(all[:count], 1))...)
+		err := StreamJSON(&got, list{"a": all[0], "items": all[:0], "z": 1}, batches, func(b []list) ([]list, error) { return b, nil })
 		err = cmp.Or(err, WriteJSON(&want, list{"a": all[0], "items": all[:count], "z": 1}))
 		if err != nil || got.String() != want.String() {
 			t.Errorf("got %s (%v), want %s", &got, err, &want)

@@ -26,7 +26,7 @@ func (r *ItemReport) AddSummary(s *summary.Summary) {
 		r.Parts = r.Parts[:r.setParts]
 		r.partsText = r.partsText[:r.setParts]
 		for i, line := range r.bill {
-			r.addLine(line, originsOf(line.Material, s.Parts[i].Origins), s.Parts[i].Treatments())
+			r.addLine(i, originsOf(line.Material, s.Parts[i].Origins), s.Parts[i].Treatments())
 		}
 	}
 	isClaimed := func(o summary.Origin) bool { return o.Word.Basis != provenance.BasisNone }

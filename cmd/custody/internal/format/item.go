@@ -64,6 +64,7 @@ type ItemReport struct {
 	corrections []string
 	bill        []*custodyv1.BillLine
 	goodsText   string   // Goods for a person
+	billGoods   []string // Goods of each line
 	partsText   []string // Parts for a person
 	natureMark  string
 	soldAt      uint64 // index of the sale to a non-member, if one owns it
@@ -156,8 +157,9 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	}
 	r.partsText = slices.Clone(r.Parts)
 	r.bill = v.Matter.GetBill()
-	for _, line := range r.bill {
-		r.addLine(line, origins(line.Material, line.Origin), line.Treatments.GetCodes())
+	for i, line := range r.bill {
+		r.billGoods = append(r.billGoods, Goods(line))
+		r.addLine(i, origins(line.Material, line.Origin), line.Treatments.GetCodes())
 	}
 	r.concerns = summary.OfView(v)
 	r.Concerns = telling.Concerns(r.concerns)
@@ -178,10 +180,10 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	return r
 }
 
-func (r *ItemReport) addLine(line *custodyv1.BillLine, origin string, treatments []string) {
-	text := Goods(line) + "; origin " + origin + words.After("; ", telling.TreatmentWords(treatments))
+func (r *ItemReport) addLine(i int, origin string, treatments []string) {
+	text := r.billGoods[i] + "; origin " + origin + words.After("; ", telling.TreatmentWords(treatments))
 	r.Parts = append(r.Parts, text)
-	r.partsText = append(r.partsText, withFineness(text, line))
+	r.partsText = append(r.partsText, withFineness(text, r.bill[i]))
 }
 
 // SetIn gives a part the state of the outermost piece around it. The part's own stops when it is set.

@@ -19,8 +19,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// listBatch is the number of items whose goods and summaries are in memory at once.
-const listBatch = 250
+// listBatch is the number of items whose goods and summaries are read together.
+const listBatch = 100
 
 // lineResult is a dealer.Line for programs.
 type lineResult struct {
@@ -100,19 +100,17 @@ func (l *itemList) print(a *cli.App, r cli.Result) error {
 		return a.Print(r)
 	}
 	names := l.shop.Contacts()
-	return cli.StreamJSON(a.Out, r, func(yield func(listedItem, error) bool) {
-		for batch := range slices.Chunk(l.lines, listBatch) {
-			lines, err := l.shop.Described(batch)
-			if err = cmp.Or(err, a.Context().Err()); err != nil {
-				yield(listedItem{}, err)
-				return
-			}
-			for _, line := range lines {
-				if !yield(newListedItem(line, names), nil) {
-					return
-				}
-			}
+	batches := slices.Collect(slices.Chunk(l.lines, listBatch))
+	return cli.StreamJSON(a.Out, r, batches, func(batch []*dealer.Line) ([]listedItem, error) {
+		lines, err := l.shop.Described(batch)
+		if err = cmp.Or(err, a.Context().Err()); err != nil {
+			return nil, err
 		}
+		items := make([]listedItem, len(lines))
+		for i, line := range lines {
+			items[i] = newListedItem(line, names)
+		}
+		return items, nil
 	})
 }
 
