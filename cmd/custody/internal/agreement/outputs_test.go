@@ -141,7 +141,8 @@ func declarations(t *testing.T, b *company, all []*goods) {
 				forms++
 			}
 			for _, c := range s.Warnings.Adverse() {
-				if slices.Contains(c.Items, g.label) && slices.Contains(g.filed(), c.Rank.String()+" "+c.Code) && strings.Contains(start, c.Text) {
+				if slices.Contains(c.Items, g.label) && slices.Contains(g.filed(), c.Rank.String()+" "+c.Code) &&
+					strings.Contains(start, c.Text) {
 					points++
 				}
 			}

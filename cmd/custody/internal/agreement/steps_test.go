@@ -115,7 +115,9 @@ func retracted(g *goods) {
 }
 
 func denied(g *goods) {
-	g.laboratory.do(&custodyv1.AttestReview{Item: g.subject[:], Attestation: g.document, Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED})
+	g.laboratory.do(&custodyv1.AttestReview{
+		Item: g.subject[:], Attestation: g.document, Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED,
+	})
 }
 
 func issuerRevoked(g *goods) {

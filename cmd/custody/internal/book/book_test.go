@@ -90,7 +90,8 @@ func TestFullDiskLosesNothing(t *testing.T) {
 func TestBackupAndRestore(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	b, fresh, path := open(t, Owner{}), open(t, Owner{}), filepath.Join(t.TempDir(), "backup")
-	must(t, err, add(b, 1, Private{Stock: "AL-101", Price: money.Stored("500 USD"), Customer: "Example Buyer"}), b.Backup(path, key.Recipient()))
+	must(t, err, add(b, 1, Private{Stock: "AL-101", Price: money.Stored("500 USD"), Customer: "Example Buyer"}),
+		b.Backup(path, key.Recipient()))
 	backup, err := os.ReadFile(path)
 	if err != nil || bytes.Contains(backup, []byte("AL-101")) || !errors.Is(b.Backup(path, key.Recipient()), fs.ErrExist) {
 		t.Fatal("the backup is readable, or was replaced: ", err)
@@ -103,7 +104,8 @@ func TestBackupAndRestore(t *testing.T) {
 		return nil
 	}), fresh.Restore(bytes.NewReader(backup), key), fresh.Restore(bytes.NewReader(backup), key))
 	o, _, err := FindOpening(fresh.Path, ledger.EventID{1}, counterparty)
-	if got := items(t, fresh); len(got) != 1 || got[0].Stock != "AL-101" || got[0].Price.String() != "600 USD" || o.Value != "Example Buyer" {
+	if got := items(t, fresh); len(got) != 1 || got[0].Stock != "AL-101" ||
+		got[0].Price.String() != "600 USD" || o.Value != "Example Buyer" {
 		t.Errorf("%+v, %+v, %v", got, o, err)
 	}
 }
@@ -169,7 +171,8 @@ func TestMigration(t *testing.T) {
 		}
 	}
 	all := items(t, b)
-	if len(all) != 24 || slices.ContainsFunc(all, func(i Item) bool { return i.Stock == "" || i.Price.String() == "" || len(i.Goods) == 0 }) {
+	if len(all) != 24 ||
+		slices.ContainsFunc(all, func(i Item) bool { return i.Stock == "" || i.Price.String() == "" || len(i.Goods) == 0 }) {
 		t.Errorf("%+v", all)
 	}
 	later := Opening{ledger.Opening{Field: counterparty, Value: "Example Buyer"}, ledger.EventID{1}, all[0].ID}

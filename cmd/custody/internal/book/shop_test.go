@@ -94,7 +94,8 @@ func TestMergeKeepsBothSides(t *testing.T) {
 	merge()
 	mentions, err := office.Mentions("a customer")
 	succeeds(t, err, office.Forget(mentions), sell(counter, 2, "Another"))
-	succeeds(t, set(office, Private{Price: money.Stored("2 EUR"), Details: `{"size":"54"}`}), set(counter, Private{Name: "ring", Details: `{"model":"M"}`}))
+	succeeds(t, set(office, Private{Price: money.Stored("2 EUR"), Details: `{"size":"54"}`}),
+		set(counter, Private{Name: "ring", Details: `{"model":"M"}`}))
 	merge()
 	merge()
 	for _, b := range []*Book{office, counter} {
@@ -102,7 +103,9 @@ func TestMergeKeepsBothSides(t *testing.T) {
 		if len(sales) != 2 || sales[0].Name != "" || sales[1].Name != "Another" || len(sales[1].Payments) != 1 {
 			t.Errorf("%+v", sales)
 		}
-		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{Price: money.Stored("2 EUR"), Name: "ring", Details: `{"model":"M","size":"54"}`}) {
+		if p, _ := b.PrivateOf(ledger.ItemID{}); p != (Private{
+			Price: money.Stored("2 EUR"), Name: "ring", Details: `{"model":"M","size":"54"}`,
+		}) {
 			t.Errorf("%+v", p)
 		}
 	}

@@ -165,7 +165,8 @@ func dropCache(path string) error {
 	}
 	drops, err := b.column(`SELECT 'DROP ' || type || ' ' || name || ';' FROM sqlite_schema WHERE name GLOB 'cache_*' AND type != 'index'`)
 	if err == nil {
-		_, err = b.db.Exec(`PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory;` + strings.Join(drops, "") + `VACUUM`)
+		_, err = b.db.Exec(`PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory;` +
+			strings.Join(drops, "") + `VACUUM`)
 	}
 	return errors.Join(err, b.Close())
 }

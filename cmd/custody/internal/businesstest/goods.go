@@ -76,7 +76,9 @@ func (s *Shop) SetInPiece(stone dealer.Target, add string) dealer.Target {
 // Jointly drafts a plan, and has the others countersign and record it.
 func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID) {
 	ctx := context.Background()
-	draft := Must(s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, Cosign: &dealer.Cosigning{ByFile: true}})).Draft
+	draft := Must(s.Execute(ctx, dealer.Operation{
+		Plan: dealer.Planned(p), Decide: dealer.AcceptAll, Cosign: &dealer.Cosigning{ByFile: true},
+	})).Draft
 	for _, other := range others {
 		received := Must(other.Drafts.ReadDraft(Must(dealer.EncodeDraft(draft))))
 		if last := Must(other.Drafts.Countersign(received)); last != nil {

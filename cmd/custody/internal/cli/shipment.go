@@ -14,7 +14,9 @@ import (
 
 // CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
-func (c *Action) CommitShipment(a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error)) error {
+func (c *Action) CommitShipment(
+	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error),
+) error {
 	done, err := c.ExecuteShipment(a, shown, plan)
 	if err != nil {
 		return err

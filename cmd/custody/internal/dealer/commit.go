@@ -347,7 +347,8 @@ func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) erro
 		due := time.UnixMilli(int64(max(term.UntilMs, other.UntilMs))).UTC().Format(time.DateOnly)
 		return &Refusal{
 			Refused: refused,
-			Fault:   fault.New(DueDatesDiffer, "", "These goods are due back at different times, and one piece can have only one due date.").With("until", due),
+			Fault: fault.New(DueDatesDiffer, "",
+				"These goods are due back at different times, and one piece can have only one due date.").With("until", due),
 		}
 	}
 	return nil

@@ -132,7 +132,8 @@ func (s *Drafts) ReadDraft(content []byte) (*ReceivedDraft, error) {
 
 func (s *Drafts) received(draft *ledger.Draft, event *ledger.Event) (*ReceivedDraft, error) {
 	if event.Ledger != s.core.Client.LedgerID() {
-		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s", event.Ledger, s.core.Client.LedgerID())
+		return nil, fault.New(DraftForOtherLedger, "", "the event is for ledger %s, this is ledger %s",
+			event.Ledger, s.core.Client.LedgerID())
 	}
 	d := &ReceivedDraft{Draft: draft, Event: event, Message: &custodyv1.Event{}}
 	return d, proto.Unmarshal(draft.Event, d.Message)

@@ -30,7 +30,8 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 			OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
 		}))
 		shop.Fresh().Do(shop.Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
-		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
+		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, item,
+			oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		dispute := Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event
 		if text := vendor.Attention() + shop.Attention(); strings.Contains(text, word) {
 			t.Errorf("before the ruling: %s", text)
@@ -57,7 +58,8 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	single, shipped, clean, lot := lines[0].Item, lines[1].Item, lines[2].Item, lines[3].Item
 	for _, item := range []ledger.ItemID{single, shipped, lot} {
-		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
+		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item},
+			oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		m.Rule(item, Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	}
 	warned := func(step string, warnings []dealer.Warning, want int) {
@@ -76,7 +78,8 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	warned("receiving", Must(buyer.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
 
 	invoice := Must(shop.Fresh().Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
-		Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: shipped}, {Item: clean}, PartOf(lot, "2ct/100")},
+		Kind: shipping.SaleShipment, To: buyer.Book.Party,
+		Lines: []shipping.LineRequest{{Item: shipped}, {Item: clean}, PartOf(lot, "2ct/100")},
 	}))
 	warned("sending an invoice", invoice.Warnings, 2)
 	id := shop.CarryOut(invoice, nil).Shipment

@@ -137,7 +137,8 @@ func (s *Service) othersDuplicate(ctx context.Context, self ledger.ItemID, numbe
 	if claim.Stolen && self == (ledger.ItemID{}) { // the view of a recorded item says whether a theft counts against it
 		return stolen(number, s.AddressBook.WhomToCall(claim.Associations...)), nil
 	}
-	return duplicate(number, "somebody else has goods with this number. Call "+s.AddressBook.WhomToCall(claim.Associations...)+" about it"), nil
+	return duplicate(number,
+		"somebody else has goods with this number. Call "+s.AddressBook.WhomToCall(claim.Associations...)+" about it"), nil
 }
 
 // Claims says whether anybody has goods with a report number, whether they are stolen, and whom to call; no more than that.

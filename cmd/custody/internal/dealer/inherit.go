@@ -15,7 +15,8 @@ import (
 // keepSplits notes the items that an entry parted from another: by a split, or by the receipt of less than all.
 func keepSplits(t *book.Tx, entry client.Entry) {
 	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
-		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)), book.Split{From: wire.ItemID(from.GetItem()), Entry: entry.Index, Sent: sent})
+		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)),
+			book.Split{From: wire.ItemID(from.GetItem()), Entry: entry.Index, Sent: sent})
 	}
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Transform:

@@ -43,7 +43,8 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	}
 	shop.Do(shop.Retail.PlanSale(ctx, dealer.Target{Item: last}, retail.Sale{Customer: "A Customer"}))
 	terms := papers.LinkTerms{Site: "https://ledger.example.org", Until: time.Now().AddDate(1, 0, 0)}
-	if c, _, err := shop.Fresh().Papers.Certificate(ctx, papers.CertificateRequest{Item: last, LinkTerms: terms}); err != nil || len(c.Warnings) > 0 {
+	if c, _, err := shop.Fresh().Papers.Certificate(ctx, papers.CertificateRequest{Item: last, LinkTerms: terms}); err != nil ||
+		len(c.Warnings) > 0 {
 		t.Errorf("the certificate: %+v, %v", c, err)
 	}
 

@@ -38,7 +38,8 @@ func (s *LossCheck) ExplainLoss(item ledger.ItemID, err error) error {
 	}
 	losses, _ := s.core.Book.Losses() // without them the cause is only possible
 	if slices.ContainsFunc(losses, func(l book.Loss) bool { return !l.Settled && l.Item == item }) {
-		return NewRefusal(refused, LostInRecovery, "The ledger was restored after a breakdown, and has lost your entries on "+s.core.ItemName(item)+".")
+		return NewRefusal(refused, LostInRecovery,
+			"The ledger was restored after a breakdown, and has lost your entries on "+s.core.ItemName(item)+".")
 	}
 	if !s.wasRestored() {
 		return err

@@ -36,7 +36,9 @@ func (s *LossCheck) findLostKeys(ctx context.Context, restored, wasMember bool) 
 	if keys.Dir == "" {
 		return nil
 	}
-	_, err := keys.Compare(ctx, keylog.Comparison{Client: s.core.Client, Party: s.core.Book.Party, Restored: restored, WasMember: wasMember})
+	_, err := keys.Compare(ctx, keylog.Comparison{
+		Client: s.core.Client, Party: s.core.Book.Party, Restored: restored, WasMember: wasMember,
+	})
 	refused, isRefused := errors.AsType[*client.Refused](err)
 	switch {
 	case err == nil:

@@ -111,7 +111,9 @@ func (s *Service) WarnOfConcerns(p *Plan, lines ...*Line) {
 			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord && !s.getsRecord(l.Copy) {
 				continue // true of all memo goods
 			}
-			warnings = append(warnings, Warning{Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "."})
+			warnings = append(warnings, Warning{
+				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + ".",
+			})
 		}
 	}
 	p.Warnings = WithWarnings(p.Warnings, warnings)
@@ -122,10 +124,13 @@ func WithWarnings(all, more []Warning) []Warning {
 	isStop := func(w Warning) bool { return w.Concern != nil && w.Concern.Rank == summary.Stop }
 	isUnchecked := func(w Warning) bool { return w.Concern != nil && w.Concern.Code == summary.NotChecked }
 	for _, w := range more {
-		same := slices.IndexFunc(all, func(v Warning) bool { return isUnchecked(v) && isUnchecked(w) && v.Concern.Ground == w.Concern.Ground })
+		same := slices.IndexFunc(all, func(v Warning) bool {
+			return isUnchecked(v) && isUnchecked(w) && v.Concern.Ground == w.Concern.Ground
+		})
 		switch firstOther := slices.IndexFunc(all, func(v Warning) bool { return !isStop(v) }); {
 		case same >= 0:
-			all[same].Message = "Several items: " + telling.Clause(summary.Concern{Code: summary.NotChecked, Ground: w.Concern.Ground}) + "."
+			all[same].Message = "Several items: " +
+				telling.Clause(summary.Concern{Code: summary.NotChecked, Ground: w.Concern.Ground}) + "."
 		case isStop(w) && firstOther >= 0:
 			all = slices.Insert(all, firstOther, w)
 		default:

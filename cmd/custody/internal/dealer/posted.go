@@ -114,7 +114,8 @@ type Drafts struct {
 // If the same request is waiting already, it posts that again instead.
 func (s *Drafts) postPlan(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (_ *Posting, err error) {
 	signer.Author, err = client.NewAuthor(client.AuthorConfig{
-		Ledger: s.core.Client.LedgerID(), Party: s.core.Book.Party, Key: signer.Key, Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
+		Ledger: s.core.Client.LedgerID(), Party: s.core.Book.Party, Key: signer.Key,
+		Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
 	})
 	if err != nil {
 		return nil, err
@@ -209,7 +210,8 @@ func (s *Drafts) DraftInbox(ctx context.Context) ([]*PostedDraft, []Warning, err
 		warnings = slices.DeleteFunc(warnings, func(w Warning) bool { return w.Routine })
 	}
 	return slices.DeleteFunc(drafts, func(d *PostedDraft) bool {
-		return !d.Ended.IsZero() && s.core.Now().Sub(d.Ended) > outcomeShown || !d.Own && (d.State == DraftRecorded || d.closedBy == s.core.Book.Party)
+		return !d.Ended.IsZero() && s.core.Now().Sub(d.Ended) > outcomeShown ||
+			!d.Own && (d.State == DraftRecorded || d.closedBy == s.core.Book.Party)
 	}), warnings, err
 }
 
@@ -288,7 +290,8 @@ func (n Namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
 		}
 	}
 	end := func(state DraftState, ms uint64, how string) {
-		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)), how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.At.Location()))
+		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)),
+			how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.At.Location()))
 	}
 	switch closing := d.posted.Closing; {
 	case status.Receipt != nil:

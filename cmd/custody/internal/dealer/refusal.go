@@ -76,7 +76,8 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
 		l, _ := s.Item(item)
 		if l != nil && (!s.LossCheck.wasRestored() || !s.Holds(l.View) && !s.Owns(l.View) && !s.IsMe(l.View.GetRegisteredBy())) {
-			return NewRefusal(refused, OfferEnded, l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
+			return NewRefusal(refused, OfferEnded,
+				l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {

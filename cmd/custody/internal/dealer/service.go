@@ -144,7 +144,8 @@ func (s *Service) Holds(v *custodyv1.ItemView) bool { return s.IsMe(v.GetCustody
 
 // Owns reports whether the business owns a share of an item.
 func (s *Service) Owns(v *custodyv1.ItemView) bool {
-	return slices.ContainsFunc(v.GetTitle().GetShares(), func(share *custodyv1.TitleShare) bool { return s.IsMe(share.GetOwner().GetParty()) })
+	return slices.ContainsFunc(v.GetTitle().GetShares(),
+		func(share *custodyv1.TitleShare) bool { return s.IsMe(share.GetOwner().GetParty()) })
 }
 
 // lent gives the term under which the party gave an item to another; nil if it did not.

@@ -72,7 +72,8 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 		tx.SetNote(book.SupplierSaid, parcel.String()+" 0", book.SaidGrown)
 		return nil
 	}))
-	rest := Must(s.Commit(t.Context(), "", Must(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
+	rest := Must(s.Commit(t.Context(), "",
+		Must(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
 	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().Workshop.PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
 	goods := apitest.Stone()
 	goods.ExportedFrom = "RU"
@@ -115,7 +116,8 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 	read := checkCached(t, s, stone.Item).At
 	holder.Do(holder.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	Must(0, s.SyncCopy(t.Context()))
-	if got := Must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked || got[0].At != uint64(read.UnixMilli()) {
+	if got := Must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked ||
+		got[0].At != uint64(read.UnixMilli()) {
 		t.Errorf("concerns: %+v", got)
 	}
 	WantEqual(t, "section", Must(s.Inbox())[0].Kind, dealer.Out)

@@ -214,7 +214,8 @@ func (s *Service) readRecords(ctx context.Context, rows []*book.Row, keep func(*
 	case signsLists:
 		timeout = recordTimeout
 		s.remember(book.NewsTimedOut, "")
-	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) && !wire.RefusedFor(err, client.ReasonNotPermitted):
+	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) &&
+		!wire.RefusedFor(err, client.ReasonNotPermitted):
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -69,7 +69,8 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
 		t.Errorf("the inbox has %s: %s", notice.Stone, notice.Text)
 	}
-	if question := Must(buyer.Shipping.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question, "ruby dyed and heated") {
+	if question := Must(buyer.Shipping.PlanReceipt(ctx, ring, shipping.Receipt{})).Question; !strings.Contains(question,
+		"ruby dyed and heated") {
 		t.Errorf("the buyer is asked %q", question)
 	}
 }
@@ -127,6 +128,7 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	check(s.Workshop.PlanRepair(ctx, ruby, workshop.Repair{}))
 	check(s.Documents.PlanReview(ctx, ruby, documents.Review{}))
 	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
-	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
+	check(s.Documents.PlanDocument(ctx, ruby,
+		OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
 	check(s.Oversight.PlanRecall(ctx, oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT}))
 }

@@ -165,6 +165,7 @@ func (item *Item) addGaps(i *provenance.Item) {
 	} else if !i.Stated {
 		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
 	} else if !i.UpstreamChecked() {
-		item.addGap("upstream-not-current", "The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
+		item.addGap("upstream-not-current",
+			"The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
 	}
 }

@@ -86,7 +86,8 @@ func isAsked(m rules.Matter) bool {
 	if m.Material == custodyv1.Material_MATERIAL_PEARL {
 		return m.Nature == custodyv1.Nature_NATURE_NATURAL
 	}
-	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION && m.Nature != custodyv1.Nature_NATURE_LAB_GROWN
+	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION &&
+		m.Nature != custodyv1.Nature_NATURE_LAB_GROWN
 }
 
 var inWords = telling.Names{InWords: true}

@@ -97,7 +97,10 @@ func (s *Service) checkFinding(ctx context.Context, p *dealer.Plan, body *custod
 	case err != nil && fault.CodeOf(err) != account.OldRules:
 		return err
 	case err != nil && otherSource && (len(effect.Record.Countries) > 0 || effect.Record.Producer != ""):
-		return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found}, Fault: fault.New(account.OldRules, "", "%w", err)}
+		return &dealer.Refusal{
+			Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found},
+			Fault:   fault.New(account.OldRules, "", "%w", err),
+		}
 	}
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) ||
@@ -128,10 +131,12 @@ func DescribeEffect(e summary.Effect) string {
 		}
 	}
 	if len(e.Widens) > 0 {
-		clauses = append(clauses, "the document also names "+telling.Finding(summary.Finding{Countries: e.Widens})+", the record only "+telling.Finding(origin))
+		clauses = append(clauses,
+			"the document also names "+telling.Finding(summary.Finding{Countries: e.Widens})+", the record only "+telling.Finding(origin))
 	}
 	if len(e.Omits) > 0 && len(clauses) == 0 {
-		return "some of this mixed lot may be from " + telling.Finding(summary.Finding{Countries: e.Omits}) + ", which the document leaves out, so the origin stays unknown"
+		return "some of this mixed lot may be from " + telling.Finding(summary.Finding{Countries: e.Omits}) +
+			", which the document leaves out, so the origin stays unknown"
 	}
 	return strings.Join(clauses, "; ")
 }

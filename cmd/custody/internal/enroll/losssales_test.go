@@ -21,7 +21,9 @@ func (c counter) carryOut(p *shipping.ShipmentPlan, err error) string {
 
 // deliver ships an item for 100 EUR, and has it accepted.
 func (c counter) deliver(kind shipping.ShipmentKind, to counter, item ledger.ItemID) {
-	r := shipping.ShipmentRequest{Kind: kind, To: to.Book.Party, Lines: []shipping.LineRequest{{Item: item, Price: money.Stored("100 EUR")}}}
+	r := shipping.ShipmentRequest{
+		Kind: kind, To: to.Book.Party, Lines: []shipping.LineRequest{{Item: item, Price: money.Stored("100 EUR")}},
+	}
 	if kind == shipping.MemoShipment {
 		r.Until = c.Now().AddDate(0, 0, 30)
 	}

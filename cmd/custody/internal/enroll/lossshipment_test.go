@@ -161,7 +161,8 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	buyer.acceptAll(seller.ship(shipping.SaleShipment, buyer, stone))
 	restore()
 	id := seller.carryOut(seller.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
-		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1", Lines: []shipping.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Number: "I-1",
+		Lines: []shipping.LineRequest{{Item: stone.Item, Price: money.Stored("10 EUR")}},
 	}))
 	syncBooks(buyer)
 	_, err := buyer.Recovery.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)

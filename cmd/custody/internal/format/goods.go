@@ -111,7 +111,9 @@ func RoundWeights(text string) string {
 func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var all []summary.Origin
 	for _, c := range rules.Registered(ledger.ItemID{}, &custodyv1.ItemRegister{Origin: components}).Origin {
-		all = append(all, summary.Origin{Source: c.Source, Micrograms: c.Micrograms, Harvested: material == custodyv1.Material_MATERIAL_PEARL})
+		all = append(all, summary.Origin{
+			Source: c.Source, Micrograms: c.Micrograms, Harvested: material == custodyv1.Material_MATERIAL_PEARL,
+		})
 	}
 	return originsOf(material, all)
 }
@@ -156,7 +158,8 @@ func originText(o summary.Origin) string {
 	if max(o.Level, o.ProducerLevel) <= stated {
 		return place + mine + producer + refiner(o.Refiner, o.RefinerID) + ownership + " (stated)" + later
 	}
-	return at(place+refiner(o.Refiner, o.RefinerID), o.Level) + at(mine, stated) + at(producer, o.ProducerLevel) + at(ownership, stated) + later
+	return at(place+refiner(o.Refiner, o.RefinerID), o.Level) + at(mine, stated) +
+		at(producer, o.ProducerLevel) + at(ownership, stated) + later
 }
 
 func refiner(name, id string) string { return words.After(", refiner ", words.Join(" ", name, id)) }

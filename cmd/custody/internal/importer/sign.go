@@ -114,5 +114,6 @@ func (r *run) freeReference(row *stocklist.Row) ledger.Reference {
 
 func (r *run) private(row *stocklist.Row) book.Private {
 	details, _ := json.Marshal(row.Details) // strings always encode
-	return book.Private{Stock: row.Stock, Price: money.Stored(row.Price), Name: row.Name, Customer: row.Customer, Details: string(details), Layout: r.list.Layout, Source: sourceOf(r.list)}
+	return book.Private{Stock: row.Stock, Price: money.Stored(row.Price), Name: row.Name,
+		Customer: row.Customer, Details: string(details), Layout: r.list.Layout, Source: sourceOf(r.list)}
 }

@@ -48,7 +48,8 @@ func TestSumOmitsTextAndDoesNotOverflow(t *testing.T) {
 	for range 20_000 {
 		sum.Add(New(1e15, "USD"))
 	}
-	if !slices.Equal(sum.Texts(), []string{"0.50 EUR", "200000000000000000 USD"}) || sum.Omitted != 4 || sum.Cents("USD") != math.MaxUint64 {
+	if !slices.Equal(sum.Texts(), []string{"0.50 EUR", "200000000000000000 USD"}) ||
+		sum.Omitted != 4 || sum.Cents("USD") != math.MaxUint64 {
 		t.Errorf("%q, %d omitted, %d cents", sum.Texts(), sum.Omitted, sum.Cents("USD"))
 	}
 }

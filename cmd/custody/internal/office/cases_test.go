@@ -179,7 +179,8 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	if _, err := d.second.History(ctx, item.Item); !errors.Is(err, client.ErrRefused) {
 		t.Errorf("history before the dispute: %v", err)
 	}
-	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
+	valueOf(shop.Submit(ctx, dealer.AcceptAll,
+		valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
 	own, others := valueOf(d.first.Inbox(ctx)).Disputes, valueOf(d.second.Inbox(ctx)).Disputes
 	if len(own) != 1 || own[0].Item != item.Item || own[0].Owner.ID != owner.Party() || len(others) > 0 {
 		t.Fatalf("disputes in the inboxes: %+v and %+v", own, others)
@@ -190,7 +191,9 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	if history := valueOf(d.second.History(ctx, item.Item)); len(history) != 2 {
 		t.Errorf("history: %+v", history)
 	}
-	upheld := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
+	upheld := oversight.Ruling{
+		Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association(),
+	}
 	id := d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID
 	settled := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
 	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanRuling(ctx, item, settled))))
@@ -215,8 +218,11 @@ func TestAppealIsListedAsOne(t *testing.T) {
 		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
 			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
 		}
-		upheld := oversight.Ruling{Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association()}
-		return valueOf(d.second.Countersign(ctx, d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
+		upheld := oversight.Ruling{
+			Dispute: open[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD, Second: d.second.Association(),
+		}
+		return valueOf(d.second.Countersign(ctx,
+			d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID)).Recorded.Receipt.Event
 	}
 	dispute(dispute(registration.ID(), false), true)
 }
@@ -229,7 +235,9 @@ func TestHoldsAndRecallsAreListedUntilTheyEnd(t *testing.T) {
 	decide := func(p *dealer.Plan, err error) ledger.EventID {
 		return valueOf(d.second.Countersign(ctx, d.post(p, err).Draft.ID)).Recorded.Receipt.Event
 	}
-	hold := decide(d.first.Dealer.Oversight.PlanHold(ctx, item, oversight.Hold{Authority: custodyv1.HoldAuthority_HOLD_AUTHORITY_COURT, OrderSHA256: make([]byte, 32), Second: second}))
+	hold := decide(d.first.Dealer.Oversight.PlanHold(ctx, item, oversight.Hold{
+		Authority: custodyv1.HoldAuthority_HOLD_AUTHORITY_COURT, OrderSHA256: make([]byte, 32), Second: second,
+	}))
 	lifted, kept := decide(d.planRecall("Lifted Mining")), decide(d.planRecall("Kept Mining"))
 	if holds, recalls := d.cases(office.Holds), d.cases(office.Recalls); len(holds) != 1 || holds[0].Event != hold || len(recalls) != 2 {
 		t.Fatalf("holds %+v, recalls %+v", holds, recalls)

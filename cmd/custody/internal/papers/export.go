@@ -118,7 +118,9 @@ func (t *Export) add(item *dealer.Line, goods *custodyv1.ItemRegister) (err erro
 		t.Private = append(t.Private, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, item.Title()})
 	}
 	// These columns are there only if a row needs them.
-	for header, text := range map[string]string{"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute()} {
+	for header, text := range map[string]string{
+		"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute(),
+	} {
 		if delete(details, header); text != "" && details != nil {
 			details[header] = text
 		}

@@ -82,7 +82,9 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 	}
 	own, _ := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
-		link.warnings = []dealer.Warning{{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"}}
+		link.warnings = []dealer.Warning{
+			{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"},
+		}
 	}
 	signer, err := s.core.Signer()
 	if err != nil {

@@ -18,7 +18,8 @@ func TestLabelsAreForOwnGoodsOnly(t *testing.T) {
 	holder := m.Open(m.Dealer())
 	item := owner.Stone("A-1")
 	request := papers.LabelsRequest{LinkTerms: papers.LinkTerms{Until: m.Now().AddDate(1, 0, 0), Site: "check.example.org/"}}
-	if labels, _, err := owner.Fresh().Papers.Labels(t.Context(), request); err != nil || len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
+	if labels, _, err := owner.Fresh().Papers.Labels(t.Context(), request); err != nil ||
+		len(labels) != 1 || !strings.HasPrefix(labels[0].Link, "https://check.example.org/C/") {
 		t.Errorf("labels = %+v", labels)
 	}
 	owner.Do(owner.Shipping.PlanOffer(t.Context(), item, MemoTo(holder, 5)))

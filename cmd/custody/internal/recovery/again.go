@@ -136,7 +136,8 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 			return nil, err
 		}
 		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
-			p.Warn(dealer.Warning{Code: ChangedSince, Message: s.core.ItemName(wire.ItemID(ref.Item)) + " has another history now than it had then. Check that this still holds."})
+			p.Warn(dealer.Warning{Code: ChangedSince, Message: s.core.ItemName(wire.ItemID(ref.Item)) +
+				" has another history now than it had then. Check that this still holds."})
 		}
 		ref.Prev = prev
 	}
@@ -155,7 +156,9 @@ func newPlanAgain(title string, told Loss) *dealer.Plan {
 	p.Title = title
 	p.Question = "Record again: " + told.Text + "?"
 	p.Text = "Recorded again: " + told.Text + "."
-	p.Warn(dealer.Warning{Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day."})
+	p.Warn(dealer.Warning{
+		Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day.",
+	})
 	return p
 }
 

@@ -39,7 +39,8 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 		return nil, err
 	}
 	if d.Line == 0 && p.Line.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
-		return nil, fault.New(dealer.NameThePart, "line", "%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
+		return nil, fault.New(dealer.NameThePart, "line",
+			"%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
 	}
 	body := &custodyv1.Downgrade{Item: p.Ref(), BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
 	p.Say("Correct"+dealer.OnLine(d.Line), "Corrected"+dealer.OnLine(d.Line), "to", format.Downgraded(body))
@@ -53,7 +54,9 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 		p = piece
 	}
 	p.SetBody(body)
-	p.Warn(dealer.Warning{Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it."})
+	p.Warn(dealer.Warning{
+		Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it.",
+	})
 	s.expectOwner(ctx, p)
 	return p, nil
 }

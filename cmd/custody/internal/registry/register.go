@@ -78,7 +78,9 @@ func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
 		field = ""
 	}
 	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
-	return &dealer.Refusal{Refused: refused, Fault: fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message)}
+	return &dealer.Refusal{
+		Refused: refused, Fault: fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message),
+	}
 }
 
 // PlanRegistration plans a registration.

@@ -48,7 +48,9 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 	if was.Form == custodyv1.Form_FORM_PIECE {
 		what = "a piece (" + telling.TagWeight(was.Mass, was.Material) + ") of " + what
 	}
-	p.Warn(dealer.Warning{Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed})
+	p.Warn(dealer.Warning{
+		Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed,
+	})
 
 	is := outline{Matter: rules.Registered(ledger.ItemID{}, goods)}
 	if is.parts = is.Bill; is.Form != custodyv1.Form_FORM_PIECE {

@@ -14,7 +14,8 @@ func TestLinkedSalesReachThresholds(t *testing.T) {
 	var count byte
 	sale := func(month time.Month, customer, invoice, price string, cash ...string) book.Trade {
 		count++
-		s := book.Trade{Event: ledger.EventID{count}, At: time.Date(2027, month, 1, 0, 0, 0, 0, time.UTC), Name: customer, Invoice: invoice, Price: money.Stored(price)}
+		s := book.Trade{Event: ledger.EventID{count}, At: time.Date(2027, month, 1, 0, 0, 0, 0, time.UTC),
+			Name: customer, Invoice: invoice, Price: money.Stored(price)}
 		for years, amount := range cash {
 			s.Payments = append(s.Payments, book.Payment{At: s.At.AddDate(2*years, 0, 0), Means: "cash", Amount: money.Stored(amount)})
 		}

@@ -34,7 +34,9 @@ func TestListsRulesAndDecisionsReachAnotherComputer(t *testing.T) {
 		Must(0, from.Book.WriteCopy(&backup, secret))
 		Must(0, into.Book.Restore(&backup, secret))
 	}
-	lists, _, err := sanctions.Read(sanctions.Source{Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}}}, m.Now())
+	lists, _, err := sanctions.Read(sanctions.Source{
+		Files: []sanctions.File{{Name: "made-up.txt", Data: []byte("Quorvane Mining")}},
+	}, m.Now())
 	Must(first.Watchlists.AddLists(Must(lists, err), nil))
 	Must(0, first.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	Must(first.Screening.Decide(screening.MatchDecision{Name: "Quorvane Gems", Finding: screening.Same}))

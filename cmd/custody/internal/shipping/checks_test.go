@@ -97,7 +97,9 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	item := shop.AcceptAll(id).Lines[0].Item
 	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
 	sale := func() retail.SaleRecord { return Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0] }
-	deposit := retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(dealer.NewRequestKey("1", "deposit"))}
+	deposit := retail.PaymentRequest{
+		Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(dealer.NewRequestKey("1", "deposit")),
+	}
 	for range 2 {
 		WantText(t, Must(shop.Retail.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
 	}
@@ -161,6 +163,7 @@ func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
 		WantEqual(t, "agreed", buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, line)).Lines[0].Price.String(), "2250 USD")
 		rest := Must(seller.Fresh().Item(item))
 		WantEqual(t, "rest", strings.Join(dealer.Total([]*dealer.Line{rest}).Prices, ""), "6000 USD")
-		WantEqual(t, "asked", seller.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: item})).Lines[0].Price.String(), "6000 USD")
+		WantEqual(t, "asked", seller.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer,
+			shipping.LineRequest{Item: item})).Lines[0].Price.String(), "6000 USD")
 	}
 }

@@ -327,7 +327,8 @@ type refusal struct {
 func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
-	if _, err := s.core.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil || last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
+	if _, err := s.core.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil ||
+		last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
 		_ = s.core.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.core.Now(), text}))
 	}
 }

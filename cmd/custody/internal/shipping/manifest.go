@@ -236,7 +236,8 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 	}
 	row = cmp.Or(row, &book.Row{})
 	v.Rate, v.Total = linePrice(money.Stored(opened[fieldPrice]), o.Part, row)
-	if rate, total := linePrice(money.Stored(shortText(l.Rate.String(), numberBytesMax)), o.Part, row); !total.IsZero() && total == v.Total {
+	if rate, total := linePrice(money.Stored(shortText(l.Rate.String(), numberBytesMax)), o.Part, row); !total.IsZero() &&
+		total == v.Total {
 		v.Rate = rate
 	}
 	if v.Total.IsZero() { // free text, as released scripts may send it

@@ -39,7 +39,8 @@ func parseLetter(data []byte) (b letterBody, err error) {
 	tooLarge := func(l manifestLine) bool {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
-	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) || b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax {
+	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
+		b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "",
 			"the list of goods is too large: expected at most %d lines with %d documents each",
 			dealer.PlansMax, lineFilesMax)

@@ -48,7 +48,9 @@ func CheckPart(l *dealer.Line, part *custodyv1.Portion) error {
 		return nil
 	}
 	what := l.Title() + " " + problem + "."
-	return &dealer.Refusal{Refused: &client.Refused{Reason: ledger.PortionInvalid, Message: what}, Fault: fault.New(fault.Invalid, "part", "%s", what)}
+	return &dealer.Refusal{
+		Refused: &client.Refused{Reason: ledger.PortionInvalid, Message: what}, Fault: fault.New(fault.Invalid, "part", "%s", what),
+	}
 }
 
 func partProblem(m *custodyv1.MatterView, part *custodyv1.Portion) string {

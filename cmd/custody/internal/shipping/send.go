@@ -225,7 +225,8 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 	}
 	if total := totalOfLines(lines); len(total) > 1 {
 		p.Warnings = append(p.Warnings, dealer.Warning{
-			Code: MixedCurrencies, Routine: true, Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
+			Code: MixedCurrencies, Routine: true,
+			Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
 		})
 	}
 }
@@ -250,7 +251,8 @@ func (s *Service) planLine(
 			"%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
 	}
 	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
-		asking, _ := money.Parse(p.Line.Price.String())                                             // free text may be readable; if not, warnOfPrices says so
+		// Free text may be readable; if not, warnOfPrices says so.
+		asking, _ := money.Parse(p.Line.Price.String())
 		if rate, total := linePrice(asking, o.Part, &p.Line.Row); !rate.IsZero() || o.Part == nil { // else it is for more than goes
 			l.Rate, l.Price = rate, total
 		}

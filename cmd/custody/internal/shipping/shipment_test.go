@@ -104,21 +104,28 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	first, second, third := m.Trader("First"), m.Trader("Second"), m.Trader("Third")
 	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	line := shipping.LineRequest{Item: first.Do(first.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
-	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{Name: "invoice.pdf", Data: []byte("a made-up invoice")}
+	line := shipping.LineRequest{Item: first.Do(first.Registry.PlanRegistration(ctx,
+		registry.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
+	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{
+		Name: "invoice.pdf", Data: []byte("a made-up invoice"),
+	}
 	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, "identity", report)
 	fileDocument(first, line.Item, custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, "mass", invoice)
 	second.AcceptAll(first.CarryOut(first.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
-		Kind: shipping.SaleShipment, To: second.Book.Party, Lines: []shipping.LineRequest{line}, Documents: map[string]bool{invoice.SHA256(): true},
+		Kind: shipping.SaleShipment, To: second.Book.Party, Lines: []shipping.LineRequest{line},
+		Documents: map[string]bool{invoice.SHA256(): true},
 	})).Shipment)
 	WantEqual(t, "files of the second owner", len(Must(second.Files.List(line.Item))), 2)
 
 	// The plain commands take the same path.
-	sale := shipping.Sending{OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77"}
+	sale := shipping.Sending{
+		OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77",
+	}
 	second.Do(second.Shipping.PlanOffer(ctx, dealer.Target{Item: line.Item}, sale))
 	third.Do(third.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: line.Item}, shipping.Receipt{}))
 	sh := Must(third.Fresh().Shipping.Shipments(0))
-	if want := []shipping.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 || !slices.Equal(sh[0].Lines[0].Files, want) {
+	if want := []shipping.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 ||
+		!slices.Equal(sh[0].Lines[0].Files, want) {
 		t.Errorf("the third owner has %+v", sh[0].Lines[0])
 	}
 	WantEqual(t, "files of the third owner", len(Must(third.Book.Files())), 1)
@@ -187,7 +194,9 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: m.Stones(seller, 2, "10 USD")}
 			once := func(s *Shop, plan func() (*shipping.ShipmentPlan, error)) string {
 				key := Must(dealer.NewRequestKey("1", "the same request"))
-				return Must(s.Execute(ctx, dealer.Operation{Key: key, Plan: func() (*dealer.Batch, error) { return shipping.OfShipment(plan()) }})).Shipment
+				return Must(s.Execute(ctx, dealer.Operation{
+					Key: key, Plan: func() (*dealer.Batch, error) { return shipping.OfShipment(plan()) },
+				})).Shipment
 			}
 			send := func() string {
 				return once(seller, func() (*shipping.ShipmentPlan, error) { return seller.Shipping.PlanShipment(ctx, request) })
@@ -260,7 +269,9 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 		sent := Must(seller.Shipping.ManifestOf(id))
 		offer := sent.Lines[0].Offer
 		edit(sent)
-		return mail.Letter{To: buyer.Book.Party, ID: mail.IDOf(book.JSONText(sent)), Trade: offer, Body: shipping.LetterBody{Manifest: sent}.Encode()}
+		return mail.Letter{
+			To: buyer.Book.Party, ID: mail.IDOf(book.JSONText(sent)), Trade: offer, Body: shipping.LetterBody{Manifest: sent}.Encode(),
+		}
 	}
 	deliver := func(from *mail.Box, l mail.Letter) fault.Code {
 		var file bytes.Buffer
@@ -296,13 +307,15 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 
 	report := book.File{Data: []byte("a made-up report")}
 	l := letter(func(m *shipping.Manifest) {
-		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = money.Stored("1 USD"), money.Stored("1 USD/ct"), []shipping.ManifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
+		m.Lines[0].Total, m.Lines[0].Rate, m.Lines[0].Files = money.Stored("1 USD"),
+			money.Stored("1 USD/ct"), []shipping.ManifestFile{{report.SHA256(), "/etc/../report\n.pdf"}}
 	})
 	for content, want := range map[string]fault.Code{"another report": shipping.ManifestAltered, string(report.Data): ""} {
 		l.Files = []mail.File{{Name: report.SHA256(), Read: func() ([]byte, error) { return []byte(content), nil }}}
 		WantEqual(t, content, deliver(box, l), want)
 	}
-	if got := buyer.SyncedShipment(id).Lines[0]; got.Price.String() != "10 USD" || got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
+	if got := buyer.SyncedShipment(id).Lines[0]; got.Price.String() != "10 USD" ||
+		got.Rate.String() != "" || got.Files[0].Kind != "" || strings.ContainsAny(got.Files[0].Name, "/\n") {
 		t.Errorf("the sender's word was taken: %+v", got)
 	}
 	WantEqual(t, "second manifest", deliver(box, letter(func(m *shipping.Manifest) { m.Lines[0].Name = "Other" })),

@@ -163,7 +163,9 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
 	id := owner.Ship(shipping.MemoShipment, shop, m.Stones(owner, 1, "100 USD")...)
 	item := shop.AcceptAll(id).Lines[0].Item
-	sale := retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}}}
+	sale := retail.Sale{
+		Customer: "A Customer", Price: money.Stored("900 USD"), Payments: []book.Payment{{Means: "cash", Amount: money.Stored("100 USD")}},
+	}
 	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, sale))
 	counter := m.OtherComputer(shop)
 	pay := func(s *Shop, amount string) {

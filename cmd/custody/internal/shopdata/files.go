@@ -42,5 +42,6 @@ func (s Files) Among(files []book.KeptFile, text string) (book.File, error) {
 	case 1:
 		return s.book.File(files[0].SHA256)
 	}
-	return book.File{}, fault.New(fault.Invalid, "", "several files are called %.60q: expected the code of one, such as %.8s", text, files[0].SHA256)
+	return book.File{},
+		fault.New(fault.Invalid, "", "several files are called %.60q: expected the code of one, such as %.8s", text, files[0].SHA256)
 }

@@ -96,20 +96,21 @@ func (c *computer) checkSummaries() {
 			cached[l.ID] = l
 		}
 	}
-	_, omitted, err := proof.Batches(c.ctx, c.Client, slices.Collect(maps.Keys(cached)), func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (bool, error) {
-		lists, listErr := proof.FetchAdvisories(c.ctx, c.Client, proved)
-		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-		if err := cmp.Or(listErr, err); err != nil {
-			return false, err
-		}
-		for _, item := range g.Subjects {
-			l := cached[item.ID]
-			if got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(summary.Of(item))); !bytes.Equal(got, want) {
-				return false, fmt.Errorf("the summary of %s (%s) is\n%s\nand not\n%s", l.Label, l.Standing(), got, want)
+	_, omitted, err := proof.Batches(c.ctx, c.Client, slices.Collect(maps.Keys(cached)),
+		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (bool, error) {
+			lists, listErr := proof.FetchAdvisories(c.ctx, c.Client, proved)
+			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+			if err := cmp.Or(listErr, err); err != nil {
+				return false, err
 			}
-		}
-		return true, nil
-	})
+			for _, item := range g.Subjects {
+				l := cached[item.ID]
+				if got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(summary.Of(item))); !bytes.Equal(got, want) {
+					return false, fmt.Errorf("the summary of %s (%s) is\n%s\nand not\n%s", l.Label, l.Standing(), got, want)
+				}
+			}
+			return true, nil
+		})
 	require(err == nil, "%s: %v", c.name, err)
 	require(len(omitted) == 0, "%s leaves out %v", c.name, omitted)
 }

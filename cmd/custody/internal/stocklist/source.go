@@ -36,7 +36,9 @@ func (r *reading) readPurchase() {
 	}
 	// The cost of loose stones may be per carat.
 	if c, text := r.roleCell("cost"); text != "" && r.goods {
-		cell, err := parse.Price(text, parse.Style{Decimal: c.decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.decimal, parse.Point)})
+		cell, err := parse.Price(text, parse.Style{
+			Decimal: c.decimal, Thousands: (parse.Point | parse.Comma) &^ cmp.Or(c.decimal, parse.Point),
+		})
 		if err != nil || cell.PerCarat || cell.Cents == 0 {
 			return
 		}

@@ -68,7 +68,9 @@ func (s *Service) Result() (*StockTake, error) {
 	none := []CountedLine{}
 	t := &StockTake{began, none, none, none, none, none, none, none}
 	add := func(list *[]CountedLine, l *dealer.Line, remark string) {
-		*list = append(*list, CountedLine{l.ID.String(), s.core.RowLabel(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported()})
+		*list = append(*list, CountedLine{
+			l.ID.String(), s.core.RowLabel(&l.Row), words.Join(", ", l.What(), l.Report), l.Price.String(), remark, l.IsReported(),
+		})
 	}
 	scanned := map[ledger.ItemID]Sighting{}
 	for _, one := range slices.Backward(seen) {

@@ -41,7 +41,8 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	}))
 	ring := dealer.Target{Item: Must(s.Fresh().ResolveItem(ctx, "R-1"))}
 	code := tag.Code(ring.Item)
-	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, retail.Sale{Customer: "Example Setters", Country: "BE"}))
+	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
+		retail.Sale{Customer: "Example Setters", Country: "BE"}))
 	s.Do(s.Retail.PlanTakeBack(ctx, ring, retail.TakingIn{}))
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.Stone("A-2").Item},
@@ -65,7 +66,9 @@ func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
 	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0), Site: "guild-a.example.org"}
 	labels, _, err := s.Fresh().Papers.Labels(t.Context(), papers.LabelsRequest{LinkTerms: terms})
 	link := strings.ToUpper(Must(labels, err)[0].Link)
-	for _, keys := range [][2]string{{"", ""}, {"YZ/:", "ZY-Ö"}, {"1234567890AQWZM/:.", `&é"'(-è_çàQAZW?!M:`}, {"1234567890AQWZM/", `&é"'(§è!çàQAZW?=`}} {
+	for _, keys := range [][2]string{
+		{"", ""}, {"YZ/:", "ZY-Ö"}, {"1234567890AQWZM/:.", `&é"'(-è_çàQAZW?!M:`}, {"1234567890AQWZM/", `&é"'(§è!çàQAZW?=`},
+	} {
 		typed := strings.Map(func(r rune) rune {
 			if i := strings.IndexRune(keys[0], r); i >= 0 {
 				return []rune(keys[1])[i]
@@ -104,7 +107,8 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	Must(0, s.SetLabel(borrowed.Item, dealer.Label{Stock: "BORROWED"}))
 	s.Do(s.Registry.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
 
-	Must(s.Fresh().Stocktake.AddScans("here", tag.Code(items["HERE"].Item), "SOLD", "SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
+	Must(s.Fresh().Stocktake.AddScans("here", tag.Code(items["HERE"].Item), "SOLD",
+		"SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
 	Must(0, s.Stocktake.UndoScan(tag.Code(items["MISSING"].Item)))
 	Must(0, s.Stocktake.CountLot("EXACT", "200"))
 	Must(0, s.Stocktake.CountLot("SHORT", "0"))

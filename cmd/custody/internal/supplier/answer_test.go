@@ -73,7 +73,9 @@ func TestLongestAnswersFitAGroup(t *testing.T) {
 	reply := inquiry.Reply{
 		Countries: strings.Join(countries[:ledger.CountriesMax], "/"), Producer: name, Refiner: name, RefinerID: "CID000000",
 	}
-	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: "gold", Reply: reply, File: Letter})); a.Recorded != supplier.AnswerBatch {
+	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+		Supplier: Castings, Material: "gold", Reply: reply, File: Letter,
+	})); a.Recorded != supplier.AnswerBatch {
 		t.Errorf("%d recorded", a.Recorded)
 	}
 }
@@ -110,7 +112,8 @@ func TestBadRowsSignNothingWrong(t *testing.T) {
 		},
 	} {
 		a := Must(s.PlanTable(spoil(s.Ask(Castings).Set(1, country, "Botswana"))))
-		if err := s.Supplier.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != supplier.AnswerHasErrors || !strings.Contains(err.Error(), want) {
+		if err := s.Supplier.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != supplier.AnswerHasErrors ||
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}
 		// Even if errors are skipped, R-1 must not take the answer of its invoice.
@@ -190,7 +193,9 @@ func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	earlier := s.BuyRings(Castings, "R", 2)
-	typed := supplier.TypedAnswer{Supplier: Castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: Letter, Standing: true}
+	typed := supplier.TypedAnswer{
+		Supplier: Castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: Letter, Standing: true,
+	}
 	s.RecordAnswer(s.Supplier.PlanTypedAnswer(typed))
 	later := s.BuyRings(Castings, "S", 2)
 	Must(0, s.Supplier.SetBought(later[1:], supplier.Bought{Day: "2001-02-03"}))
@@ -228,7 +233,8 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	merge(other, s)
 	merge(s, other)
 	for _, computer := range []*Shop{s, other} {
-		if left := Must(computer.Book.Mentions(Castings)); len(left) > 0 || bytes.Contains(Must(os.ReadFile(computer.Book.Path)), []byte(Castings)) {
+		if left := Must(computer.Book.Mentions(Castings)); len(left) > 0 ||
+			bytes.Contains(Must(os.ReadFile(computer.Book.Path)), []byte(Castings)) {
 			t.Errorf("the name is still in the book: %v", left)
 		}
 	}

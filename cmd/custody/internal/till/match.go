@@ -225,7 +225,8 @@ func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade) {
 			})
 		}
 		sale := &orderSale{
-			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: retail.NameKey(t.Name), day: format.ISODay(t.At), count: count,
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: retail.NameKey(t.Name),
+			day: format.ISODay(t.At), count: count,
 			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
 		}
 		if !t.TakenBack.IsZero() {
@@ -390,7 +391,8 @@ func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
 			if l.Quantity > singlesMax {
 				count = min(left, l.Quantity-before)
 			}
-			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order), customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
+			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order),
+				customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
 			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
 			steps = append(steps, orderStep{record, lot, sale})
 			left, before = left-count, before+count

@@ -286,7 +286,9 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	if item != step.lot.item { // the rest is a new item with the old number
 		step.lot.item = ledger.ItemID{}
 		rest, err := s.core.Lines(book.WithStock(step.lot.stock))
-		if at := slices.IndexFunc(rest, func(l *dealer.Line) bool { return l.State == dealer.InStock && l.Stock == step.lot.stock }); at >= 0 {
+		if at := slices.IndexFunc(rest, func(l *dealer.Line) bool {
+			return l.State == dealer.InStock && l.Stock == step.lot.stock
+		}); at >= 0 {
 			step.lot.item = rest[at].ID
 		}
 		return done.Results[0], err
@@ -355,7 +357,8 @@ func (l *OrderLine) decide(b *dealer.Batch) error {
 
 // refusals are the ledger's answers to a sale of goods with a concern.
 var refusals = map[summary.Code]ledger.Reason{
-	summary.Stolen: ledger.ItemStolen, summary.Lost: ledger.ItemLost, summary.Held: ledger.ItemHeld, summary.DisputeOpen: ledger.ItemDisputed,
+	summary.Stolen: ledger.ItemStolen, summary.Lost: ledger.ItemLost, summary.Held: ledger.ItemHeld,
+	summary.DisputeOpen: ledger.ItemDisputed,
 }
 
 // blocked returns the refusal to expect for a sale or return.
@@ -412,7 +415,8 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
 		})
-		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) && e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
+		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) &&
+			e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
 			return nil, fault.New(dealer.SoldBefore, "",
 				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
 		}

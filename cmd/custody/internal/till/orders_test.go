@@ -27,7 +27,8 @@ const (
 )
 
 func planOrders(s *Shop, file string) *till.Orders {
-	return Must(s.Till.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))), orderfile.Options{}))
+	return Must(s.Till.PlanOrders(context.Background(), []byte(strings.ReplaceAll(file, "DAY", format.ISODay(s.Now()))),
+		orderfile.Options{}))
 }
 
 // wantOrders imports a file and checks the outcome of each line.
@@ -89,7 +90,8 @@ func TestShopifyRefunds(t *testing.T) {
 		s.Stone(sku)
 	}
 	const (
-		paid     = shopifyHeader + "#1,paid,EUR,20,DAY,1,10,A,fulfilled,,0\n#1,,,,,1,10,B,fulfilled,,\n#2,paid,EUR,10,DAY,1,10,D,fulfilled,,0\n"
+		paid = shopifyHeader +
+			"#1,paid,EUR,20,DAY,1,10,A,fulfilled,,0\n#1,,,,,1,10,B,fulfilled,,\n#2,paid,EUR,10,DAY,1,10,D,fulfilled,,0\n"
 		refunded = shopifyHeader + "#1,partially_refunded,EUR,20,DAY,1,10,A,fulfilled,,10\n#1,,,,,1,10,B,fulfilled,,\n" +
 			"#2,refunded,EUR,10,DAY,1,10,D,fulfilled,,10\n#3,voided,EUR,10,DAY,1,10,E,pending,DAY,0\n"
 	)
@@ -160,7 +162,9 @@ func TestForm8300(t *testing.T) {
 	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	today := s.Now()
 	sell := func(customer, price, means, amount string, on time.Time) *dealer.Result {
-		sale := retail.Sale{Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}}}
+		sale := retail.Sale{
+			Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}},
+		}
 		return Must(s.Commit(ctx, "", Must(s.Retail.PlanSale(ctx, s.Stone(""), sale))))[0]
 	}
 	reminds := func(what string, r *dealer.Result, want bool) {
@@ -171,7 +175,9 @@ func TestForm8300(t *testing.T) {
 	reminds("card", sell("A", "50000 USD", "card", "", today), false)
 	part := sell("B", "12000 USD", "cash", "10000 USD", today)
 	reminds("exactly the limit", part, false)
-	reminds("a cent more", Must(s.Retail.Pay(ctx, retail.PaymentRequest{Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")}})), true)
+	reminds("a cent more", Must(s.Retail.Pay(ctx, retail.PaymentRequest{
+		Item: part.Item, Payment: book.Payment{Means: "cash", Amount: money.Stored("0.01 USD")},
+	})), true)
 	sell("C", "6000 USD", "cash", "", today.AddDate(0, -13, 0))
 	reminds("13 months later", sell("C", "6000 USD", "cash", "", today), false)
 	sell("D", "6000 USD", "cash", "", today.AddDate(0, -11, 0))

@@ -274,7 +274,8 @@ func (v *startVisit) newKeyOptions() (enroll.KeyOptions, error) {
 	case passphrase == "":
 		return enroll.KeyOptions{}, fault.New(fault.Missing, "passphrase", "choose a passphrase")
 	case len(passphrase) > site.ValueBytesMax:
-		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "this is too long: expected at most %d bytes", site.ValueBytesMax)
+		return enroll.KeyOptions{},
+			fault.New(fault.Invalid, "passphrase", "this is too long: expected at most %d bytes", site.ValueBytesMax)
 	case passphrase != v.r.PostForm.Get("again"):
 		return enroll.KeyOptions{}, fault.New(fault.Invalid, "passphrase", "the two passphrases differ; type them again")
 	}

@@ -93,7 +93,8 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
 	p.Text += " Left: " + describePart(outputs[dealer.KeptOutput]) + "."
-	if m := p.Line.View.Matter; outputs[dealer.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED && !wire.IsAlike(m) {
+	if m := p.Line.View.Matter; outputs[dealer.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
+		!wire.IsAlike(m) {
 		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
 	return p, s.core.FitRules(ctx, body)

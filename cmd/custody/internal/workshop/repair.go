@@ -34,7 +34,8 @@ func (s *Service) PlanRepair(ctx context.Context, t dealer.Target, r Repair) (*d
 	switch l := p.Line; {
 	case p.Fetched() == nil:
 	case !s.core.SoldToCustomer(l.View), r.HandBack && !l.Repair:
-		p.Refuse(ledger.NotInRepair, fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status))
+		p.Refuse(ledger.NotInRepair,
+			fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status))
 	case r.HandBack:
 		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out, dealer.Waiting)
 		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)

@@ -29,7 +29,9 @@ func (s *Service) PlanReweigh(ctx context.Context, t dealer.Target, w Weighing) 
 	m := p.Line.View.GetMatter()
 	if hint := UnitHint(w.Mass, m.GetMicrograms()); hint != "" {
 		what := p.Line.Title() + " is recorded with another weight. " + hint
-		p.Obstacle = &dealer.Refusal{Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(fault.Invalid, "mass", "%s", what)}
+		p.Obstacle = &dealer.Refusal{
+			Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(fault.Invalid, "mass", "%s", what),
+		}
 	}
 	return p, nil
 }

@@ -83,7 +83,8 @@ func TestObstaclesNameTheirField(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	plan := func(line string, bill ...string) *dealer.Plan {
-		return Must(s.Registry.PlanRegistration(ctx, Must(registry.ParseRegistration(stocklist.Fields{"is": line, "acquired": "trade-in"}, bill...))))
+		return Must(s.Registry.PlanRegistration(ctx,
+			Must(registry.ParseRegistration(stocklist.Fields{"is": line, "acquired": "trade-in"}, bill...))))
 	}
 	if err := cmp.Or(plan("gold 18k 4.2g").Obstacle, plan("form=piece", "gold 18k 4.2g", "silver 925 1g").Obstacle); err != nil {
 		t.Error(err)

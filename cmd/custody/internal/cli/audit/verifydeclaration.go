@@ -228,7 +228,8 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 		}
 	}
 	r.Proves = []string{
-		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. They are those that its manifest lists.", telling.Count(r.Bundles, "bundle"), r.LedgerName),
+		fmt.Sprintf("The archive has %s, signed by enough associations of ledger %s. They are those that its manifest lists.",
+			telling.Count(r.Bundles, "bundle"), r.LedgerName),
 		"Materials, weights, origins, who says so, owners on the ledger, treatments, routes, totals, gaps and concerns were computed again from them. " +
 			"The checked files follow from them.",
 	}

@@ -64,7 +64,8 @@ type handled struct {
 }
 
 func (h handled) Text(w io.Writer) {
-	fmt.Fprintf(w, "The concerns of %s have left your inbox. They stay on the goods, and a new one is shown again.\n", telling.Count(h.Count, "item"))
+	fmt.Fprintf(w, "The concerns of %s have left your inbox. They stay on the goods, and a new one is shown again.\n",
+		telling.Count(h.Count, "item"))
 }
 
 type advisoryList struct {

@@ -148,7 +148,9 @@ func (i *listImport) showPlan() {
 	}
 }
 
-func (i *listImport) request(ctx context.Context, path string, content []byte, answers stocklist.Answers) (r intake.ImportRequest, err error) {
+func (i *listImport) request(
+	ctx context.Context, path string, content []byte, answers stocklist.Answers,
+) (r intake.ImportRequest, err error) {
 	f := i.flags
 	r = intake.ImportRequest{
 		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),

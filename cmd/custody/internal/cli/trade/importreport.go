@@ -299,6 +299,7 @@ func (r *importReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "taken into your private book, and no longer needed: %s\n", telling.List(r.Migrated, "and"))
 	}
 	if r.Registered > 0 {
-		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n", r.BookPath)
+		fmt.Fprintf(w, "stock numbers, prices and remarks are in your private book only, %s; save it with 'custody book backup FILE'\n",
+			r.BookPath)
 	}
 }

@@ -80,7 +80,9 @@ type itemList struct {
 }
 
 func newItemList(a *cli.App, s *business.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
-	l := &itemList{By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party}
+	l := &itemList{
+		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party,
+	}
 	l.title = listTitles[by]
 	if l.scripted = a.ShowsIDs() && l.title != "" && a.Output != "json"; l.scripted {
 		if err := s.Describe(l.lines...); err != nil {
@@ -128,7 +130,8 @@ func (l *itemList) Text(w io.Writer) {
 		if line.HasPicture {
 			what += " [picture]"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what, line.Report, words.OneLine(line.Price.String()), standingOf(line, l.ids))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", numberOf(l.shop, line, l.ids), what,
+			line.Report, words.OneLine(line.Price.String()), standingOf(line, l.ids))
 	}
 	table.Flush()
 	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))

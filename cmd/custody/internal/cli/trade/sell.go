@@ -59,7 +59,8 @@ func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
 	flags.StringVar(&f.price, "price", "", "amount and currency, such as 4500EUR")
 	flags.StringVar(&f.Invoice, "invoice", "", "`number` of your invoice")
 	flags.StringVar(&f.Note, "note", "", "a remark on the sale")
-	flags.StringArrayVar(&f.paid, "paid", nil, "`means` of payment ("+strings.Join(retail.Means, ", ")+"), with an amount for a part; may be repeated")
+	flags.StringArrayVar(&f.paid, "paid", nil,
+		"`means` of payment ("+strings.Join(retail.Means, ", ")+"), with an amount for a part; may be repeated")
 	cli.Parsed(cmd, &f.Day, a.ParseDay, "date", "the `day` of the sale, for your book; default: today. The ledger keeps the time of recording")
 	f.Add(cmd)
 	f.AddStrict(cmd)

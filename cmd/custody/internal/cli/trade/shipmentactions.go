@@ -51,7 +51,8 @@ and go only with --with. --dry-run shows what would go.`,
 			}
 			plan := func(s *business.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
 			if !a.DryRun {
-				return flags.CommitShipment(a, func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
+				return flags.CommitShipment(a,
+					func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
 			}
 			flags.Yes = true // released scripts get the warnings in the output, with exit code 0
 			done, err := flags.ExecuteShipment(a, nil, plan)
@@ -215,7 +216,9 @@ func shipmentDecline(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-func answerShipmentCommand(a *cli.App, action *cli.Action, accepted func(*shipping.Shipment) ([]ledger.ItemID, error)) (*cobra.Command, *shipping.ShipmentAnswer) {
+func answerShipmentCommand(
+	a *cli.App, action *cli.Action, accepted func(*shipping.Shipment) ([]ledger.ItemID, error),
+) (*cobra.Command, *shipping.ShipmentAnswer) {
 	answer := &shipping.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }

@@ -69,8 +69,10 @@ func batches(w *pt.World, advice map[ledger.ItemID][]advisory.Advisory) (all []*
 
 func ownWord(party ledger.PartyID, all []*Batch) Declarant {
 	own := Declarant{
-		Heading: Heading{Party: party.String(), Name: "Example & <Shop>", Address: "1 Example Street\nAntwerp", Day: "2027-06-01", WholeStock: true},
-		Items:   map[string]OwnItem{}, Purchases: map[string]Purchase{}, Names: map[string]string{},
+		Heading: Heading{
+			Party: party.String(), Name: "Example & <Shop>", Address: "1 Example Street\nAntwerp", Day: "2027-06-01", WholeStock: true,
+		},
+		Items: map[string]OwnItem{}, Purchases: map[string]Purchase{}, Names: map[string]string{},
 	}
 	names := []string{"", "=1+1 'é' \"指輪\" 💍\u202e\U0001FAE9", "_x0041_ _x005F_x0041_ _xD800_ _x005F_xD800_ _x005F_", "", ""}
 	for _, b := range all {
@@ -157,7 +159,8 @@ func wording(t *testing.T) {
 
 	// Goods.
 	line := func(material v1.Material, nature v1.Nature, species string, count uint32) *v1.BillLine {
-		l := &v1.BillLine{Material: material, Nature: nature, Form: v1.Form_FORM_SINGLE, Mass: pt.Weighed(ct), Origin: []*v1.OriginComponent{pt.Unknown(ct)}}
+		l := &v1.BillLine{Material: material, Nature: nature, Form: v1.Form_FORM_SINGLE,
+			Mass: pt.Weighed(ct), Origin: []*v1.OriginComponent{pt.Unknown(ct)}}
 		l.Description = &v1.Description{Species: species}
 		if material == v1.Material_MATERIAL_GEM {
 			l.Stage = v1.Stage_STAGE_POLISHED
@@ -177,7 +180,8 @@ func wording(t *testing.T) {
 	do(shop, pt.Piece(line(gem, natural, "other", 1), line(gem, natural, "other", 4), line(gem, natural, "ruby", 4)))
 	do(shop, pt.Piece(line(pearl, v1.Nature_NATURE_CULTURED, "akoya", 40)))
 	do(shop, pt.Piece(&v1.BillLine{Material: v1.Material_MATERIAL_OTHER, Form: v1.Form_FORM_PART, Mass: pt.Weighed(g)}))
-	do(shop, pt.Piece(metal(gold, 0, 0), metal(v1.Metal_METAL_OTHER, 0, 1_555_174), metal(silver, 9250, 31_103_477), metal(silver, 0, 1_234_567)))
+	do(shop, pt.Piece(metal(gold, 0, 0), metal(v1.Metal_METAL_OTHER, 0, 1_555_174),
+		metal(silver, 9250, 31_103_477), metal(silver, 0, 1_234_567)))
 	pair := pt.Piece(pt.GoldLine(4*g), pt.DiamondLine(900, natural))
 	pair.Bill[1].Form, pair.Bill[1].Count, pair.Bill[1].CountBasis = v1.Form_FORM_COUNTED_PARCEL, 4, v1.CountBasis_COUNT_BASIS_COUNTED
 	pair.Count, pair.CountBasis, pair.Mass = 4, v1.CountBasis_COUNT_BASIS_COUNTED, pt.Weighed(4*g+900)
@@ -189,13 +193,16 @@ func wording(t *testing.T) {
 	refined.Refiner, refined.Mine, refined.Producer = "Example Refinery", "Example Mine", "various mines"
 	id = add(pt.Metal(v1.Form_FORM_BULK, refined, pt.Of(copper, pt.Unknown(g))))
 	incorrect := v1.CorrectReason_CORRECT_REASON_INCORRECT_DATA
-	do(shop, &v1.Correct{Item: w.Ref(id), Reason: incorrect, Origin: []*v1.OriginCorrection{{Component: 1, Countries: []string{"BE", "PE"}}}})
+	do(shop, &v1.Correct{
+		Item: w.Ref(id), Reason: incorrect, Origin: []*v1.OriginCorrection{{Component: 1, Countries: []string{"BE", "PE"}}},
+	})
 	var scrap []ledger.ItemID
 	for range lotsMax + 1 {
 		scrap = append(scrap, add(pt.Metal(v1.Form_FORM_BULK, pt.Of(gold, pt.Recycled(g)))))
 	}
 	do(shop, w.Change(v1.Process_PROCESS_MELT, scrap, &v1.Output{
-		Material: v1.Material_MATERIAL_METAL, Form: v1.Form_FORM_BULK, Mass: pt.Weighed(21 * g), Composition: []*v1.Constituent{{Metal: gold, Micrograms: 21 * g}},
+		Material: v1.Material_MATERIAL_METAL, Form: v1.Form_FORM_BULK, Mass: pt.Weighed(21 * g),
+		Composition: []*v1.Constituent{{Metal: gold, Micrograms: 21 * g}},
 	}))
 
 	// Route and corrections.
@@ -223,14 +230,18 @@ func wording(t *testing.T) {
 	id = add(pt.Rough(pt.Mined(10*ct, "BW")))
 	offer = w.Offer(id, shop, other, sale, nil, true)
 	do(other, &v1.Accept{Item: w.Ref(id), Offer: offer[:], From: shop.ID[:], Received: &v1.Portion{Micrograms: 9 * ct}})
-	for _, kind := range []v1.IncidentKind{v1.IncidentKind_INCIDENT_KIND_LOST, v1.IncidentKind_INCIDENT_KIND_STOLEN, v1.IncidentKind_INCIDENT_KIND_DAMAGED} {
+	for _, kind := range []v1.IncidentKind{
+		v1.IncidentKind_INCIDENT_KIND_LOST, v1.IncidentKind_INCIDENT_KIND_STOLEN, v1.IncidentKind_INCIDENT_KIND_DAMAGED,
+	} {
 		do(shop, &v1.Incident{Item: w.Ref(stone("CA")), Kind: kind})
 	}
 	id = stone("CA")
 	w.Decide(id, w.Associations[0], v1.DisputeGround_DISPUTE_GROUND_ORIGIN, nil, v1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	do(w.Associations[0], &v1.Dispute{Item: id[:], Ground: v1.DisputeGround_DISPUTE_GROUND_ORIGIN})
 	second := w.Associations[1]
-	do(w.Associations[0], &v1.Hold{Item: id[:], Authority: v1.HoldAuthority_HOLD_AUTHORITY_SANCTIONS, OrderSha256: bytes.Repeat([]byte{1}, 32), Second: second.ID[:]}, second.Key)
+	do(w.Associations[0], &v1.Hold{
+		Item: id[:], Authority: v1.HoldAuthority_HOLD_AUTHORITY_SANCTIONS, OrderSha256: bytes.Repeat([]byte{1}, 32), Second: second.ID[:],
+	}, second.Key)
 
 	// Documents.
 	id = stone("CA")
@@ -283,7 +294,8 @@ func wording(t *testing.T) {
 	do(shop, record)
 	mixed := []ledger.ItemID{add(pt.Rough(pt.Mined(ct, "BW"))), add(pt.Rough(pt.Unknown(ct)))}
 	id = add(w.Change(v1.Process_PROCESS_MERGE, mixed, pt.RoughOutput(2*ct)))
-	for _, half := range w.Make(shop, w.Change(v1.Process_PROCESS_CUT, []ledger.ItemID{id}, pt.PolishedOutput(ct), pt.PolishedOutput(ct)))[1:] {
+	for _, half := range w.Make(shop,
+		w.Change(v1.Process_PROCESS_CUT, []ledger.ItemID{id}, pt.PolishedOutput(ct), pt.PolishedOutput(ct)))[1:] {
 		do(shop, &v1.Correct{Item: w.Ref(half), Reason: incorrect, Origin: []*v1.OriginCorrection{{Component: 1}}})
 	}
 	revoked = w.Admit(v1.Role_ROLE_MINER, "CA")

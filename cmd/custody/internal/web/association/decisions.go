@@ -54,7 +54,9 @@ var decisionForms = []*form{
 			{Name: "kinds", Label: "Documents that it issues", Type: "checkboxes", Choices: issuedKinds(), Required: true}, second,
 		}},
 	{Name: "revoke", Title: "Revoke an accreditation", Button: "Continue", run: revokeAccreditation, Note: seeFirst,
-		Fields: []site.Field{memberID, subject, {Name: "cause", Label: "Its earlier documents are in doubt too", Choices: []string{"false", "true"}, Wide: true}}},
+		Fields: []site.Field{memberID, subject, {
+			Name: "cause", Label: "Its earlier documents are in doubt too", Choices: []string{"false", "true"}, Wide: true,
+		}}},
 	{Name: "rule", Title: "Rule on a dispute", Button: "Continue", run: ruleOnDispute, complete: offerAssociations, Note: seeFirst,
 		Fields: []site.Field{
 			caseID, subject, {Name: "outcome", Label: "Ruling", Choices: []string{"", upheld, dismissed}, Verbatim: true, Required: true, Wide: true}, second,
@@ -172,7 +174,8 @@ func (t *task) aboutMember(party ledger.PartyID) (r site.Review) {
 func suspendMember(t *task) error {
 	party := site.Parsed(t, "party", ledger.ParsePartyID)
 	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
-		return t.Dealer.Oversight.PlanSuspension(t.Ctx, oversight.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
+		return t.Dealer.Oversight.PlanSuspension(t.Ctx,
+			oversight.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
 	})
 }
 

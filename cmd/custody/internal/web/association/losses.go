@@ -16,7 +16,8 @@ import (
 
 var lossForms = []*form{
 	{Name: "record-again", Title: "Record a lost entry again", Button: site.LookAgain, run: decideAgain, Fields: []site.Field{site.LossID}},
-	{Name: "dismiss-loss", Title: "Take a lost entry off the list", Button: site.LookAgain, run: dropLoss, Fields: []site.Field{site.LossID}},
+	{Name: "dismiss-loss", Title: "Take a lost entry off the list", Button: site.LookAgain,
+		run: dropLoss, Fields: []site.Field{site.LossID}},
 }
 
 // recoverySections returns the recent recoveries of the ledger, and the association's entries that they lost.
@@ -70,7 +71,9 @@ func decideAgain(t *task) error {
 	if l.Joint {
 		r.Lines = []string{"The other association must sign it again. You can follow that under To sign."}
 	}
-	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) { return t.Dealer.Recovery.PlanJointAgain(t.Ctx, l.Event) })
+	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) {
+		return t.Dealer.Recovery.PlanJointAgain(t.Ctx, l.Event)
+	})
 	if err != nil || !l.Joint {
 		return err
 	}

@@ -32,7 +32,8 @@ var requestForms = []*form{
 			{Name: "email", Label: "E-mail address, if your node is to send the letter", Type: "email", Wide: true},
 		}},
 	{Name: "admit", Title: "Admit a business", Button: site.LookAgain, run: admitMember, Fields: []site.Field{requestNumber}},
-	{Name: "refuse", Title: "Refuse a request or invitation", Button: site.LookAgain, run: refuseRequest, Fields: []site.Field{requestNumber}},
+	{Name: "refuse", Title: "Refuse a request or invitation", Button: site.LookAgain,
+		run: refuseRequest, Fields: []site.Field{requestNumber}},
 }
 
 // requestsPage has the requests that wait, and the invitations that nobody has used.

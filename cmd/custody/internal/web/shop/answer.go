@@ -82,7 +82,9 @@ func (t *task) takeAnswer(plan func() (*supplier.Answer, error)) error {
 	if err != nil {
 		return err
 	}
-	review := &answerReview{Answer: answer, Errors: site.FirstOf(answer.Errors, listedMax), Remarks: site.FirstOf(answer.Remarks, listedMax)}
+	review := &answerReview{
+		Answer: answer, Errors: site.FirstOf(answer.Errors, listedMax), Remarks: site.FirstOf(answer.Remarks, listedMax),
+	}
 	for _, g := range answer.WarningGroups() {
 		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: "warning for " + g.String()})
 	}

@@ -20,7 +20,9 @@ var (
 	stockParts  = site.Field{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true}
 	parcelParts = site.Field{Name: "take", Label: "Stones or metal out of a parcel", Example: "MEL=12; G-1=4g", Wide: true}
 	addedMetal  = site.Field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
-	recognised  = site.Field{Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true}
+	recognised  = site.Field{
+		Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true,
+	}
 	weightNow   = site.Field{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}
 	workedMetal = site.Field{Name: "metal", Label: "Number of the metal that was worked on", Type: "number", Wide: true, OnRequest: true}
 )
@@ -32,7 +34,8 @@ var benchForms = []*form{
 			stockParts, parcelParts, addedMetal, {Name: "country", Label: "Made in", Example: "Belgium", Wide: true}, ownName, number, price, photo,
 		}},
 	{Name: "rework", Title: "Add to the piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_REWORK), scope: itemSeen,
-		Note: "For a replaced stone, or metal that sizing or a repair has added.", Fields: []site.Field{stockParts, parcelParts, addedMetal}},
+		Note:   "For a replaced stone, or metal that sizing or a repair has added.",
+		Fields: []site.Field{stockParts, parcelParts, addedMetal}},
 	{Name: "take", Title: "Take some out", Button: "Continue", plan: planTake, scope: itemSeen,
 		Note: "The rest keeps its number, grades and share of price and cost.",
 		Fields: []site.Field{
@@ -148,7 +151,9 @@ func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
-	to := retail.Sale{Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue)}
+	to := retail.Sale{
+		Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue),
+	}
 	with, err := t.itemsOf("with", dealer.InStock)
 	if err != nil {
 		return nil, err

@@ -78,7 +78,9 @@ func saveCost(t *task) error {
 }
 
 func saveLetterhead(t *task) error {
-	own, err := t.Dealer.Settings.SetLetterhead(book.Business{Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"]})
+	own, err := t.Dealer.Settings.SetLetterhead(book.Business{
+		Name: t.Values["name"], Address: t.Values["address"], Telephone: t.Values["telephone"],
+	})
 	t.Text = words.Join("\n", own.Name, own.Address, own.Telephone)
 	return err
 }
@@ -92,7 +94,8 @@ func saveContacts(t *task) error {
 		if err := t.Dealer.AddressBook.AddCard(card); err != nil {
 			return fault.At("card", err)
 		}
-		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n", t.Dealer.PartyName(card.Party), enroll.PartyWords(card.Party))
+		t.Text += fmt.Sprintf("%s is in your address book. To compare by telephone: %s\n",
+			t.Dealer.PartyName(card.Party), enroll.PartyWords(card.Party))
 	}
 	return nil
 }

@@ -106,7 +106,8 @@ func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
 	nature := func(text string) (custodyv1.Nature, error) {
 		return words.Parse[custodyv1.Nature](strings.Replace(text, "laboratory-", "lab-", 1))
 	}
-	d := registry.Downgrade{Line: site.Parsed(t, "line", workshop.ParseCount), Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
+	d := registry.Downgrade{Line: site.Parsed(t, "line", workshop.ParseCount),
+		Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
 	if t.Invalid != nil {
 		return nil, t.Invalid
 	}

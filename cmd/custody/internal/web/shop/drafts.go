@@ -12,7 +12,8 @@ import (
 
 // draftForms answer what an association has signed and posted.
 var draftForms = []*form{
-	{Name: "countersign", Title: "Sign what an association asks", Button: site.LookAgain, run: countersign, Fields: []site.Field{site.DraftID}},
+	{Name: "countersign", Title: "Sign what an association asks", Button: site.LookAgain,
+		run: countersign, Fields: []site.Field{site.DraftID}},
 	{Name: "close-draft", Title: "Decline or withdraw", Button: site.LookAgain, run: closeDraft, Fields: []site.Field{site.DraftID}},
 }
 

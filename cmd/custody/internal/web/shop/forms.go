@@ -56,7 +56,9 @@ var (
 	ownName       = site.Field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
 	buyer         = site.Field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
 
-	earlierRecord = site.Field{Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true}
+	earlierRecord = site.Field{
+		Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true,
+	}
 
 	stoneFields = []site.Field{
 		{Name: "carat", Label: "Carat", Example: "0.72", Required: true},

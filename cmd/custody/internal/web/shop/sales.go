@@ -28,7 +28,9 @@ func (v *visit) showSales() error {
 		return v.Send(tableTypes[as], table)
 	}
 	shown := min(len(records.Customers), customersMax)
-	return v.Render("sales", "Sales", map[string]any{"Query": q, "Customers": records.Customers[:shown], "More": len(records.Customers) - shown})
+	return v.Render("sales", "Sales", map[string]any{
+		"Query": q, "Customers": records.Customers[:shown], "More": len(records.Customers) - shown,
+	})
 }
 
 // purchasesMax bounds the page.
@@ -41,5 +43,7 @@ func (v *visit) showPurchases() error {
 	if err != nil {
 		return err
 	}
-	return v.Render("purchases", "Purchases", map[string]any{"Query": q, "Purchases": site.Excerpt[retail.PurchaseRecord]{Shown: records, More: earlier}})
+	return v.Render("purchases", "Purchases", map[string]any{
+		"Query": q, "Purchases": site.Excerpt[retail.PurchaseRecord]{Shown: records, More: earlier},
+	})
 }

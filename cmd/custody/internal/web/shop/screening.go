@@ -30,7 +30,8 @@ var screeningForms = []*form{
 	{Name: "rules", Title: "Choose screening rules", Button: "Save", run: chooseRules,
 		Note: "The built-in rules are examples, and no legal advice. " + ownBook,
 		Fields: []site.Field{
-			{Name: "rules", Label: "Built-in rules", Choices: append(append([]string{""}, watchlist.BuiltInRules()...), watchlist.NoRules), Wide: true},
+			{Name: "rules", Label: "Built-in rules",
+				Choices: append(append([]string{""}, watchlist.BuiltInRules()...), watchlist.NoRules), Wide: true},
 			{Name: "file", Label: "Or a rule file of your own", Type: "file", Wide: true},
 		}},
 	{Name: "decide", Title: "Decide on a name", Button: "Save", run: decideMatch,

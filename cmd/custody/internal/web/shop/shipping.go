@@ -26,8 +26,10 @@ import (
 var (
 	shipmentID  = site.Field{Name: "shipment", Type: "hidden", Required: true}
 	tickedLines = site.Field{Name: "line", Type: "lines", Long: true}
-	shipKinds   = []string{string(shipping.SaleShipment), string(shipping.MemoShipment), string(shipping.ServiceShipment), string(shipping.ReturnShipment)}
-	shipFields  = []site.Field{
+	shipKinds   = []string{
+		string(shipping.SaleShipment), string(shipping.MemoShipment), string(shipping.ServiceShipment), string(shipping.ReturnShipment),
+	}
+	shipFields = []site.Field{
 		{Name: "kind", Label: "As", Choices: shipKinds, Required: true},
 		{Name: "number", Label: "Own number", Example: "INV-0042"},
 		{Name: "to", Label: "Dealer", Type: "party", Wide: true},
@@ -37,10 +39,14 @@ var (
 
 var shipmentForms = []*form{
 	{Name: "ship", Title: "Send to a dealer", Button: "Continue", run: sendShipment, complete: completeShipping,
-		Fields: slices.Concat(shipFields, []site.Field{tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true}})},
+		Fields: slices.Concat(shipFields, []site.Field{
+			tickedLines, {Name: "part", Type: "lines", Long: true}, {Name: "price", Type: "lines", Long: true},
+		})},
 	{Name: "ship-list", Title: "Send from a list", Button: "Continue", run: sendShipment,
-		Note:   "The list needs a column with your stock numbers. It may have columns for price, price per carat, and a part or quantity.",
-		Fields: slices.Concat([]site.Field{{Name: "list", Label: "The list, as CSV or Excel file", Type: "file", Required: true, Wide: true}}, shipFields)},
+		Note: "The list needs a column with your stock numbers. It may have columns for price, price per carat, and a part or quantity.",
+		Fields: slices.Concat([]site.Field{
+			{Name: "list", Label: "The list, as CSV or Excel file", Type: "file", Required: true, Wide: true},
+		}, shipFields)},
 	{Name: "open-shipment", Title: "Open a shipment file", Button: "Open it", run: importShipment,
 		Note:   "Prices and documents normally arrive by themselves. Use this if a dealer has sent them to you as a file.",
 		Fields: []site.Field{{Name: "file", Label: "The file", Type: "file", Required: true, Wide: true}}},
@@ -220,7 +226,9 @@ func sendShipment(t *task) error {
 		}
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
-			unseen = append(unseen, dealer.Warning{Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown."})
+			unseen = append(unseen, dealer.Warning{
+				Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown.",
+			})
 		}
 		return plan, unseen, nil
 	})
@@ -277,7 +285,8 @@ func (t *task) ticked() (items []ledger.ItemID, err error) {
 func answerShipment(t *task) error {
 	return t.commitShipment(func() (_ *shipping.ShipmentPlan, _ []dealer.Warning, err error) {
 		a := shipping.ShipmentAnswer{
-			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "", Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
+			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "",
+			Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
 		}
 		if t.Values["do"] == "accept" {
 			if a.Accept, err = t.ticked(); len(a.Accept) == 0 {

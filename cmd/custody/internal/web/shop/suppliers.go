@@ -33,11 +33,15 @@ var supplierForms = []*form{
 			{Name: "file", Label: "The invoice or another paper", Type: "file", Wide: true},
 		}},
 	{Name: "ask", Title: "Ask the supplier", Button: "Write the request", run: writeRequest,
-		Note:   "You get an e-mail to send yourself, with a workbook that lists only this supplier's goods. The supplier needs no account.",
-		Fields: []site.Field{chosenSupplier, {Name: "only", Type: "hidden"}, {Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true}}},
+		Note: "You get an e-mail to send yourself, with a workbook that lists only this supplier's goods. The supplier needs no account.",
+		Fields: []site.Field{chosenSupplier, {Name: "only", Type: "hidden"}, {
+			Name: "to", Label: "E-mail address, if you have it", Example: "sales@example.org", Wide: true,
+		}}},
 	{Name: "returned", Title: "Import an answer", Button: "Look at it", run: importReturned,
-		Note:   "You see what changes before anything is signed.",
-		Fields: []site.Field{{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true}}},
+		Note: "You see what changes before anything is signed.",
+		Fields: []site.Field{
+			{Name: "file", Label: "The returned workbook, or the saved e-mail", Type: "file", Required: true, Wide: true},
+		}},
 	{Name: "answer", Title: "Type an answer", Button: "Look at it", run: typeAnswer,
 		Note: "Countries, mining company and refiner stay on the ledger for good. The supplier's name and the file stay in your own book.",
 		Fields: []site.Field{
@@ -54,7 +58,8 @@ var supplierForms = []*form{
 	{Name: "use-standing", Title: "Use the standing answer", Button: "Look at it", run: useStanding,
 		Note: "You see what changes before anything is signed.", Fields: []site.Field{chosenSupplier}},
 	{Name: "end-standing", Title: "End the standing answer", Button: "End it", run: endStanding,
-		Note: "It is no longer proposed for later purchases. What is recorded stays.", Fields: []site.Field{chosenSupplier, chosenMaterial}},
+		Note:   "It is no longer proposed for later purchases. What is recorded stays.",
+		Fields: []site.Field{chosenSupplier, chosenMaterial}},
 }
 
 // suppliersPage is what is unknown, and what the suppliers have sent.

@@ -73,9 +73,11 @@ func (t *task) parsePrice(text string) (money.Price, error) {
 func planOffer(mode custodyv1.Mode) planner {
 	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return t.Dealer.Shipping.PlanOffer(t.Ctx, item, shipping.Sending{
-			OfferTerms: client.OfferTerms{Mode: mode, To: site.Parsed(t, "to", t.Dealer.AddressBook.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue)},
-			Price:      site.Parsed(t, "price", t.parsePrice),
-			Invoice:    t.Values["invoice"],
+			OfferTerms: client.OfferTerms{
+				Mode: mode, To: site.Parsed(t, "to", t.Dealer.AddressBook.ResolveParty), Until: site.Parsed(t, "until", retail.ParseDue),
+			},
+			Price:   site.Parsed(t, "price", t.parsePrice),
+			Invoice: t.Values["invoice"],
 		})
 	}
 }

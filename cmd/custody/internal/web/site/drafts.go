@@ -85,7 +85,8 @@ func (t *Task) reviewDraft(describe Describer) (*dealer.PostedDraft, Review, err
 	case *custodyv1.Accredit:
 		r.Folded = true
 		r.Warnings = []string{fmt.Sprintf(
-			"This publishes the name %q beside the business's id, for good. Every association can then tell its trade by name.", words.OneLine(body.Name))}
+			"This publishes the name %q beside the business's id, for good. Every association can then tell its trade by name.",
+			words.OneLine(body.Name))}
 	}
 	return d, r, nil
 }

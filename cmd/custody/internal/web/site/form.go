@@ -16,14 +16,16 @@ type Form struct {
 // Field is an input, named as the service's errors name it.
 type Field struct {
 	Name, Label, Example string
-	Type                 string // of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests the address book
-	Choices              []string
-	Required, Wide       bool
-	Money                bool // Example is then a bare amount
-	OnRequest            bool // it is shown only once a problem asks for it
-	Linked               bool // a link to the form may fill it in
-	Verbatim             bool // its choices are names
-	Long                 bool // it holds the ids of a selection
+	// Type is that of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests
+	// the address book.
+	Type           string
+	Choices        []string
+	Required, Wide bool
+	Money          bool // Example is then a bare amount
+	OnRequest      bool // it is shown only once a problem asks for it
+	Linked         bool // a link to the form may fill it in
+	Verbatim       bool // its choices are names
+	Long           bool // it holds the ids of a selection
 }
 
 func (f Field) bytesMax() int {

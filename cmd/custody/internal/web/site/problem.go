@@ -49,7 +49,9 @@ func ProblemOf(err error) Problem {
 	case errors.Is(err, keyfile.ErrPassphrase):
 		return Problem{Text: "That is not the passphrase.", Next: "Try again. If you have forgotten it, you need your recovery sheet."}
 	case errors.Is(err, account.ErrForeignFile):
-		return Problem{Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings."}
+		return Problem{
+			Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings.",
+		}
 	case errors.Is(err, client.ErrUnreachable):
 		return Problem{
 			Text: "Your association cannot be reached.",
