@@ -128,6 +128,27 @@ func (s *Service) Lines(selection book.Selection) ([]*Line, error) {
 	return s.LinesOf(rows), err
 }
 
+// ReadableLines reads the lines of items in one batch. It omits those that the book lacks or cannot read.
+func (s *Service) ReadableLines(items []ledger.ItemID) map[ledger.ItemID]*Line {
+	if len(items) == 0 {
+		return nil
+	}
+	byID := make(map[ledger.ItemID]*Line, len(items))
+	rows, err := s.Book.Rows(book.WithID(items...))
+	if err != nil { // one damaged row must not hide the others
+		rows = nil
+		for _, id := range items {
+			if one, err := s.Book.Rows(book.WithID(id)); err == nil {
+				rows = append(rows, one...)
+			}
+		}
+	}
+	for _, line := range s.LinesOf(rows) {
+		byID[line.ID] = line
+	}
+	return byID
+}
+
 // LinesOf returns the lines of rows.
 func (s *Service) LinesOf(rows []*book.Row) []*Line {
 	n, lines := s.Namer(), make([]*Line, len(rows))

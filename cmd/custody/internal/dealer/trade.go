@@ -61,22 +61,26 @@ func (s *Service) TradesOf(item ledger.ItemID, kind book.TradeKind) ([]book.Trad
 }
 
 func (s *Service) completeTrades(all []book.Trade) {
+	var perCarat []ledger.ItemID
+	for _, t := range all {
+		if t.Price.Is(money.PerCarat) {
+			perCarat = append(perCarat, t.Item)
+		}
+	}
+	lines := s.ReadableLines(perCarat)
 	n := s.Namer()
 	for i, t := range all {
-		all[i].Price = s.TotalPrice(t)
+		all[i].Price = TotalPrice(t, lines[t.Item])
 		if t.WithMember() {
 			all[i].Name = n.PartyName(t.Partner)
 		}
 	}
 }
 
-// TotalPrice multiplies out a price per carat.
-func (s *Service) TotalPrice(t book.Trade) money.Price {
-	if !t.Price.Is(money.PerCarat) {
+// TotalPrice multiplies out a price per carat. The line is that of the traded item, or nil if the book lacks it.
+func TotalPrice(t book.Trade, line *Line) money.Price {
+	if line == nil || !t.Price.Is(money.PerCarat) {
 		return t.Price
 	}
-	if line, err := s.Item(t.Item); err == nil {
-		return t.Price.For(1, cmp.Or(t.Part, line.Micrograms))
-	}
-	return t.Price
+	return t.Price.For(1, cmp.Or(t.Part, line.Micrograms))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,29 +40,43 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	}
 	all, err := s.core.AllPurchases()
 	slices.SortStableFunc(all, func(a, b *book.Trade) int { return a.At.Compare(b.At) })
-	n, records := s.core.Namer(), []PurchaseRecord{}
-	for _, cached := range slices.Backward(all) {
-		t := *cached
+	n := s.core.Namer()
+	named := func(t book.Trade) book.Trade {
 		if t.WithMember() {
 			t.Name = n.PartyName(t.Partner)
 		}
-		if q != (SalesQuery{}) && (!q.names(t) || !q.covers(t)) {
-			continue
-		}
-		if len(records) == limit {
-			earlier++
-			continue
-		}
-		if line, err := s.core.Item(t.Item); err == nil && line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID {
-			continue
-		}
-		t.Price = s.core.TotalPrice(t)
-		r := newSale(s, t)
-		records = append(records, PurchaseRecord{
-			Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
-		})
+		return t
 	}
-	return records, earlier, err
+	var rest []*book.Trade
+	for _, t := range slices.Backward(all) {
+		if q == (SalesQuery{}) || q.names(named(*t)) && q.covers(*t) {
+			rest = append(rest, t)
+		}
+	}
+	records = []PurchaseRecord{}
+	for len(rest) > 0 && len(records) < limit { // repeats only to replace void items
+		batch := rest[:min(len(rest), limit-len(records))]
+		rest = rest[len(batch):]
+		items := make([]ledger.ItemID, len(batch))
+		for i, t := range batch {
+			items[i] = t.Item
+		}
+		lines := s.core.ReadableLines(items)
+		for _, t := range batch {
+			if line := lines[t.Item]; line == nil || line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
+				records = append(records, newPurchase(named(*t), line))
+			}
+		}
+	}
+	return records, len(rest), err
+}
+
+func newPurchase(t book.Trade, line *dealer.Line) PurchaseRecord {
+	t.Price = dealer.TotalPrice(t, line)
+	r := newSale(t, line)
+	return PurchaseRecord{
+		Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
+	}
 }
 
 // CostRequest sets the cost and invoice of a purchase. An empty value changes nothing.

@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,11 +87,18 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	}
 	r := &SalesRecords{Customers: []*CustomerRecord{}}
 	country := s.OwnCountry()
-	for _, linked := range link(all) {
-		if !slices.ContainsFunc(linked, q.names) {
-			continue
+	customers := slices.DeleteFunc(link(all), func(linked []book.Trade) bool { return !slices.ContainsFunc(linked, q.names) })
+	var shown []ledger.ItemID
+	for _, linked := range customers {
+		for _, sale := range linked {
+			if q.covers(sale) {
+				shown = append(shown, sale.Item)
+			}
 		}
-		if c := newCustomer(s, linked, q, country); len(c.Sales) > 0 {
+	}
+	lines := s.core.ReadableLines(shown)
+	for _, linked := range customers {
+		if c := newCustomer(linked, lines, q, country); len(c.Sales) > 0 {
 			r.Customers = append(r.Customers, c)
 		}
 	}
@@ -107,7 +116,7 @@ func (q SalesQuery) covers(sale book.Trade) bool {
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
-func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) *CustomerRecord {
+func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q SalesQuery, country string) *CustomerRecord {
 	c := &CustomerRecord{Flags: flags(linked, country)}
 	var total, cash money.Sum
 	for _, sale := range linked {
@@ -115,7 +124,7 @@ func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) 
 		if !q.covers(sale) {
 			continue
 		}
-		c.Sales = append(c.Sales, newSale(s, sale))
+		c.Sales = append(c.Sales, newSale(sale, lines[sale.Item]))
 		if sale.TakenBack.IsZero() {
 			total.Add(sale.Price)
 		}
@@ -127,7 +136,7 @@ func newCustomer(s *Service, linked []book.Trade, q SalesQuery, country string) 
 	return c
 }
 
-func newSale(s *Service, from book.Trade) SaleRecord {
+func newSale(from book.Trade, line *dealer.Line) SaleRecord {
 	sale := SaleRecord{
 		Day: format.ISODay(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price.String(), Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
@@ -138,7 +147,7 @@ func newSale(s *Service, from book.Trade) SaleRecord {
 	}
 	sale.Clash = SaleClash(from.Clash)
 	part := parse.FormatCarats(from.Part) + " ct"
-	if line, err := s.core.Item(from.Item); err == nil {
+	if line != nil {
 		sale.Goods = line.Title()
 		if line.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 			part = vocabulary.Format(from.Part, custodyv1.Unit_UNIT_GRAM)
