@@ -14,12 +14,12 @@ func (a *App) ParsePrice(text string) (money.Price, error) {
 	return inLocale(a, text, money.Parse, format.Locale.ResolveSign)
 }
 
-// ParsePayment is [dealer.ParsePayment], with a sign such as $ read as the shop's own currency.
+// ParsePayment is [retail.ParsePayment], with a sign such as $ read as the shop's own currency.
 func (a *App) ParsePayment(text string) (book.Payment, error) {
 	return inLocale(a, text, retail.ParsePayment, format.Locale.ResolveSign)
 }
 
-// ParseDay is [dealer.ParseDay], and also reads a date as the shop's country writes it.
+// ParseDay is [retail.ParseDay], and also reads a date as the shop's country writes it.
 func (a *App) ParseDay(text string) (time.Time, error) {
 	return inLocale(a, text, retail.ParseDay, format.Locale.ResolveDate)
 }

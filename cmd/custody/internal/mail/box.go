@@ -10,7 +10,6 @@
 package mail
 
 import (
-	"errors"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -92,8 +91,4 @@ func (b *Box) WithSheet(key sign.PrivateKey, c *client.Client) *Box {
 
 func errNoBox() error {
 	return fault.New(NoMailbox, "", "mail needs a key and a private book on this computer")
-}
-
-func refused(err error, reason ledger.Reason) bool {
-	return errors.Is(err, &client.Refused{Reason: reason})
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -51,7 +52,7 @@ func (b *Box) warnUnconfirmed(why string) {
 // only for a trading partner.
 func (b *Box) claimedParty(ctx context.Context, id ledger.PartyID, trade []byte) (*custodyv1.PartyView, error) {
 	response, err := b.config.Client.GetParty(ctx, id, client.Consistency{})
-	if refused(err, contract.ReasonNotPermitted) && id != b.config.Party {
+	if wire.RefusedFor(err, contract.ReasonNotPermitted) && id != b.config.Party {
 		node, err := b.homeOf(ctx, b.config.Party, nil)
 		if err != nil {
 			return nil, err
@@ -80,7 +81,7 @@ func (b *Box) party(ctx context.Context, id ledger.PartyID, trade []byte) (*cust
 	}
 	ask := func(ctx context.Context, node string) (*custodyv1.PartyView, error) {
 		response, err := b.config.Client.GetPartyAt(ctx, node, id)
-		if refused(err, contract.ReasonNotPermitted) {
+		if wire.RefusedFor(err, contract.ReasonNotPermitted) {
 			return b.partnerAt(ctx, node, id, trade)
 		}
 		return response.GetParty(), err

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -114,7 +115,7 @@ func (b *Box) checkSigner(ctx context.Context, id ledger.PartyID, trade []byte, 
 		return false, stranger
 	}
 	party, err := b.party(ctx, id, trade)
-	if refused(err, contract.ReasonNotFound) {
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return false, stranger
 	}
 	switch scopes := scopesOf(party, c.Key); {

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -105,9 +106,9 @@ func named(id ledger.PartyID, name func(ledger.PartyID) string) Party {
 
 func holderOf(h *custodyv1.Holder, name func(ledger.PartyID) string) Party {
 	if outside := h.GetOutside(); outside != nil {
-		return Party{Name: "a non-member, from " + named(partyOf(outside.ReleasedBy), name).Name}
+		return Party{Name: "a non-member, from " + named(wire.PartyID(outside.ReleasedBy), name).Name}
 	}
-	return named(partyOf(h.GetParty()), name)
+	return named(wire.PartyID(h.GetParty()), name)
 }
 
 func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.PartyID) string) Case {
@@ -141,8 +142,8 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 		c.Numbers = slices.Compact(c.Numbers)
 	}
 	for _, id := range found.Associations {
-		c.Associations = append(c.Associations, s.Client.Members().Name(partyOf(id)))
-		c.Own = c.Own || partyOf(id) == s.Association()
+		c.Associations = append(c.Associations, s.Client.Members().Name(wire.PartyID(id)))
+		c.Own = c.Own || wire.PartyID(id) == s.Association()
 	}
 	return c
 }

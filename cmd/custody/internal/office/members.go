@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -84,7 +85,7 @@ func (s *Service) Members(ctx context.Context, q MemberQuery, page Page) (List[M
 }
 
 func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Member {
-	m := Member{Party: partyOf(v.Party), Country: words.OneLine(v.Country), Role: words.Of(v.Role), State: MemberActive}
+	m := Member{Party: wire.PartyID(v.Party), Country: words.OneLine(v.Country), Role: words.Of(v.Role), State: MemberActive}
 	switch {
 	case v.Suspended:
 		m.State = MemberSuspended
@@ -96,7 +97,7 @@ func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Me
 		m.State = MemberOrphaned
 	}
 	for _, membership := range v.Memberships {
-		id := partyOf(membership.Association)
+		id := wire.PartyID(membership.Association)
 		m.Sponsors = append(m.Sponsors, Sponsor{id, associations.Name(id), membership.Suspended})
 		m.Own = m.Own || id == s.Association()
 	}
@@ -106,7 +107,7 @@ func (s *Service) member(v *custodyv1.PartyView, associations client.Members) Me
 			m.Accreditation.Kinds = append(m.Accreditation.Kinds, words.Of(kind))
 		}
 		for _, id := range a.Associations {
-			m.Accreditation.Associations = append(m.Accreditation.Associations, associations.Name(partyOf(id)))
+			m.Accreditation.Associations = append(m.Accreditation.Associations, associations.Name(wire.PartyID(id)))
 		}
 	}
 	return m
@@ -138,12 +139,6 @@ func (s *Service) requests(ctx context.Context, all bool) ([]enroll.RequestSumma
 	}
 	defer o.Close()
 	return o.Requests(ctx, all)
-}
-
-// partyOf reads a node's bytes, which may have any length.
-func partyOf(b []byte) (id ledger.PartyID) {
-	copy(id[:], b)
-	return id
 }
 
 func optional(party ledger.PartyID) []byte {
