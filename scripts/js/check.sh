@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Lints and type-checks the check page's modules, and the scripts of the shop's page. Those that are listed as untyped have no JSDoc types;
-# tsc follows imports, so the others import none of them.
+# Lints and type-checks the check page's modules, and the scripts of the shop's page. The modules listed as untyped
+# are older than this check and have no JSDoc types. Do not add to the list.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-untyped=(bytes checkpoint concerns custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
+untyped=(bytes checkpoint custody dom ed25519 format goods handover link main members merkle parties piece policy sha2 verdict verify words)
 files=()
 for file in ledger/report/check/js/*.js; do
 	[[ " ${untyped[*]} " == *" $(basename "$file" .js) "* ]] || files+=("$file")
@@ -13,7 +13,18 @@ done
 tools=scripts/js/node_modules/.bin
 [ -x $tools/tsc ] && [ -d scripts/js/node_modules/axe-core ] || npm ci --prefix scripts/js --ignore-scripts --no-audit --no-fund
 $tools/eslint --config scripts/js/eslint.config.js "${files[@]}"
-$tools/tsc --checkJs --allowJs --noEmit --strict --target es2022 --module es2022 --lib es2022 "${files[@]}"
+
+# tsc follows imports, so it also reports the untyped modules. Only their type errors are ignored: after a syntax
+# error (TS1xxx, TS8xxx), tsc checks no types at all. Indented lines continue an error.
+ignored="^ledger/report/check/js/($(IFS='|' && echo "${untyped[*]}"))[.]js[(][0-9,]+[)]: error TS(2|7|18)[0-9][0-9][0-9]:"
+status=0
+output=$($tools/tsc --checkJs --allowJs --noEmit --strict --pretty false --target es2022 --module es2022 --lib es2022 \
+	"${files[@]}" 2>&1) || status=$?
+errors=$(awk -v ignored="$ignored" '!/^ / { skip = $0 ~ ignored } !skip' <<<"$output")
+if [[ $status -gt 2 || $status -ne 0 && (-n $errors || -z $output) ]]; then
+	printf '%s\ntsc exited with status %d\n' "$errors" "$status" >&2
+	exit 1
+fi
 
 shop=(cmd/custody/internal/web/{assets/start,shop/assets/scan,site/assets/{live,progress}}.js)
 $tools/eslint --config scripts/js/eslint.config.js --global document,window,fetch,setTimeout,clearTimeout,location,addEventListener,DOMParser,AbortSignal "${shop[@]}"

@@ -8,29 +8,78 @@ import { ISSUER, countriesOf, pastsOf, sourceKey } from './sources.js';
 import { confirmersOf, namesOther } from './standing.js';
 import { papersOfPart, undisclosedTreatments } from './treatments.js';
 import { concernText, noun } from './words.js';
+/** @import { Traveler } from './route.js' */
+/** @import { Advisory, Component, Goods, Issuer, Item, LedgerEvent, Paper, Source, Version, Warning } from './sources.js' */
+/** @import { Upheld } from './upheld.js' */
+
+/**
+ * @typedef {Partial<Source> & {nature?: string, treatments?: string[]}} Finding
+ * @typedef {object} Concern
+ * @property {string} code
+ * @property {string} [scope] why it does not count against the goods themselves
+ * @property {string} [material]
+ * @property {string} [ground]
+ * @property {string} [detail]
+ * @property {string} [key] of its advisory
+ * @property {Paper} [paper]
+ * @property {Issuer[]} [issuers]
+ * @property {Finding} [found]
+ * @property {Finding} [was]
+ * @property {number} [count]
+ * @property {number} [time]
+ * @property {boolean} [later]
+ * @typedef {Concern & {rank: string, order: number, text: string}} WordedConcern
+ *
+ * @typedef {object} ItemState
+ * @property {Omit<Goods, 'children'> & {children: TrackedItem[]}} goods
+ * @property {Required<Version>} version
+ * @property {TrackedItem} [within]
+ * @property {(Warning & {advisory: Advisory})[]} [news]
+ * @property {Set<string>} holds
+ * @property {Set<string>} disputes
+ * @property {Upheld[]} upheld
+ * @property {boolean} [stolen]
+ * @property {boolean} [lost]
+ * @property {boolean} [damaged]
+ * @property {boolean} [contested]
+ * @property {boolean} [isSubject]
+ * @typedef {Omit<Item, keyof ItemState> & ItemState} TrackedItem
+ *
+ * @typedef {Component & {history: () => {warnings: Warning[], notices: Warning[]}}} TracedComponent
+ * @typedef {Omit<Goods, 'origin'> & {item: Traveler, origin: TracedComponent[]}} TracedPart
+ *
+ * @typedef {Warning & {paper: Paper, event: {issuer: Issuer, before: Goods, after: Goods}}} EntryWarning
+ *   Its code decides which of these fields are set.
+ */
 
 const ranks = ['stop', 'warning', 'note'];
+/** @type {(concern: WordedConcern) => boolean} */
 export const isAdverse = concern => concern.rank !== 'note';
 
-/** Returns the concerns of an item with `rank` and `text`, the most serious first. `since` has what a node adds. */
+/**
+ * Returns the concerns of an item with `rank` and `text`, the most serious first. `since` has what a node adds.
+ * @type {(item: TrackedItem, since?: string[]) => WordedConcern[]}
+ */
 export function concernsOf(item, since) {
   const recorded = [...togetherWith(item).flatMap(part => stateConcerns(part, item, since)), ...partConcerns(item)];
+  /** @type {(concern: Concern) => boolean} */
   const isNews = ({ code, later }) => later || !recorded.some(other => other.code === code && !other.scope);
   const all = [...recorded, ...(since ?? []).filter(Boolean).map(laterConcern).filter(isNews)];
   if (!listedItem(item)) all.push({ code: 'not-checked', ground: upstreamChecked(item) ? 'recalls' : 'advisories' });
   else if (!since && hasPartialPart(item)) all.push({ code: 'not-checked', ground: 'parts' });
   const worded = all.map(concern => {
     const { rank = 'warning', order = 0 } = schema.concerns.codes[concern.code] ?? {};
-    return { ...concern, order, rank: concern.scope ? 'note' : rank, text: concernText(concern) };
+    const text = /** @type {(concern: Concern) => string} */ (concernText)(concern);
+    return { ...concern, order, rank: concern.scope ? 'note' : rank, text };
   });
   return orderedConcerns(worded);
 }
 
-/** Orders concerns that have their text, and drops repeats. */
+/** @type {(concerns: WordedConcern[]) => WordedConcern[]} Orders concerns that have their text, and drops repeats. */
 export const orderedConcerns = concerns => [...new Map(concerns.map(concern => [concern.text, concern])).values()]
   .sort((a, b) => ranks.indexOf(a.rank) - ranks.indexOf(b.rank) || a.order - b.order);
 
-/** The item, what is set in it and what it is set in. */
+/** @type {(item: TrackedItem) => TrackedItem[]} The item, what is set in it and what it is set in. */
 export function togetherWith(item) {
   const together = new Set([item]);
   for (const part of together) {
@@ -40,39 +89,50 @@ export function togetherWith(item) {
   return [...together];
 }
 
+/** @type {(name: string) => Concern} */
 function laterConcern(name) {
   if (name.startsWith('upheld-')) return { code: 'dispute-upheld', ground: name.slice('upheld-'.length), later: true };
   return { code: name === 'disputed' ? 'dispute-open' : name };
 }
 
+/** @type {(part: TrackedItem, item: TrackedItem, since?: string[]) => Concern[]} */
 function stateConcerns(part, item, since) {
+  /** @type {(ids: Set<string>) => {authority?: string, ground?: string}[]} */
   const bodies = ids => part.events.filter(({ id }) => ids.has(id)).map(({ body }) => body);
+  /** @type {(paper: Paper & {about?: Item}) => boolean | number} */
   const explains = paper => paper.about === part && objects(paper) && undisclosedTreatments(paper, part.goods).length;
   return [
-    ...['stolen', 'lost', 'damaged'].map(code => part[code] && { code }),
+    .../** @type {const} */ (['stolen', 'lost', 'damaged']).map(code => part[code] && { code }),
     ...bodies(part.holds).map(({ authority }) => ({ code: 'held', ground: authority })),
     ...bodies(part.disputes).map(({ ground }) => ({ code: 'dispute-open', ground })),
     ...part.upheld.map(({ item: id, ground, time }) =>
       ({ code: 'dispute-upheld', ground, time, detail: id === item.id || id === part.id ? '' : 'inherited' })),
     part.contested && numberConcern(part, since),
     part.version.examined.differ && !part.version.papers.some(explains) && { code: 'documents-differ', ground: 'treatment' },
-  ].filter(Boolean);
+  ].filter(concern => !!concern);
 }
 
-/** Anybody can register a number a second time. Only a list tells that the other claim is the later one. */
+/**
+ * Anybody can register a number a second time. Only a list tells that the other claim is the later one.
+ * @type {(item: Item, since?: string[]) => Concern | null}
+ */
 function numberConcern(item, since) {
+  /** @type {(advisory: Advisory) => boolean} */
   const isAgainst = advisory => isRed(advisory) && ['reused', 'stolen_number'].includes(advisory.kind);
-  const advisories = listedItem(item)?.list.advisories;
+  const advisories = listedItem(item)?.list?.advisories;
   if (advisories?.some(isAgainst)) return null; // that advisory is the concern
   return { code: advisories && (!since || since.includes('claimed-first')) ? 'claimed-first' : 'number-contested' };
 }
 
-/** A bundle may lack the later entries of an item that is not its subject. */
+/** @type {(item: TrackedItem) => boolean} A bundle may lack the later entries of an item that is not its subject. */
 const hasPartialPart = item => item.goods.children.some(child => !child.isSubject || hasPartialPart(child));
 
-/** A concern names its material unless all parts have it. */
+/** @type {(item: TrackedItem) => Concern[]} A concern names its material unless all parts have it. */
 function partConcerns(item) {
-  const parts = partsOf(item.goods), byCause = new Map();
+  /** @type {TracedPart[]} */
+  const parts = partsOf(item.goods);
+  /** @type {Map<string, Map<TracedPart, Concern>>} */
+  const byCause = new Map();
   for (const part of parts) {
     for (const concern of [...warningConcerns(part), ...paperConcerns(part)]) {
       const key = JSON.stringify({ ...concern, paper: concern.paper?.id });
@@ -85,17 +145,24 @@ function partConcerns(item) {
   return [...placed, ...unplaced.map(concernOf)];
 }
 
+/** @type {(part: TracedPart) => {paper: Paper, before: Source}[]} */
 const revisionsOf = part => pastsOf(part.origin).flatMap(past => past.revisions ?? []);
 
+/** @type {(part: TracedPart) => Concern[]} */
 function warningConcerns(part) {
+  /** @type {(warning: Warning) => boolean} */
   const onlyRevises = ({ code, paper, advisory }) =>
-    code === 'contrary_finding' && !advisory && !findsOtherNature(paper) && revisionsOf(part).some(revision => revision.paper === paper);
+    code === 'contrary_finding' && !advisory && !findsOtherNature(/** @type {Paper} */ (paper)) &&
+    revisionsOf(part).some(revision => revision.paper === paper);
+  /** @type {(warnings: Warning[]) => Concern[]} */
   const weighed = warnings => warnings.filter(warning => !onlyRevises(warning)).map(warning => weighWithdrawal(concernOf(warning), part));
   return part.origin.map(component => component.history()).flatMap(({ warnings, notices }) =>
     [...weighed(warnings), ...weighed(notices).map(concern => ({ ...concern, scope: concern.key ? concern.scope : 'lifted' }))]);
 }
 
+/** @type {(part: TracedPart) => Concern[]} */
 function paperConcerns(part) {
+  /** @type {<F extends Finding>(paper: Paper, code: string, found: F) => Concern & {found: F}} */
   const about = (paper, code, found) => ({ code, paper, issuers: confirmersOf(paper), found });
   const revisions = revisionsOf(part).map(({ paper, before: { kind, countries, producer, refiner } }) =>
     ({ ...about(paper, 'documents-differ', statedSource(paper)), ground: 'origin', was: { kind, countries, producer, refiner } }));
@@ -103,7 +170,10 @@ function paperConcerns(part) {
   return [...revisions, ...findings.filter(({ found }) => found.treatments.length)];
 }
 
-/** Refines the concern of a withdrawn document by what the document said. */
+/**
+ * Refines the concern of a withdrawn document by what the document said.
+ * @type {(concern: Concern, part: TracedPart) => Concern}
+ */
 function weighWithdrawal(concern, part) {
   const { code, paper, ground } = concern;
   if (code !== 'document-withdrawn' || !paper) return concern;
@@ -117,16 +187,21 @@ function weighWithdrawal(concern, part) {
   return harmless ? { ...concern, code: 'answer-withdrawn', found: statedSource(paper) } : concern;
 }
 
-/** Returns a warning of the entries or of a list as a concern. */
+/**
+ * Returns a warning of the entries or of a list as a concern.
+ * @type {(warning: Warning & {survives?: boolean}) => Concern}
+ */
 export function concernOf(warning) {
   const { code, paper, advisory } = warning, issuers = paper && code === 'contrary_finding' ? confirmersOf(paper) : [];
-  if (!advisory) return { paper, issuers, ...entryConcern(warning) };
+  if (!advisory) return { paper, issuers, ...entryConcern(/** @type {EntryWarning} */ (warning)) };
   const concern = advisoryConcern(advisory), counts = isRed(advisory) || warning.survives && schema.concerns.codes[concern.code]?.rank === 'stop';
   return { paper, issuers, key: advisory.key, scope: counts ? undefined : advisory.scope.replace('_', '-'), ...concern };
 }
 
+/** @type {Record<string, string | undefined>} */
 const advisoryCodes = { withdrawn: 'document-withdrawn', denied: 'document-denied', reused: 'document-reused' };
 
+/** @type {(advisory: Advisory) => Concern} */
 function advisoryConcern(advisory) {
   const { kind, finding: ground, detail } = advisory, countries = foundCountries(advisory);
   if (kind === 'withdrawn' && ['forged', 'file'].includes(ground)) return { code: 'document-forged', ground };
@@ -135,6 +210,7 @@ function advisoryConcern(advisory) {
   return { code: 'origin-found', found: ground === 'producer' ? { producer: detail } : { kind: detail, countries } };
 }
 
+/** @type {(warning: EntryWarning) => Concern} */
 function entryConcern({ code, paper, event: { body, issuer, time, before, after } }) {
   switch (code) {
     case 'contrary_finding':
@@ -149,6 +225,7 @@ function entryConcern({ code, paper, event: { body, issuer, time, before, after 
   }
 }
 
+/** @type {(goods: Goods, other: Goods) => Finding} */
 function changedPlaces(goods, other) {
   const changed = goods.origin.filter(source => !other.origin.map(sourceKey).includes(sourceKey(source)));
   return { kind: changed[0]?.kind, countries: countriesOf(changed) };
