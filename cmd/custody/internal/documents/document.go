@@ -309,6 +309,23 @@ type DocumentWithdrawal struct {
 	Attestor    ledger.PartyID // zero unless an association acts for its member
 }
 
+// WithdrawnLate is the code of the warning that a withdrawn document is on goods that are used up.
+const WithdrawnLate fault.Code = "withdrawn-late"
+
+// findFiling returns the item that a document was filed on: the plan's own, a part, or what they were made of.
+func (s *Service) findFiling(ctx context.Context, p *dealer.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
+	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
+		if f.ID == filing {
+			return wire.ItemID(f.Item), p.Line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+		}
+	}
+	if g, _ := dealer.Record(ctx, s.core.Client, p.Item); g != nil && g.Attestation(filing) != nil {
+		on := g.Attestation(filing).Item
+		return on.ID, on.EndedBy != nil
+	}
+	return p.Item, false
+}
+
 // PlanDocumentWithdrawal plans the withdrawal of an attestation.
 func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w DocumentWithdrawal) (*dealer.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
@@ -317,11 +334,10 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w
 	}
 	p.Say("Take back an attestation of", "Took back an attestation of")
 	p.Text += " Whatever relied on it shows that."
-	filedOn := t.Item
-	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
-		if f.ID == w.Attestation {
-			filedOn = wire.ItemID(f.Item)
-		}
+	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
+	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
+		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
+			"Buyers cannot see when it was withdrawn, so they get a warning until the associations dismiss it."})
 	}
 	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
 	if w.Attestor != (ledger.PartyID{}) {

@@ -69,6 +69,7 @@ type Answer struct {
 type Statement struct {
 	*Material
 	Origin string `json:"origin"`
+	Event  string `json:"event,omitempty"` // once it is recorded
 	// Raises has the warning that the goods get if an earlier document says otherwise.
 	Raises []telling.Concern `json:"raises,omitempty"`
 
@@ -281,11 +282,16 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 	if err := s.core.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
 		return err
 	}
+	a.Recorded = 0
 	step := meter.Begin(ctx, "Recording origins", len(plans))
 	defer step.End()
 	for batch := range slices.Chunk(plans, answerBatch) {
-		if _, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(batch...)}); err != nil {
+		outcome, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(batch...)})
+		if err != nil {
 			return err
+		}
+		for i, result := range outcome.Results {
+			a.Changes[a.Recorded+i].Event = result.Receipt.Event.String()
 		}
 		a.Recorded += len(batch)
 		step.Add(len(batch))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -20,18 +21,14 @@ type ReportedOrigin struct {
 	Origin   string        `json:"origin"`
 }
 
-// ReportedOrigins returns those of an item and of what is set in it. It asks no node.
-func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err error) {
-	summaries, err := s.core.Summaries(item)
-	if summaries[item] == nil {
-		return nil, err
-	}
-	for i, part := range summaries[item].Parts {
+// ReportedOrigins returns those of an item and of what is set in it.
+func ReportedOrigins(item ledger.ItemID, found *dealer.ItemSummary) (all []ReportedOrigin) {
+	for i, part := range found.Parts {
 		at := slices.IndexFunc(part.Origins, func(o summary.Origin) bool { return o.Recorded != nil })
 		if at < 0 {
 			continue
 		}
-		o, place := part.Origins[at], summaries[item].Places[i]
+		o, place := part.Origins[at], found.Places[i]
 		said := inquiry.Origin{Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
 		if !o.Unknown() {
 			said.Kind = o.Kind
@@ -42,7 +39,7 @@ func (s *Service) ReportedOrigins(item ledger.ItemID) (all []ReportedOrigin, err
 		}
 		all = append(all, ReportedOrigin{place.Item, place.Line, materialName(part.Matter), said.Of(materialName(part.Matter))})
 	}
-	return all, nil
+	return all
 }
 
 // Objection is an answer of a supplier that is at odds with the record, and that only the book has.

@@ -129,13 +129,13 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
 	cost, costErr := s.Workshop.CostShare(line)
-	reported, reportedErr := s.Supplier.ReportedOrigins(line.ID)
+	reported := supplier.ReportedOrigins(line.ID, line.Summary)
 	listed := newListedItem(line, s.Contacts())
 	if line.Record != nil {
 		listed.AddEvidence(line.Record)
 	}
 	return &shownItem{listed, duplicates, reported, cost, trades, inherited},
-		cmp.Or(pictureErr, err, inheritedErr, reportedErr, costErr)
+		cmp.Or(pictureErr, err, inheritedErr, costErr)
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
