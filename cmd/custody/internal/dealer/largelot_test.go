@@ -29,7 +29,8 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	parcel := maker.Do(Lot(maker, "MEL", 10_000)).Item
 	var rings []ledger.ItemID
 	for i := range count {
-		plan := Must(maker.Workshop.PlanTransform(ctx, RingOf(Must(maker.Fresh().ResolveItem(ctx, "MEL")), fmt.Sprint("R-", i))))
+		Must(0, maker.SyncCopy(ctx)) // as the command does
+		plan := Must(maker.Workshop.PlanTransform(ctx, RingOf(Must(maker.ResolveItem(ctx, "MEL")), fmt.Sprint("R-", i))))
 		rings = append(rings, Must(maker.Commit(ctx, "", plan))[0].Made()[0])
 	}
 	last := rings[count-1]

@@ -190,7 +190,11 @@ func DropMaterials(g *provenance.Graph) {
 }
 
 // PiecesFirst moves the set parts among a bundle's items to the end, so that the first is one that was asked for.
+// A bundle that is also about used-up goods keeps its order, as released programs print it.
 func PiecesFirst(proved *bundle.Report) {
+	if slices.ContainsFunc(proved.Items, func(item bundle.Item) bool { return item.Status != rules.Live }) {
+		return
+	}
 	var loose, set []bundle.Item
 	for _, item := range proved.Items {
 		if item.Set() {
