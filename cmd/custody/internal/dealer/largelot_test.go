@@ -1,6 +1,7 @@
 package dealer_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestLastRingOfALargeLot(t *testing.T) {
@@ -27,12 +29,8 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	maker, shop, rival := m.Trader("Example Maker"), m.Trader("Corner Shop"), m.Trader("Rival Shop")
 	parcel := maker.Do(Lot(maker, "MEL", 10_000)).Item
-	var rings []ledger.ItemID
-	for i := range count {
-		Must(0, maker.SyncCopy(ctx)) // as the command does
-		plan := Must(maker.Workshop.PlanTransform(ctx, RingOf(Must(maker.ResolveItem(ctx, "MEL")), fmt.Sprint("R-", i))))
-		rings = append(rings, Must(maker.Commit(ctx, "", plan))[0].Made()[0])
-	}
+	rings, rest := makeRings(ctx, maker, parcel, count)
+	maker.Fresh()
 	last := rings[count-1]
 	shop.AcceptAll(maker.Ship(shipping.SaleShipment, shop, shipping.LineRequest{Item: last}))
 
@@ -55,7 +53,6 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	}
 
 	// Naming one's own goods opens their ancestors, and nothing else.
-	rest := Must(maker.ResolveItem(ctx, "MEL"))
 	for name, try := range map[string]struct {
 		by    *Shop
 		items []ledger.ItemID
@@ -69,4 +66,30 @@ func TestLastRingOfALargeLot(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+}
+
+// makeRings takes five stones off a parcel for each ring. It signs the events itself, since every plan would read
+// the parcel's whole record.
+func makeRings(ctx context.Context, maker *Shop, parcel ledger.ItemID, count int) (rings []ledger.ItemID, rest ledger.ItemID) {
+	view := Must(maker.Client.GetItem(ctx, parcel, client.Linearizable)).Item
+	m := view.Matter
+	stones := func(n uint32) *custodyv1.Output {
+		return &custodyv1.Output{
+			Material: m.Material, Form: m.Form, Nature: m.Nature, Stage: m.Stage, Count: n, CountBasis: m.CountBasis,
+			Mass: &custodyv1.Mass{Micrograms: m.Micrograms / uint64(m.Count) * uint64(n), Basis: custodyv1.MassBasis_MASS_BASIS_WEIGHED},
+		}
+	}
+	change := func(process custodyv1.Process, input ledger.ItemRef, outputs ...*custodyv1.Output) ledger.SignedEvent {
+		event := Must(Must(maker.Signer()).Author.Transform([]ledger.ItemRef{input}, &custodyv1.Transform{Process: process, Outputs: outputs}))
+		Must(maker.Client.Append(ctx, event))
+		return event
+	}
+	lot := client.RefOf(view)
+	for i := range uint32(count) {
+		split := change(custodyv1.Process_PROCESS_SPLIT, lot, stones(5), stones(m.Count-5*(i+1)))
+		piece := &custodyv1.Output{Form: custodyv1.Form_FORM_PIECE, Mass: stones(5).Mass}
+		rings = append(rings, client.OutputRef(change(custodyv1.Process_PROCESS_ASSEMBLE, client.OutputRef(split, 0), piece), 0).Item)
+		lot = client.OutputRef(split, 1)
+	}
+	return rings, lot.Item
 }
