@@ -123,6 +123,16 @@ func (t *Tx) blankForgotten() {
 	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)
 	t.exec(`UPDATE main.payments SET note = '' WHERE trade IN (SELECT event FROM main.trades WHERE forgotten
 		UNION SELECT value FROM main.notes JOIN main.trades ON subject = event WHERE forgotten AND kind = ?)`, string(paidUnder))
+	t.BlankWaitingResults()
+}
+
+// BlankWaitingResults deletes the sentence from the stored result of each sale from memo that has no customer's name.
+func (t *Tx) BlankWaitingResults() {
+	t.exec(`UPDATE main.requests SET results = json_remove(results, '$[0].text')
+		WHERE event IN (SELECT subject FROM main.notes WHERE kind = ?1
+			AND iif(json_valid(value), coalesce(value ->> '$.trade.name', ''), '') = ''
+			EXCEPT SELECT value FROM main.notes JOIN main.trades ON subject = event WHERE kind = ?2 AND name != '')
+		AND results ->> '$[0].book_only' AND results ->> '$[0].text' IS NOT NULL`, string(WaitingSale), string(paidUnder))
 }
 
 // OldFiles lists the files that were taken in and are still there.

@@ -63,7 +63,7 @@ func New(core *dealer.Service) *Service {
 	s.Documents = documents.New(core)
 	s.Supplier = supplier.New(core)
 	s.Papers = papers.New(core, s.Supplier)
-	s.Oversight = oversight.New(core)
+	s.Oversight = oversight.New(core, s.Retail)
 	s.Till = till.New(core, s.Retail)
 	s.Stocktake = stocktake.New(core, s.Retail)
 	s.Intake = intake.New(core)

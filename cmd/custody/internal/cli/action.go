@@ -137,6 +137,8 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*business.Service
 	switch {
 	case a.DryRun:
 		return a.Show(NewPreview(done), err)
+	case err == nil && done.Duplicate && done.Results == nil: // a sale from memo, repeated after the invoice
+		return printShipped(a, done)
 	case err == nil && done.Posted != nil:
 		return a.PrintPosting(done.Posted)
 	case err == nil && done.Draft != nil:

@@ -2,8 +2,10 @@ package cli
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -46,7 +48,7 @@ type previewWarning struct {
 // NewPreview describes the outcome of a dry run.
 func NewPreview(o dealer.Outcome) Preview {
 	b := cmp.Or(o.Planned, &dealer.Batch{})
-	r := Preview{DryRun: true, Duplicate: len(o.Results) > 0}
+	r := Preview{DryRun: true, Duplicate: o.Duplicate}
 	r.Plan = previewPlan{[]previewEvent{}, previewWarnings(b.Warnings), append([]dealer.ItemConcern{}, b.Concerns...)}
 	for _, p := range b.Plans {
 		e := previewEvent{Question: p.Question, Warnings: previewWarnings(p.Warnings)}
@@ -84,4 +86,21 @@ func (r Preview) Text(w io.Writer) {
 		fmt.Fprintln(w, "This was recorded before; nothing would be added.")
 	}
 	fmt.Fprintln(w, "This was a dry run: nothing was signed.")
+}
+
+// dryRunLimits ends the text of every dry run.
+const dryRunLimits = "The ledger may still refuse. Only the real run checks in full who may act (members, keys, offers, memos, co-owners),\n" +
+	"whether weights, descriptions and documents fit the record, and stock numbers that your book lacks.\n"
+
+// writeDryRunJSON is WriteJSON that adds "dry_run" to an object without it.
+func writeDryRunJSON(w io.Writer, r Result) error {
+	line, err := JSONLine(r)
+	if err != nil {
+		return err
+	}
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(line, &fields) == nil && len(fields) > 0 && fields["dry_run"] == nil {
+		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])
+	}
+	return writeIndented(w, line)
 }

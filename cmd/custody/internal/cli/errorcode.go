@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -17,7 +18,6 @@ import (
 // Codes of the errors that no service has given one.
 const (
 	codeUsage           fault.Code = "usage"
-	codeBadPrice        fault.Code = "bad-price"
 	codeOutputExists    fault.Code = "output-exists"
 	codeNoSuchFile      fault.Code = "no-such-file"
 	codeFileDenied      fault.Code = "file-denied"
@@ -54,7 +54,7 @@ func codeOf(err error) fault.Code {
 	case isUsage:
 		return codeUsage
 	case errors.Is(err, money.ErrUnclear):
-		return codeBadPrice
+		return dealer.BadPrice
 	case errors.Is(err, keyfile.ErrPassphrase):
 		return codeWrongPassphrase
 	case errors.Is(err, keyfile.ErrNoTerminal):

@@ -30,12 +30,16 @@ func WriteJSON(w io.Writer, value any) error {
 	if err != nil {
 		return err
 	}
+	return writeIndented(w, line)
+}
+
+func writeIndented(w io.Writer, line []byte) error {
 	var b bytes.Buffer
 	if err := json.Indent(&b, line, "", "  "); err != nil {
 		return err
 	}
 	b.WriteByte('\n')
-	_, err = b.WriteTo(w)
+	_, err := b.WriteTo(w)
 	return err
 }
 

@@ -14,10 +14,16 @@ type Result interface {
 // Print writes a result to standard output as --output says.
 func (a *App) Print(r Result) error {
 	if a.Output == "json" {
+		if a.DryRun {
+			return writeDryRunJSON(a.Out, r)
+		}
 		return WriteJSON(a.Out, r)
 	}
 	var b strings.Builder
 	r.Text(&b)
+	if a.DryRun {
+		b.WriteString(dryRunLimits)
+	}
 	if a.writes && a.shop != nil && !a.ShowsIDs() && anyID.MatchString(b.String()) {
 		_ = a.shop.SyncCopy(a.Context()) // so that new items have names; their ids do otherwise
 	}

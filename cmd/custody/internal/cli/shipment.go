@@ -21,7 +21,7 @@ func (c *Action) CommitShipment(
 	if err != nil {
 		return err
 	}
-	if len(done.Results) == 0 && (!a.DryRun || len(done.Planned.Plans) == 0) {
+	if len(done.Results) == 0 && (done.Planned == nil || len(done.Planned.Plans) == 0) {
 		a.AfterOutput = nil // it takes no node, so it has not failed for want of one
 	}
 	if a.DryRun {
@@ -77,15 +77,16 @@ func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*s
 }
 
 type shipped struct {
-	Shipment string                `json:"shipment,omitempty"`
-	Done     string                `json:"done"`
-	Events   []*Written            `json:"events"`
-	Concerns []dealer.ItemConcern  `json:"concerns"`
-	Warnings []dealer.CodedWarning `json:"warnings"`
+	Shipment  string                `json:"shipment,omitempty"`
+	Done      string                `json:"done"`
+	Duplicate bool                  `json:"duplicate,omitempty"`
+	Events    []*Written            `json:"events"`
+	Concerns  []dealer.ItemConcern  `json:"concerns"`
+	Warnings  []dealer.CodedWarning `json:"warnings"`
 }
 
 func printShipped(a *App, result dealer.Outcome) error {
-	r := shipped{Shipment: result.Shipment, Done: result.Text, Events: []*Written{}}
+	r := shipped{Shipment: result.Shipment, Done: result.Text, Duplicate: result.Duplicate, Events: []*Written{}}
 	r.Concerns = append([]dealer.ItemConcern{}, result.Concerns...)
 	r.Warnings = append([]dealer.CodedWarning{}, result.Warnings...)
 	for _, event := range result.Results {
@@ -98,11 +99,11 @@ func printShipped(a *App, result dealer.Outcome) error {
 
 func (r shipped) Text(w io.Writer) {
 	fmt.Fprintln(w, r.Done)
+	if r.Duplicate {
+		fmt.Fprintln(w, "This was recorded before; nothing was added.")
+	}
 	if len(r.Events) == 0 {
 		return
-	}
-	if r.Events[0].Duplicate {
-		fmt.Fprintln(w, "This was recorded before; nothing was added.")
 	}
 	if final := r.Events[len(r.Events)-1].Final; final != nil {
 		fmt.Fprintf(w, "  final  %s\n", final)

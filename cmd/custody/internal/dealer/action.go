@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Whole describes the action that an event is the first of.
@@ -20,8 +21,9 @@ type Whole struct {
 type Action struct {
 	ID             string // becomes Outcome.Shipment; empty for a new one
 	Question, Text string
-	Source         any         // the feature's own plan
-	Notes          []book.Note // written with the events, or alone
+	Source         any            // the feature's own plan
+	Notes          []book.Note    // written with the events, or alone
+	Sale           ledger.EventID // the waiting sale whose customer Text names, if any
 
 	// Recheck runs after the decision, which may have taken long.
 	Recheck func() error
@@ -35,11 +37,12 @@ type Action struct {
 func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Outcome, error) {
 	a := b.Action
 	if len(b.Plans) == 0 {
-		if err := s.WriteNotesAnd(a.Notes, a.Store); err != nil {
+		result, err := b.storeAction(ctx, s, op.Key)
+		if err != nil {
 			return Outcome{}, err
 		}
 		s.hooks.Post(ctx)
-		return Outcome{Shipment: a.ID, Text: a.Text, Concerns: b.Concerns, Warnings: coded(b.Warnings)}, nil
+		return outcomeOf([]*Result{result}), nil
 	}
 	first := *b.Plans[0]
 	first.change.Notes = slices.Concat(first.change.Notes, a.Notes)
@@ -51,4 +54,26 @@ func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Out
 	outcome := outcomeOf(results)
 	outcome.Text = words.Join(" ", outcome.Text, a.Finish(ctx))
 	return outcome, nil
+}
+
+// storeAction carries out an action without events, and keeps its result for a repeat in the same transaction.
+func (b *Batch) storeAction(ctx context.Context, s *Service, key RequestKey) (*Result, error) {
+	a := b.Action
+	store := func() (*Result, error) {
+		result := &Result{BookOnly: true, Summary: Summary{
+			Title: "Note it in your book", Text: a.Text, Shipment: a.ID, Concerns: b.Concerns, Accepted: coded(b.Warnings),
+		}}
+		at := s.Now()
+		return result, s.Book.Update(func(tx *book.Tx) error {
+			for _, n := range a.Notes {
+				n.Write(tx, at)
+			}
+			a.Store(tx)
+			return key.Store(tx, a.Sale, []*Result{result})
+		})
+	}
+	if key.ID == "" { // it need not wait for a sender
+		return store()
+	}
+	return s.Once(ctx, key, store)
 }

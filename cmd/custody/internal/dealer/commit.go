@@ -38,6 +38,8 @@ type Result struct {
 	Receipt ledger.Receipt `json:"receipt"`
 	// Numbered has the stock numbers that the event gave, and the splits that prepared it.
 	Numbered []Numbered `json:"numbered,omitzero"`
+	// BookOnly marks the result of an Action without events.
+	BookOnly bool `json:"book_only,omitzero"`
 	// Proof is nil unless the caller waited for it and it came in time.
 	Proof *client.Proof `json:"-"`
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -24,15 +23,19 @@ func (op Operation) rehearse(ctx context.Context, s *Service, b *Batch) error {
 		if err := checkPlans(group); err != nil {
 			return err
 		}
-		if err := cmp.Or(s.checkUnlocked(ctx, group), s.checkCurrent(ctx, group), checkEncoding(s, group)); err != nil {
+		if err := cmp.Or(s.checkUnlocked(ctx, group), s.checkCurrent(ctx, group)); err != nil {
 			return err
+		}
+		events := eventPlans(group)
+		if err := cmp.Or(checkEvents(s, group), predict(ctx, s, events)); err != nil {
+			return s.explainFailure(ctx, events, err)
 		}
 	}
 	return nil
 }
 
-// checkEncoding builds the events under a throwaway key, which belongs to no party, and decodes them as a node would.
-func checkEncoding(s *Service, plans []*Plan) error {
+// checkEvents builds the events under a throwaway key, which belongs to no party, and applies the rules that need no state.
+func checkEvents(s *Service, plans []*Plan) error {
 	if slices.ContainsFunc(eventPlans(plans), func(p *Plan) bool { return p.received != nil }) {
 		return nil // decoded when it was read
 	}
@@ -51,8 +54,9 @@ func checkEncoding(s *Service, plans []*Plan) error {
 		return err
 	}
 	for i, e := range r.Events {
-		if _, bad := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Event); bad != nil {
-			return &client.Refused{Reason: bad.Reason, Field: bad.Field, Message: bad.Message, Event: i}
+		if refused, ok := errors.AsType[*client.Refused](client.CheckEvent(e.Event, s.Now())); ok {
+			refused.Event = i
+			return refused
 		}
 	}
 	return nil

@@ -48,6 +48,8 @@ type Outcome struct {
 	Shipment string    // its id
 	Concerns []ItemConcern
 	Warnings []CodedWarning
+	// Duplicate says that the request was carried out before.
+	Duplicate bool
 
 	Draft   *ledger.Draft // signed, for the caller to pass on
 	Posted  *Posting      // signed and posted
@@ -63,7 +65,7 @@ type Outcome struct {
 // After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
 // or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
 func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
-	if first, err := s.repeat(ctx, op); first.Results != nil || err != nil {
+	if first, err := s.repeat(ctx, op); first.Results != nil || first.Duplicate || err != nil {
 		return first, err
 	}
 	unlock, err := op.lockLots(ctx, s)
@@ -80,7 +82,7 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 	}
 	if err != nil {
 		// The same request, running at the same time, may be what stands in the way.
-		if first, _ := s.repeat(ctx, op); first.Results != nil {
+		if first, _ := s.repeat(ctx, op); first.Results != nil || first.Duplicate {
 			return first, nil
 		}
 		return Outcome{}, err
@@ -159,6 +161,10 @@ func outcomeOf(results []*Result) Outcome {
 	for _, r := range results {
 		o.Concerns = append(o.Concerns, r.Concerns...)
 		o.Warnings = append(o.Warnings, r.Accepted...)
+	}
+	o.Duplicate = results[0].Receipt.Duplicate
+	if results[0].BookOnly {
+		o.Results = nil
 	}
 	if whole := results[0].Whole; whole != nil {
 		o.Shipment = cmp.Or(whole.Shipment, o.Shipment)

@@ -45,16 +45,25 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	}
 	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
 	lines, linesErr := s.Lines(book.In(book.Busy, book.Offered).Or(concerned))
+	markErr := s.hooks.MarkReserved(lines...)
 	handled, err := s.Book.Notes(book.Handled)
 	for _, l := range lines {
 		if kind := sectionOf(l, l.unhandled(handled)); slices.Contains(sections, kind) {
+			if kind == ToCall {
+				l.nameCustomer()
+			}
 			notices = append(notices, Notice{kind, l, words.Join("; ", l.Standing(), format.Concerns(l.Advised()))})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
 		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
-	return notices, cmp.Or(linesErr, err, s.hooks.MarkReserved(lines...))
+	return notices, cmp.Or(linesErr, err, markErr)
+}
+
+// nameCustomer adds a sale that waits in the book to the status.
+func (l *Line) nameCustomer() {
+	l.Status = words.Join("; ", words.After("sold to ", l.SoldTo), l.Status)
 }
 
 func sectionOf(l *Line, news summary.Concerns) Kind {
@@ -63,6 +72,8 @@ func sectionOf(l *Line, news summary.Concerns) Kind {
 		return c.Unsettled() && c.Code != summary.Stolen && c.Code != summary.Lost
 	}
 	switch {
+	case l.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
+		return ToCall
 	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall):
 		return ToCall
 	case l.State == Gone && !l.left && len(news) > 0:

@@ -54,6 +54,7 @@ type Line struct {
 	Repair bool
 	// SaleWaits says that a sale to a customer waits in the book. Only Inbox and MarkWaitingSales set it.
 	SaleWaits bool
+	SoldTo    string // the customer of that sale
 	// Describe sets Summary and Treatments. Lists have them only for what is Waiting.
 	Summary    *ItemSummary
 	Treatments string

@@ -97,6 +97,10 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if code == ItemSent && slices.ContainsFunc(l.View.OpenOffers, ofPart) {
 		what, variant = what+"; only a part goes, but that locks the whole lot until the answer", "part"
 	}
+	if code == ItemInStock && refused.Reason == ledger.AlreadyOffered {
+		what = "its registration cannot be taken back, because it was sent, shared or worked on before"
+		variant = "void"
+	}
 	return &Refusal{refused, fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
 }
 

@@ -67,7 +67,7 @@ func (s *Service) repeat(ctx context.Context, op Operation) (Outcome, error) {
 	}
 	defer unlock()
 	results, err := s.replay(ctx, op)
-	if len(results) > 0 && results[0].Whole != nil {
+	if len(results) > 0 && (results[0].Whole != nil || results[0].BookOnly) {
 		_ = unlock() // trade never waits for mail
 		s.hooks.Post(ctx)
 	}
@@ -113,7 +113,7 @@ func (s *Service) storedResults(ctx context.Context, encoded []byte, waitFinal b
 	for _, r := range results {
 		r.Receipt.Duplicate = true
 		r.Text = cmp.Or(r.Text, r.Title+": done.") // the customer was deleted
-		if !waitFinal {
+		if !waitFinal || r.BookOnly {
 			continue
 		}
 		state, err := s.Client.ReceiptState(ctx, client.ReceiptQuery{Event: r.Receipt.Event, WaitFinal: true})

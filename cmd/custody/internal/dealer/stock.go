@@ -21,6 +21,7 @@ type Query struct {
 	Late      bool
 	Contested bool
 	Advised   bool
+	OrSold    bool // State also admits goods whose sale waits in the book
 	Past      bool // also what is gone or only offered; customers and invoices are searched too
 	// Offset and Limit cut out a page; a Limit of 0 is none.
 	Offset, Limit int
@@ -132,8 +133,20 @@ func (s *Service) Matching(q Query) (lines []*Line, err error) {
 	}
 	n, wanted := s.Namer(), newSearch(q.Text)
 	stockOnly := !q.Past && !q.Late && !q.Contested && q.State == "" && q.With == ledger.PartyID{}
-	for _, row := range others {
-		if l := n.Line(row); q.admits(l) && !(stockOnly && l.Repair) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
+	busy := make([]*Line, len(others))
+	for i, row := range others {
+		busy[i] = n.Line(row)
+	}
+	if q.OrSold {
+		if err := s.hooks.MarkReserved(busy...); err != nil {
+			return nil, err
+		}
+	}
+	for _, l := range busy {
+		if l.SaleWaits {
+			l.nameCustomer()
+		}
+		if q.admits(l) && !(stockOnly && l.Repair) && (wanted == nil || wanted.finds(l, textOf(l)+sales[l.ID])) {
 			lines = append(lines, l)
 		}
 	}
@@ -182,7 +195,7 @@ func (q Query) page(lines []*Line) (page []*Line, more bool) {
 }
 
 func (q Query) admits(l *Line) bool {
-	return (q.State == "" || q.State == l.State) && (q.With == ledger.PartyID{} || q.With == l.With) &&
+	return (q.State == "" || q.State == l.State || q.OrSold && l.SaleWaits) && (q.With == ledger.PartyID{} || q.With == l.With) &&
 		(!q.Late || l.Late) && (!q.Contested || len(l.ToCheck()) > 0) && (!q.Advised || !l.left && len(l.News()) > 0)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -71,14 +72,17 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	for _, l := range lines {
 		own[l.ID] = l
 	}
+	waiting, waitingErr := s.retail.WaitingSales()
 	n, all := s.core.Namer(), make([]Traced, len(found))
 	for i, t := range found {
-		all[i] = s.traced(n, t, own)
+		all[i] = s.traced(n, t, own, waiting)
 	}
-	return all, err
+	return all, cmp.Or(err, waitingErr)
 }
 
-func (s *Service) traced(n dealer.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*dealer.Line) Traced {
+func (s *Service) traced(
+	n dealer.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*dealer.Line, waiting retail.WaitingSales,
+) Traced {
 	id := wire.ItemID(t.Item.Item)
 	r := Traced{
 		Item: id.String(), State: words.Of(t.State), BehindMelt: t.BehindMelt,
@@ -99,8 +103,8 @@ func (s *Service) traced(n dealer.Namer, t *custodyv1.TracedItem, own map[ledger
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
 	}
-	if whole != nil && whole.State == dealer.Gone {
-		r.Buyer = s.buyerOf(whole)
+	if whole != nil {
+		r.Buyer = s.buyerOf(whole, waiting)
 	}
 	return r
 }
@@ -151,8 +155,15 @@ func (s *Service) whereTraced(n dealer.Namer, t *custodyv1.TracedItem) string {
 }
 
 // buyerOf returns the last sale of a whole item, or nil if the book has none that still holds.
-func (s *Service) buyerOf(l *dealer.Line) *Buyer {
-	sales, _ := s.core.TradesOf(l.ID, book.Sales) // the trace holds without the name
+func (s *Service) buyerOf(l *dealer.Line, waiting retail.WaitingSales) *Buyer {
+	var sales []book.Trade
+	for _, sale := range waiting.Of(l.ID) {
+		sales = append(sales, sale.Trade)
+	}
+	if l.State == dealer.Gone {
+		recorded, _ := s.core.TradesOf(l.ID, book.Sales) // the trace holds without the name
+		sales = append(sales, recorded...)
+	}
 	for _, sale := range slices.Backward(sales) {
 		if sale.TakenBack.IsZero() && sale.Part == 0 {
 			return &Buyer{

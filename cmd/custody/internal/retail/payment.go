@@ -99,6 +99,9 @@ func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
 		return err
 	}
+	if p.Amount.Is(money.Each, money.PerCarat, money.PerGram) {
+		return fault.New(dealer.BadPrice, "", "%s is a rate: expected the total that was paid, as in 'cash 500EUR'", p.Amount)
+	}
 	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount.IsZero() {
 		if isUnclear(*sale) {
 			return fmt.Errorf("the price or an earlier payment is unclear; say how much was paid, as in '%s 500EUR'", p.Means)

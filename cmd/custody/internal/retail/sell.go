@@ -140,6 +140,7 @@ func (s *Service) addSale(p *dealer.Plan, to Sale) error {
 		weight = money.Prorate(weight, uint64(to.Count), uint64(count))
 	}
 	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
+	p.WarnIfRate("price", to.Price)
 	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
 	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
 	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {

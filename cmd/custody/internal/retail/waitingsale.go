@@ -137,11 +137,18 @@ func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
 	return err
 }
 
-// MarkWaitingSales sets SaleWaits on lines.
+// MarkWaitingSales sets SaleWaits and SoldTo on lines.
 func (s *Service) MarkWaitingSales(lines ...*dealer.Line) error {
 	sales, err := s.WaitingSales()
 	for _, l := range lines {
-		l.SaleWaits = slices.ContainsFunc(sales, func(sale WaitingSale) bool { return sale.Item == l.ID })
+		var customers []string
+		for _, sale := range sales {
+			if sale.Item == l.ID {
+				customers = append(customers, customerOf(sale.Trade))
+			}
+		}
+		l.SaleWaits = customers != nil
+		l.SoldTo = strings.Join(customers, " and ")
 	}
 	return err
 }
@@ -184,6 +191,7 @@ func (s *Service) CancelWaitingSale(
 	}
 	err = s.core.WriteNotesAnd(notes, func(t *book.Tx) {
 		t.CancelWaiting(sale.id)
+		t.BlankWaitingResults()
 		for _, p := range sale.paid {
 			t.RemovePayment(p.ID)
 		}

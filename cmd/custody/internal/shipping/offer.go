@@ -106,6 +106,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 		}
 	}
 	if wire.MovesTitle(o.Mode) {
+		p.WarnIfRate("price", o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), p.Line.Micrograms)))
 		p.Change().Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")

@@ -93,6 +93,7 @@ func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOf
 	if wire.MovesTitle(offer.Mode) {
 		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Line.Row))
 		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
+		p.WarnIfRate("cost", cost)
 		p.Change().Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if !r.Cost.IsZero() || r.Invoice != "" {
 		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")

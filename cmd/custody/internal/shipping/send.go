@@ -92,7 +92,7 @@ func OfShipment(p *ShipmentPlan, err error) (*dealer.Batch, error) {
 		return nil, err
 	}
 	return &dealer.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &dealer.Action{
-		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes,
+		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes, Sale: p.paid.Event,
 		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
 		Store:   p.storePayments,
 		Finish:  p.finish,

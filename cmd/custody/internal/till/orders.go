@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -355,30 +353,24 @@ func (l *OrderLine) decide(b *dealer.Batch) error {
 	return nil
 }
 
-// refusals are the ledger's answers to a sale of goods with a concern.
-var refusals = map[summary.Code]ledger.Reason{
-	summary.Stolen: ledger.ItemStolen, summary.Lost: ledger.ItemLost, summary.Held: ledger.ItemHeld,
-	summary.DisputeOpen: ledger.ItemDisputed,
+// causes are the concerns behind the ledger's refusals.
+var causes = map[ledger.Reason]summary.Code{
+	ledger.ItemStolen: summary.Stolen, ledger.ItemLost: summary.Lost, ledger.ItemHeld: summary.Held,
+	ledger.ItemDisputed: summary.DisputeOpen,
 }
 
 // blocked returns the refusal to expect for a sale or return.
 func blocked(p *dealer.Plan) error {
-	_, sells := p.Body().(*custodyv1.Release)
-	view := proto.CloneOf(p.Line.View)
-	if view != nil {
-		view.News = nil // it covers set stones, and the rules do not look at those
+	reason := dealer.Blocked(p.Line.View, p.Use())
+	cause, ok := causes[reason]
+	if !ok {
+		return nil
 	}
-	for _, c := range summary.OfView(view) {
-		text := telling.Clause(c)
-		missing := c.Code == summary.Stolen || c.Code == summary.Lost
-		if missing {
-			text += "; if it has turned up, report it found and import the file again"
-		}
-		if reason := refusals[c.Code]; missing || sells && reason != "" {
-			return dealer.NewRefusal(&client.Refused{Reason: reason, Message: text}, dealer.ItemBlocked, p.Line.Title()+" is "+text)
-		}
+	text := telling.Clause(summary.Concern{Code: cause})
+	if p.Line.IsReported() {
+		text += "; if it has turned up, report it found and import the file again"
 	}
-	return nil
+	return dealer.NewRefusal(&client.Refused{Reason: reason, Message: text}, dealer.ItemBlocked, p.Line.Title()+" is "+text)
 }
 
 func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*dealer.Plan, error) {

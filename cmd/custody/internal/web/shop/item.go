@@ -229,7 +229,15 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "certificate pay repair take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
-		fitting = append(fitting, formNamed(name))
+		if dealer.Blocked(l.View, formUses[name]) == "" {
+			fitting = append(fitting, formNamed(name))
+		}
 	}
 	return fitting
+}
+
+// formUses says what the forms that a hold or dispute can block do with the goods.
+var formUses = map[string]dealer.Use{
+	"sell": dealer.Selling, "sell-memo": dealer.Selling, "send": dealer.Selling, "memo-sold": dealer.Selling,
+	"memo": dealer.Moving, "return": dealer.Moving, "hand-back": dealer.Moving, "void": dealer.Altering,
 }

@@ -112,6 +112,7 @@ func tableQuery(all url.Values) (q dealer.TableQuery, parameters url.Values, err
 		q.State, q.Contested = "", true
 	case dealer.ToCall:
 		q.State, q.Advised = dealer.Gone, true
+		q.OrSold = true
 	case dealer.Remarked:
 		q.State, q.Advised, q.Past = "", true, true
 	}

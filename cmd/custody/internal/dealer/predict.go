@@ -1,0 +1,183 @@
+package dealer
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Use is a set of things to do with goods, as section 14 of the specification tells them apart.
+type Use uint8
+
+// The uses.
+const (
+	Moving Use = 1 << iota // to another holder, or across a border
+	Selling
+	Altering
+	ComingBack // from a non-member
+	Reporting  // an incident
+	Destroying
+)
+
+// Blocked returns the reason for which the state of an item makes the ledger refuse a use, or "".
+func Blocked(v *custodyv1.ItemView, use Use) ledger.Reason {
+	needsGoods := use&(Moving|Selling|Altering|ComingBack) != 0
+	switch {
+	case len(v.GetWithin()) > 0 && use != 0:
+		return ledger.SetInPiece
+	case v.GetStolen() && needsGoods:
+		return ledger.ItemStolen
+	case v.GetLost() && needsGoods:
+		return ledger.ItemLost
+	case len(v.GetHolds()) > 0 && use&(Moving|Selling|Altering|Destroying) != 0:
+		return ledger.ItemHeld
+	case len(v.GetDisputes()) > 0 && use&(Selling|Altering|Destroying) != 0:
+		return ledger.ItemDisputed
+	}
+	return ""
+}
+
+// MaySell reports whether a list offers to sell the goods.
+func (l *Line) MaySell() bool {
+	return l.State == InStock && !l.IsStopped() && Blocked(l.View, Selling) == ""
+}
+
+// Use returns what the plan's event does with its item.
+func (p *Plan) Use() Use {
+	switch body := p.body.(type) {
+	case *custodyv1.Offer:
+		return useOfOffer(body.Mode, body.Part)
+	case *custodyv1.Accept:
+		for _, o := range p.Line.View.GetOpenOffers() {
+			if bytes.Equal(o.EventId, body.Offer) {
+				return useOfOffer(o.Mode, o.Part)
+			}
+		}
+	case *custodyv1.Release:
+		if wire.IsSale(body.Reason) {
+			return Moving | Selling
+		}
+		return Moving
+	case *custodyv1.BorderCross, *custodyv1.Reclaim:
+		return Moving
+	case *custodyv1.Share:
+		return Selling
+	case *custodyv1.Transform, *custodyv1.Reweigh, *custodyv1.Correct, *custodyv1.Specify, *custodyv1.ItemVoid:
+		return Altering
+	case *custodyv1.Reenter:
+		return ComingBack
+	case *custodyv1.Repair:
+		if body.HandBack {
+			return Moving
+		}
+		return ComingBack
+	case *custodyv1.Incident:
+		if body.Kind == custodyv1.IncidentKind_INCIDENT_KIND_DESTROYED {
+			return Destroying
+		}
+		return Reporting
+	}
+	return 0
+}
+
+func useOfOffer(mode custodyv1.Mode, part *custodyv1.Portion) Use {
+	use := Moving
+	if (rules.Offer{Mode: mode}).MovesTitle() {
+		use |= Selling
+	}
+	if part != nil {
+		use |= Altering
+	}
+	return use
+}
+
+// predict returns the refusal that the state of the goods implies for the plans of a group's events.
+// Only a dry run calls it: a real run gets the ledger's own answer.
+func predict(ctx context.Context, s *Service, events []*Plan) error {
+	for i, p := range events {
+		item, reason, err := p.predict(ctx, s)
+		if err != nil {
+			return err
+		}
+		if reason != "" {
+			return &client.Refused{Reason: reason, Event: i, Message: fmt.Sprintf("item %s stands in the way", item)}
+		}
+	}
+	return nil
+}
+
+func (p *Plan) predict(ctx context.Context, s *Service) (ledger.ItemID, ledger.Reason, error) {
+	if _, isNew := p.body.(*custodyv1.ItemRegister); isNew {
+		return predictRegistration(s, p.change.Label.Stock)
+	}
+	if p.item == nil {
+		return p.Item, "", nil
+	}
+	switch body := p.body.(type) {
+	case *custodyv1.Transform:
+		return predictTransform(ctx, s, body)
+	case *custodyv1.ItemVoid:
+		if !s.IsMe(p.item.View.RegisteredBy) {
+			return p.Item, ledger.NotRegistrant, nil
+		}
+		if p.item.View.Registration == nil || slices.ContainsFunc(p.item.History, endsVoiding) {
+			return p.Item, ledger.AlreadyOffered, nil
+		}
+	}
+	return p.Item, Blocked(p.item.View, p.Use()), nil
+}
+
+func endsVoiding(entry client.Entry) bool {
+	switch entry.Event.Body.(type) {
+	case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.Reweigh:
+		return true
+	}
+	return false
+}
+
+func predictTransform(ctx context.Context, s *Service, t *custodyv1.Transform) (ledger.ItemID, ledger.Reason, error) {
+	for i, ref := range slices.Concat(t.Inputs, t.Removed) {
+		item := wire.ItemID(ref.Item)
+		now, err := s.Client.GetItem(ctx, item, client.Linearizable)
+		if err != nil {
+			return item, "", err
+		}
+		if i >= len(t.Inputs) { // the event takes it out of its piece
+			now.Item.Within = nil
+		}
+		if reason := Blocked(now.Item, Altering); reason != "" {
+			return item, reason, nil
+		}
+	}
+	return ledger.ItemID{}, "", nil
+}
+
+// predictRegistration looks for a live item that was registered under a stock number. While the key is locked,
+// the book's numbers stand in for the hidden ones on the ledger.
+func predictRegistration(s *Service, stock string) (none ledger.ItemID, _ ledger.Reason, _ error) {
+	if stock == "" {
+		return none, "", nil
+	}
+	selection := book.WithStock(stock)
+	unlocked := s.Secret != nil && s.Secret() != nil
+	if unlocked {
+		selection = book.WithReference(client.StockReference(s.Secret(), stock))
+	}
+	rows, err := s.Book.Rows(selection)
+	for _, row := range rows {
+		v := row.View
+		if v.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && s.IsMe(v.RegisteredBy) &&
+			(unlocked || len(v.Registration.GetReference()) > 0) {
+			return row.ID, ledger.ReferenceTaken, nil
+		}
+	}
+	return none, "", err
+}
