@@ -23,7 +23,9 @@ import (
 func TestLastRingOfALargeLot(t *testing.T) {
 	t.Parallel()
 	count := 110
-	if suitetest.Long() && !racetest.Enabled {
+	if racetest.Enabled { // the detector makes the records of a large lot outlast the client's timeouts
+		count = 12
+	} else if suitetest.Long() {
 		count = 1000
 	}
 	m, ctx := NewMarket(t), t.Context()
