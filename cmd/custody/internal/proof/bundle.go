@@ -99,20 +99,25 @@ func UpstreamBundle(ctx context.Context, c *client.Client, ids []ledger.ItemID) 
 		return WithUpstream{}, err
 	}
 	upstream := slices.DeleteFunc(provenance.Upstream(g.Subjects...), func(i *provenance.Item) bool { return i.Stated })
-	alone := WithUpstream{file, proved, len(upstream)}
-	if len(upstream) == 0 || len(ids) >= proofItemsMax {
-		return alone, nil
-	}
 	slices.SortStableFunc(upstream, func(a, b *provenance.Item) int { return cmp.Compare(priority(b), priority(a)) })
 	all := slices.Clone(ids)
-	for _, i := range upstream[:min(len(upstream), proofItemsMax-len(ids))] {
+	for _, i := range upstream {
 		all = append(all, i.ID)
 	}
-	whole, provedWhole, err := c.Bundle(ctx, all...)
-	if refusesItem(err) { // too large, or an older node does not find the way from a large lot to the caller
-		return alone, nil
+	return WithUpstream{file, proved, len(upstream)}.widen(ctx, c, all)
+}
+
+// widen returns a bundle about as many of ids as fit, or w if nodes refuse that. The last w.Beyond of ids are new.
+func (w WithUpstream) widen(ctx context.Context, c *client.Client, ids []ledger.ItemID) (WithUpstream, error) {
+	fitting := min(len(ids), proofItemsMax)
+	if fitting <= len(ids)-w.Beyond {
+		return w, nil
 	}
-	return WithUpstream{whole, provedWhole, len(upstream) + len(ids) - len(all)}, err
+	file, proved, err := c.Bundle(ctx, ids[:fitting]...)
+	if refusesItem(err) { // too large, or an older node does not find the way from a large lot to the caller
+		return w, nil
+	}
+	return WithUpstream{file, proved, len(ids) - fitting}, err
 }
 
 // WithSetParts returns a bundle that is also about the items set in the subjects of another, as far as they fit.
@@ -130,16 +135,7 @@ func WithSetParts(ctx context.Context, c *client.Client, file []byte, proved *bu
 			}
 		}
 	}
-	alone := WithUpstream{file, proved, len(ids) - len(proved.Items)}
-	fitting := min(len(ids), proofItemsMax)
-	if fitting <= len(proved.Items) {
-		return alone, nil
-	}
-	whole, provedWhole, err := c.Bundle(ctx, ids[:fitting]...)
-	if refusesItem(err) {
-		return alone, nil
-	}
-	return WithUpstream{whole, provedWhole, len(ids) - fitting}, err
+	return WithUpstream{file, proved, len(ids) - len(proved.Items)}.widen(ctx, c, ids)
 }
 
 // priority ranks an upstream item by how likely later entries on it are. It is 0 for a mere step between
