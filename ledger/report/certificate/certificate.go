@@ -95,6 +95,9 @@ func New(item *provenance.Item, d Details) *Certificate {
 		atMost(telling.Names{InWords: true}.Corrections(item), "corrections"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
+	if slices.ContainsFunc(telling.Stones(item), func(p provenance.Part) bool { return len(p.History().Path) > 1 }) {
+		c.Notes = append(c.Notes, "Later documents on the lots that its stones came from may be missing.")
+	}
 	if s.EndsAtSale && len(telling.StonesOf(s)) > 0 {
 		c.Notes = append(c.Notes, telling.LaterTreatments)
 	}
