@@ -16,7 +16,7 @@ import (
 // generated descriptors, in both directions.
 func TestTableAgreesWithProto(t *testing.T) {
 	agree(t, "Motion", motionV2, (&custodyv1.Motion{}).ProtoReflect().Descriptor())
-	agree(t, "Event", eventV3, (&custodyv1.Event{}).ProtoReflect().Descriptor())
+	agree(t, "Event", eventV4, (&custodyv1.Event{}).ProtoReflect().Descriptor())
 }
 
 func agree(t *testing.T, path string, table *message, descriptor protoreflect.MessageDescriptor) {

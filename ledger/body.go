@@ -80,6 +80,7 @@ var newBody = [64]func() proto.Message{
 	33: func() proto.Message { return new(custodyv1.ItemVoid) },
 	35: func() proto.Message { return new(custodyv1.Reweigh) },
 	36: func() proto.Message { return new(custodyv1.Correct) },
+	37: func() proto.Message { return new(custodyv1.Amend) },
 	40: func() proto.Message { return new(custodyv1.Offer) },
 	41: func() proto.Message { return new(custodyv1.Accept) },
 	42: func() proto.Message { return new(custodyv1.Decline) },

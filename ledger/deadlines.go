@@ -13,6 +13,8 @@ const (
 	OccurredAheadMax = 5 * time.Minute
 	// OfferTermMax is how far past its recorded time an offer may expire.
 	OfferTermMax = 366 * 24 * time.Hour
+	// NeverLeftMax is how long after a release a reentry may say that the goods never left.
+	NeverLeftMax = 7 * 24 * time.Hour
 	// MemoTermMax is how far past its recorded time a memo may end.
 	MemoTermMax = 5 * 366 * 24 * time.Hour
 )

@@ -18,6 +18,8 @@ func eventFields(rulesVersion uint32) *message {
 		return eventV2
 	case RulesVersion3:
 		return eventV3
+	case RulesVersion4:
+		return eventV4
 	}
 	return nil
 }

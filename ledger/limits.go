@@ -43,6 +43,8 @@ const (
 	// DisputesMax and HoldsMax are the numbers of open ones on one item.
 	DisputesMax = 16
 	HoldsMax    = 16
+	// PastValuesMax is the number of owners, of concerns and of each kind of name in a past outside the ledger.
+	PastValuesMax = 64
 	// TitlePartsMax is the largest number of parts of one owner.
 	TitlePartsMax = 1_000_000
 	// DeclaredBytesMax is the length of a mass as it was declared.

@@ -168,6 +168,9 @@ const (
 	NotAccredited Reason = "NOT_ACCREDITED" // the party has no accreditation for this
 	NotInRepair   Reason = "NOT_IN_REPAIR"  // the item is not a customer's, held for repair
 	NotRecorded   Reason = "NOT_RECORDED"   // no entry holds the event that is named
+
+	// Rules version 4.
+	GoodsHadLeft Reason = "GOODS_HAD_LEFT" // too late to say that the goods never left, or the record shows that they did
 )
 
 // Groups.

@@ -174,6 +174,7 @@ var reasonTable = []struct {
 	{NotAccredited, codes.PermissionDenied, "The business has no accreditation for this; two associations grant one."},
 	{NotInRepair, codes.FailedPrecondition, "Only the shop that sold an item takes it in for repair and hands it back."},
 	{NotRecorded, codes.NotFound, "The ledger has no event with this id; copy it again."},
+	{GoodsHadLeft, codes.FailedPrecondition, "A sale can be voided for 7 days, if the goods never left; record a return instead."},
 
 	// Groups.
 	{GroupIncomplete, codes.InvalidArgument, "Events of a group must be sent together, all of them and in order; nothing was recorded."},

@@ -69,14 +69,14 @@ func balances(list []*custodyv1.Balance) (balance, *ledger.Rejection) {
 // conserve demands of each substance that outputs + loss = inputs + additions + gain -
 // shortfall, that the loss is at most lossMax ‰ of what went in, and that the scales
 // differ by no more than scales do.
-func conserve(in, added, out *amounts, b *balance, lossMax uint64) *ledger.Rejection {
+func conserve(in, added, out *amounts, b *balance, lossMax func(slot int) uint64) *ledger.Rejection {
 	for at := range in {
 		substance, field := substanceWords(at), "transform.balances"
 		if left, right := out[at]+b.loss[at]+b.shortfall[at], in[at]+added[at]+b.gain[at]; left != right {
 			return ledger.RejectField(ledger.ConservationViolated, field, "%s: outputs %d, loss %d and shortfall %d are %d micrograms; inputs %d, additions %d and gain %d are %d", substance, out[at], b.loss[at], b.shortfall[at], left, in[at], added[at], b.gain[at], right)
 		}
-		if most := perMille(in[at]+added[at], lossMax); b.loss[at] > most {
-			return ledger.RejectField(ledger.LossTooLarge, field+".loss_micrograms", "%s: %d micrograms of %d, this process loses at most %d ‰", substance, b.loss[at], in[at]+added[at], lossMax)
+		if most := perMille(in[at]+added[at], lossMax(at)); b.loss[at] > most {
+			return ledger.RejectField(ledger.LossTooLarge, field+".loss_micrograms", "%s: %d micrograms of %d, this process loses at most %d ‰", substance, b.loss[at], in[at]+added[at], lossMax(at))
 		}
 		scales := b.gain[at] + b.shortfall[at]
 		if scales == 0 {

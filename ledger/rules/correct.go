@@ -155,13 +155,8 @@ func widened(m Matter, corrections []*custodyv1.OriginCorrection) (Matter, *ledg
 
 func wider(s Source, countries []string) (Source, *ledger.Rejection) {
 	const unknown = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-	for i, code := range countries {
-		if !ledger.IsCountry(code) {
-			return s, ledger.RejectField(ledger.CountryInvalid, "origin.countries", "%q is not an ISO 3166-1 alpha-2 code", code)
-		}
-		if i > 0 && code <= countries[i-1] {
-			return s, ledger.RejectField(ledger.NonCanonical, "origin.countries", "countries must stand in ascending order, each once")
-		}
+	if rejection := checkCountryList(countries, "origin.countries"); rejection != nil {
+		return s, rejection
 	}
 	if len(countries) == 0 {
 		if (s == Source{Metal: s.Metal, Kind: unknown}) {

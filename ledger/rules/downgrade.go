@@ -10,7 +10,7 @@ import (
 // downgrade corrects stones or pearls towards the less valuable. Nobody loses by believing
 // that, so it needs no evidence and no countersignature.
 func (j *judge) downgrade(body *custodyv1.Downgrade) *ledger.Rejection {
-	item, rejection := j.ownItem()
+	item, rejection := j.downgradedItem()
 	if rejection != nil {
 		return rejection
 	}
@@ -42,6 +42,14 @@ func (j *judge) downgrade(body *custodyv1.Downgrade) *ledger.Rejection {
 		j.put(target)
 	}
 	return nil
+}
+
+// downgradedItem is like ownItem. From rules version 4 on, the seller speaks for an owner outside, who has no key.
+func (j *judge) downgradedItem() (Item, *ledger.Rejection) {
+	if item, rejection := j.soldItem(); rejection == nil && j.version >= ledger.RulesVersion4 {
+		return item, free(item, change)
+	}
+	return j.ownItem()
 }
 
 func downgradeGoods(m *Matter, body *custodyv1.Downgrade) *ledger.Rejection {

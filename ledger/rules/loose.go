@@ -352,7 +352,7 @@ func (w *work) treatedMass(m *Matter) *ledger.Rejection {
 		return ledger.RejectField(ledger.LossTooLarge, "transform.balances", "nothing is left of the goods")
 	}
 	out[at] = m.Mass + b.gain[at] - b.loss[at] - b.shortfall[at]
-	if rejection := conserve(&in, &none, &out, b, w.row.lossMax); rejection != nil {
+	if rejection := conserve(&in, &none, &out, b, w.lossMax); rejection != nil {
 		return rejection
 	}
 	if out[at] > ledger.MassMicrogramsMax || out[at] < uint64(m.Count) {

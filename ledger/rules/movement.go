@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -369,6 +370,7 @@ func (j *judge) acceptable(item Item, offer Offer) *ledger.Rejection {
 // moved gives the item's registers after an accepted offer.
 func (j *judge) moved(item Item, offer Offer) Item {
 	item.Terms = slices.Clone(item.Terms)
+	item.Amendable = false
 	if offer.MovesCustody() {
 		item.Custody = Inside(offer.To)
 	}
@@ -440,6 +442,7 @@ func (j *judge) acceptPart(item Item, offer Offer, body *custodyv1.Portion) *led
 	} else {
 		missing, rest := carve(whole, Portion{whole.Mass - received.Micrograms, whole.Count - received.Count})
 		j.state.putMatter(rest)
+		item.Amendable = false // the receiver signs for what is missing
 		j.create(missing, id, item)
 		stays = j.moved(item, offer)
 	}
@@ -456,7 +459,7 @@ func (j *judge) create(matter Matter, id ledger.ItemID, like Item) {
 		Registrant: j.party.ID, Registered: j.index, Last: j.event.ID, LastIndex: j.index,
 		Born: j.event.OccurredAt, Occurred: j.event.OccurredAt,
 		Custody: like.Custody, Title: like.Title, Terms: like.Terms,
-		Offered: true, Damaged: like.Damaged,
+		Offered: true, Damaged: like.Damaged, Amendable: like.Amendable,
 	})
 }
 
@@ -556,6 +559,10 @@ func (j *judge) release(body *custodyv1.Release) *ledger.Rejection {
 		return rejection
 	}
 	outside := Holder{Outside: &Outside{Reason: body.Reason, Country: body.Country, Since: j.index, ReleasedBy: j.party.ID}}
+	item.ReleasedAt = 0
+	if item.Custody.Outside == nil {
+		item.ReleasedAt = j.now
+	}
 	item.Custody = outside
 	if sold(body.Reason) {
 		item.Title = Sole(outside)
@@ -585,7 +592,7 @@ func (j *judge) reenter(body *custodyv1.Reenter) *ledger.Rejection {
 	case outside.ReleasedBy != j.party.ID:
 		return ledger.RejectField(ledger.NotReleaser, "reenter.item", "another party released item %s; only that party brings it back, others register what they bought", item.ID)
 	}
-	if rejection := free(item, comeBack); rejection != nil {
+	if rejection := cmp.Or(free(item, comeBack), j.checkNeverLeft(item, body)); rejection != nil {
 		return rejection
 	}
 	if body.Mass != nil || body.Count != 0 {
@@ -596,6 +603,7 @@ func (j *judge) reenter(body *custodyv1.Reenter) *ledger.Rejection {
 		j.state.putMatter(matter)
 	}
 	item.Custody = Inside(j.party.ID)
+	item.ReleasedAt = 0
 	if item.Owner().Outside != nil {
 		item.Title = Sole(Inside(j.party.ID))
 	}

@@ -24,7 +24,7 @@ func (j *judge) attest(body *custodyv1.Attest) *ledger.Rejection {
 	if !ok {
 		panic("rules: the field table permits a kind of paper without a row")
 	}
-	for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkIssuer, j.checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
+	for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkIssuer, j.checkPaper, j.checkPaperTimes, checkClaims, checkFound, checkPast} {
 		if rejection := check(body, document); rejection != nil {
 			return rejection
 		}
@@ -141,13 +141,8 @@ func checkClaims(body *custodyv1.Attest, _ vocabulary.Document) *ledger.Rejectio
 			return ledger.RejectField(ledger.ClaimTooStrong, "attest.claims", "claim %d: such a paper shows it up to level %d, got %d", c.Claim, highest, c.Level)
 		}
 	}
-	for i, code := range body.Countries {
-		switch {
-		case !ledger.IsCountry(code):
-			return ledger.RejectField(ledger.CountryInvalid, "attest.countries", "%q is not an ISO 3166-1 alpha-2 code", code)
-		case i > 0 && code <= body.Countries[i-1]:
-			return ledger.RejectField(ledger.NonCanonical, "attest.countries", "countries must stand in ascending order, each once")
-		}
+	if rejection := checkCountryList(body.Countries, "attest.countries"); rejection != nil {
+		return rejection
 	}
 	switch {
 	case len(body.Countries) > 0 && !claims(body, claimOrigin):

@@ -95,9 +95,13 @@ func checkReported(body *custodyv1.Attest, m Matter) *ledger.Rejection {
 		return ledger.RejectField(ledger.PaperInvalid, field, "a kind of origin and a refiner stand beside a claim of origin only")
 	case mined(kind) && len(body.Countries) == 0:
 		return ledger.RejectField(ledger.CountryInvalid, "attest.countries", "mined goods have countries; name them, or leave the kind out")
-	case kind != 0 && !mined(kind) && kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && len(body.Countries) > 0:
+	case cultivated(kind) && len(body.Countries) == 0:
+		return ledger.RejectField(ledger.CountryInvalid, "attest.countries", "name the countries that the goods were farmed or grown in")
+	case kind == farmedIn && m.Material != pearl:
+		return ledger.RejectField(ledger.PaperMismatch, field, "only pearls are farmed; in a piece, name the line or the part")
+	case kind != 0 && !mined(kind) && !cultivated(kind) && kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && len(body.Countries) > 0:
 		return ledger.RejectField(ledger.CountryInvalid, "attest.countries", "only mined and grandfathered goods have mining countries")
-	case kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN && m.Material != diamond && m.Material != gem:
+	case (kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || kind == grownIn) && m.Material != diamond && m.Material != gem:
 		return ledger.RejectField(ledger.PaperMismatch, field, "only stones are laboratory-grown; in a piece, name the line or the part")
 	}
 	return checkRefiner(body.Refiner, body.RefinerId, m.Material == metal, "attest.")

@@ -143,7 +143,7 @@ func (w *work) disassemble() *ledger.Rejection {
 		return ledger.RejectField(ledger.DifferenceTooLarge, "transform.balances", "lines of a bill come out as they stand there; weigh them again afterwards")
 	}
 	w.items[0].Status = Consumed
-	return conserve(&in, &none, &out, &w.balance, w.row.lossMax)
+	return conserve(&in, &none, &out, &w.balance, w.lossMax)
 }
 
 // isLine tells whether goods are what a line of a bill says.
@@ -165,6 +165,8 @@ func (w *work) rework() *ledger.Rejection {
 		return ledger.RejectField(ledger.CountInvalid, "transform.inputs", "%d pieces are one item; split off the one that is worked on", whole.Count)
 	case b.LineLoss != nil:
 		return w.loseOfLine(whole, b.LineLoss)
+	case b.LineRemoval != nil:
+		return w.removeFromLine(whole, b.LineRemoval)
 	case inputs == 1 && len(b.Removed) == 0 && len(b.Filings) == 0 && len(b.Additions) == 0:
 		return ledger.RejectField(ledger.ProcessInvalid, "transform", "nothing is set in, taken out, filed or added")
 	case len(b.Filings) == 0 && len(b.Outputs)+len(b.Balances) > 0:

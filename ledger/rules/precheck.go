@@ -23,7 +23,7 @@ func CheckEvent(event *ledger.Event, now uint64) *ledger.Rejection {
 		return rejection
 	}
 	switch body := event.Body.(type) {
-	case *custodyv1.ItemRegister, *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.BorderCross, *custodyv1.PartyAdmit:
+	case *custodyv1.ItemRegister, *custodyv1.Amend, *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.BorderCross, *custodyv1.PartyAdmit:
 		// These judge the event alone before they look for an item, which an empty state lacks.
 		if rejection := row.effect(); rejection != nil && rejection.Reason != ledger.UnknownItem {
 			return rejection
@@ -33,7 +33,7 @@ func CheckEvent(event *ledger.Event, now uint64) *ledger.Rejection {
 		return rejection
 	case *custodyv1.Attest:
 		document, _ := vocabulary.DocumentOf(body.Kind)
-		for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkPaper, j.checkPaperTimes, checkClaims, checkFound} {
+		for _, check := range []func(*custodyv1.Attest, vocabulary.Document) *ledger.Rejection{j.checkPaper, j.checkPaperTimes, checkClaims, checkFound, checkPast} {
 			if rejection := check(body, document); rejection != nil {
 				return rejection
 			}

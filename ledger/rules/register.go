@@ -36,6 +36,7 @@ func (j *judge) itemRegister(body *custodyv1.ItemRegister) *ledger.Rejection {
 		Occurred:   j.event.OccurredAt,
 		Custody:    Inside(j.party.ID),
 		Title:      Sole(Inside(j.party.ID)),
+		Amendable:  true,
 	})
 	return nil
 }
@@ -233,13 +234,8 @@ func sameOrigin(a, b *custodyv1.OriginComponent) bool {
 }
 
 func (g *goods) checkComponent(c *custodyv1.OriginComponent) *ledger.Rejection {
-	for i, code := range c.Countries {
-		if !ledger.IsCountry(code) {
-			return ledger.RejectField(ledger.CountryInvalid, "origin.countries", "%q is not an ISO 3166-1 alpha-2 code", code)
-		}
-		if i > 0 && code <= c.Countries[i-1] {
-			return ledger.RejectField(ledger.NonCanonical, "origin.countries", "countries must stand in ascending order, each once")
-		}
+	if rejection := checkCountryList(c.Countries, "origin.countries"); rejection != nil {
+		return rejection
 	}
 	if rejection := g.checkOriginKind(c.Kind); rejection != nil {
 		return rejection
@@ -252,7 +248,9 @@ func (g *goods) checkComponent(c *custodyv1.OriginComponent) *ledger.Rejection {
 		return ledger.RejectField(ledger.CompositionInvalid, "origin.metal", "only metals have components of a metal; leave it out")
 	case fromGround && len(c.Countries) == 0:
 		return ledger.RejectField(ledger.CountryInvalid, "origin.countries", "mined goods name every possible mining country; if none is known, the origin is unknown")
-	case !fromGround && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && len(c.Countries) > 0:
+	case cultivated(c.Kind) && len(c.Countries) == 0:
+		return ledger.RejectField(ledger.CountryInvalid, "origin.countries", "name every country that the goods may be farmed or grown in")
+	case !fromGround && !cultivated(c.Kind) && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && len(c.Countries) > 0:
 		return ledger.RejectField(ledger.CountryInvalid, "origin.countries", "only mined and grandfathered goods have mining countries")
 	case !fromGround && c.Mine != "":
 		return ledger.RejectField(ledger.NatureMismatch, "origin.mine", "only mined goods have a mine")
@@ -281,7 +279,7 @@ func checkRefiner(name, id string, ofMetal bool, path string) *ledger.Rejection 
 
 // checkOriginKind: what grew in a laboratory was not mined, and the other way round.
 func (g *goods) checkOriginKind(kind custodyv1.OriginKind) *ledger.Rejection {
-	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || kind == grownIn
 	composite := g.nature == custodyv1.Nature_NATURE_COMPOSITE
 	found := g.nature == custodyv1.Nature_NATURE_NATURAL || g.nature == 0 && !g.natureUnknown || composite
 	switch {
@@ -289,6 +287,8 @@ func (g *goods) checkOriginKind(kind custodyv1.OriginKind) *ledger.Rejection {
 		return ledger.RejectField(ledger.NatureMismatch, "origin.kind", "only laboratory-grown and composite goods have laboratory-grown origin")
 	case g.nature == custodyv1.Nature_NATURE_LAB_GROWN && !grown && kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN:
 		return ledger.RejectField(ledger.NatureMismatch, "origin.kind", "laboratory-grown goods have laboratory-grown or unknown origin")
+	case kind == farmedIn && g.nature != custodyv1.Nature_NATURE_CULTURED:
+		return ledger.RejectField(ledger.NatureMismatch, "origin.kind", "only cultured pearls are farmed")
 	case mined(kind) && !found:
 		return ledger.RejectField(ledger.NatureMismatch, "origin.kind", "only natural and composite goods, metals and other materials are mined")
 	}
@@ -299,6 +299,14 @@ func (g *goods) checkOriginKind(kind custodyv1.OriginKind) *ledger.Rejection {
 func mined(kind custodyv1.OriginKind) bool {
 	return kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
 }
+
+const (
+	farmedIn = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
+	grownIn  = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+)
+
+// cultivated reports whether an origin is the place of a farm or a laboratory.
+func cultivated(kind custodyv1.OriginKind) bool { return kind == farmedIn || kind == grownIn }
 
 // itemVoid: the registrant takes its registration back before the first offer.
 func (j *judge) itemVoid(*custodyv1.ItemVoid) *ledger.Rejection {

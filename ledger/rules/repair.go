@@ -20,6 +20,7 @@ func (j *judge) takeForRepair() *ledger.Rejection {
 		return rejection
 	}
 	item.Custody, item.Terms = Inside(j.party.ID), []Term{{Mode: custodyv1.Mode_MODE_SERVICE, From: j.party.ID}}
+	item.ReleasedAt = 0
 	j.put(item)
 	return nil
 }

@@ -126,6 +126,17 @@ type Item struct {
 	Damaged    bool
 	Disputes   []Dispute // open ones, in order of entries
 	Holds      []Hold    // open ones, in order of entries
+
+	// Only rules version 4 reads the fields below. Every version keeps them, so that older goods can be put right too.
+
+	// Amendable means that Registrant registered the goods, that they were at most split since, and that no other
+	// member has owned or held them.
+	Amendable bool `json:",omitempty"`
+	// Amended is the index of the item's last amendment; 0 if it has none.
+	Amended uint64 `json:",omitempty"`
+	// ReleasedAt is the ledger time of the release that took the goods outside. It is 0 while they are inside, and
+	// once a second release or a repair has shown that they left.
+	ReleasedAt uint64 `json:",omitempty"`
 }
 
 // Owner is the managing owner, who signs.

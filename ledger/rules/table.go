@@ -96,6 +96,8 @@ func (j *judge) rule() rule {
 			r.countersigned = []countersigner{{"correct.holder", ledger.PartyID(b.Holder), dealer, receive}}
 		}
 		return r
+	case *custodyv1.Amend:
+		return rule{actor: dealer, scopes: register, newGoods: true, effect: effect(j.amend, b)}
 	case *custodyv1.Specify:
 		return rule{actor: dealer, scopes: register, effect: effect(j.specify, b)}
 	case *custodyv1.Downgrade:

@@ -45,6 +45,7 @@ func (j *judge) share(body *custodyv1.Share) *ledger.Rejection {
 		}
 	}
 	item.Title = title
+	item.Amendable = false
 	item.Terms = owned(item)
 	j.put(overtaken(item))
 	return nil
@@ -261,6 +262,7 @@ func (j *judge) certified(matter Matter, id []byte) *ledger.Rejection {
 	case len(id) == 0:
 		return ledger.RejectField(ledger.CertificateRequired, field, "rough natural diamonds cross a border with a Kimberley certificate; attest it and name the attestation")
 	}
+	item, _ := j.state.Item(matter.Item)
 	attestation, ok := j.state.Attestation(ledger.EventID(id))
 	switch {
 	case !ok || attestation.Item != matter.Item:
@@ -269,6 +271,8 @@ func (j *judge) certified(matter Matter, id []byte) *ledger.Rejection {
 		return ledger.RejectField(ledger.CertificateRequired, field, "the attestation is of another paper; a Kimberley certificate is needed")
 	case attestation.Withdrawn:
 		return ledger.RejectField(ledger.AttestationWithdrawn, field, "the attestation was taken back")
+	case attestation.Index < item.Amended:
+		return ledger.RejectField(ledger.PaperMismatch, field, "the goods were amended after the certificate was filed; withdraw it and file it again")
 	case attestation.Expires < j.now:
 		return ledger.RejectField(ledger.PaperExpired, field, "the certificate was valid until %s, ledger time is %s", date(attestation.Expires), date(j.now))
 	case attestation.Drawn.Micrograms < matter.Mass-min(matter.Mass, tolerance(matter.Mass)):

@@ -86,11 +86,14 @@ func (w *work) checkForm() *ledger.Rejection {
 		return invalid("filings", "only a rework takes metal off the parts of a piece")
 	case b.LineLoss != nil && (!row.pieces || len(b.Inputs)+len(b.Outputs)+len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 1):
 		return invalid("line_loss", "a loss of a line is a rework of its own")
+	case b.LineRemoval != nil && (!row.pieces || b.LineLoss != nil || len(b.Outputs) > 1 ||
+		len(b.Inputs)+len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 1):
+		return invalid("line_removal", "a removal from a line is a rework of its own, with at most one output")
 	case (b.Treatments != nil) != (b.Process == custodyv1.Process_PROCESS_TREAT):
 		return invalid("treatments", "a treatment says what was done, other processes do not")
 	}
 	for _, o := range b.Outputs {
-		if (o.BillLine != 0) != (b.Process == custodyv1.Process_PROCESS_DISASSEMBLE) {
+		if (o.BillLine != 0) != (b.Process == custodyv1.Process_PROCESS_DISASSEMBLE || b.LineRemoval != nil) {
 			return invalid("outputs.bill_line", "the outputs of taking a piece apart are lines of its bill, others are not")
 		}
 		if len(o.Allocation) > 0 && !row.sorted {
@@ -206,6 +209,7 @@ func sameTitle(a, b Item) bool {
 func (w *work) write() {
 	like := w.items[0]
 	like.Damaged = false
+	like.Amendable = like.Amendable && w.body.Process == custodyv1.Process_PROCESS_SPLIT
 	if w.body.Process == custodyv1.Process_PROCESS_SPLIT || w.body.Process == custodyv1.Process_PROCESS_MERGE {
 		like.Damaged = slices.ContainsFunc(w.items, func(i Item) bool { return i.Damaged })
 	}
@@ -214,6 +218,7 @@ func (w *work) write() {
 			w.items[i].Status = Consumed
 		}
 		w.items[i].Offered = true
+		w.items[i].Amendable = false
 		w.put(w.items[i])
 	}
 	for _, m := range w.changed {
@@ -264,7 +269,7 @@ func (w *work) settle(inputs []Matter, additions []Line, asBefore bool) ([]Compo
 	for i := range w.outputs {
 		out.add(w.made[i])
 	}
-	if rejection := conserve(&in, &added, &out, &w.balance, w.row.lossMax); rejection != nil {
+	if rejection := conserve(&in, &added, &out, &w.balance, w.lossMax); rejection != nil {
 		return nil, rejection
 	}
 	pool := pooled(origins...)
@@ -272,6 +277,15 @@ func (w *work) settle(inputs []Matter, additions []Line, asBefore bool) ([]Compo
 		return nil, rejection
 	}
 	return pool, nil
+}
+
+// lossMax returns the thousandths that the process may lose of the substance in a slot.
+func (w *work) lossMax(slot int) uint64 {
+	isBase := slot > metalSlot(custodyv1.Metal_METAL_RUTHENIUM)
+	if isBase && w.body.Process == custodyv1.Process_PROCESS_REFINE && w.version >= ledger.RulesVersion4 {
+		return 1000
+	}
+	return w.row.lossMax
 }
 
 // make gives the outputs the matter that they say, with the treatments of what they

@@ -935,6 +935,9 @@ const (
 	OriginKind_ORIGIN_KIND_LAB_GROWN     OriginKind = 4
 	OriginKind_ORIGIN_KIND_GRANDFATHERED OriginKind = 5
 	OriginKind_ORIGIN_KIND_UNKNOWN       OriginKind = 6
+	// Rules version 4. Both have countries, which are not mining countries.
+	OriginKind_ORIGIN_KIND_FARMED_IN OriginKind = 7 // cultured pearls
+	OriginKind_ORIGIN_KIND_GROWN_IN  OriginKind = 8 // laboratory-grown stones
 )
 
 // Enum value maps for OriginKind.
@@ -947,6 +950,8 @@ var (
 		4: "ORIGIN_KIND_LAB_GROWN",
 		5: "ORIGIN_KIND_GRANDFATHERED",
 		6: "ORIGIN_KIND_UNKNOWN",
+		7: "ORIGIN_KIND_FARMED_IN",
+		8: "ORIGIN_KIND_GROWN_IN",
 	}
 	OriginKind_value = map[string]int32{
 		"ORIGIN_KIND_UNSPECIFIED":   0,
@@ -956,6 +961,8 @@ var (
 		"ORIGIN_KIND_LAB_GROWN":     4,
 		"ORIGIN_KIND_GRANDFATHERED": 5,
 		"ORIGIN_KIND_UNKNOWN":       6,
+		"ORIGIN_KIND_FARMED_IN":     7,
+		"ORIGIN_KIND_GROWN_IN":      8,
 	}
 )
 
@@ -2260,6 +2267,7 @@ type Event struct {
 	//	*Event_Transform
 	//	*Event_Reweigh
 	//	*Event_Correct
+	//	*Event_Amend
 	//	*Event_Offer
 	//	*Event_Accept
 	//	*Event_Decline
@@ -2548,6 +2556,15 @@ func (x *Event) GetCorrect() *Correct {
 	if x != nil {
 		if x, ok := x.Body.(*Event_Correct); ok {
 			return x.Correct
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAmend() *Amend {
+	if x != nil {
+		if x, ok := x.Body.(*Event_Amend); ok {
+			return x.Amend
 		}
 	}
 	return nil
@@ -2850,6 +2867,10 @@ type Event_Correct struct {
 	Correct *Correct `protobuf:"bytes,36,opt,name=correct,proto3,oneof"`
 }
 
+type Event_Amend struct {
+	Amend *Amend `protobuf:"bytes,37,opt,name=amend,proto3,oneof"` // rules version 4
+}
+
 type Event_Offer struct {
 	Offer *Offer `protobuf:"bytes,40,opt,name=offer,proto3,oneof"`
 }
@@ -2984,6 +3005,8 @@ func (*Event_Transform) isEvent_Body() {}
 func (*Event_Reweigh) isEvent_Body() {}
 
 func (*Event_Correct) isEvent_Body() {}
+
+func (*Event_Amend) isEvent_Body() {}
 
 func (*Event_Offer) isEvent_Body() {}
 
@@ -3908,7 +3931,7 @@ type OriginComponent struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Micrograms uint64                 `protobuf:"varint,1,opt,name=micrograms,proto3" json:"micrograms,omitempty"` // absent in a bill line without a mass, or of metal without a composition
 	Kind       OriginKind             `protobuf:"varint,2,opt,name=kind,proto3,enum=custody.v1.OriginKind" json:"kind,omitempty"`
-	// Every possible mining country, ISO 3166-1 alpha-2, strictly ascending.
+	// Every possible country, ISO 3166-1 alpha-2, strictly ascending.
 	Countries       []string       `protobuf:"bytes,3,rep,name=countries,proto3" json:"countries,omitempty"`
 	Mine            string         `protobuf:"bytes,5,opt,name=mine,proto3" json:"mine,omitempty"`
 	Producer        string         `protobuf:"bytes,6,opt,name=producer,proto3" json:"producer,omitempty"`
@@ -4734,12 +4757,14 @@ type Transform struct {
 	// For each substance of which something was lost or weighed otherwise.
 	Balances []*Balance `protobuf:"bytes,4,rep,name=balances,proto3" json:"balances,omitempty"`
 	// Solder, master alloy, glue: origin unknown.
-	Additions     []*BillLine `protobuf:"bytes,5,rep,name=additions,proto3" json:"additions,omitempty"`
-	Removed       []*ItemRef  `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`                    // rework: parts taken out
-	Filings       []*Filing   `protobuf:"bytes,7,rep,name=filings,proto3" json:"filings,omitempty"`                    // rework: metal taken off parts
-	Treatments    *Treatments `protobuf:"bytes,8,opt,name=treatments,proto3" json:"treatments,omitempty"`              // treat: what is new
-	Country       string      `protobuf:"bytes,9,opt,name=country,proto3" json:"country,omitempty"`                    // where it was done
-	LineLoss      *LineLoss   `protobuf:"bytes,10,opt,name=line_loss,json=lineLoss,proto3" json:"line_loss,omitempty"` // rework, from rules version 3 on; nothing else is done beside it
+	Additions  []*BillLine `protobuf:"bytes,5,rep,name=additions,proto3" json:"additions,omitempty"`
+	Removed    []*ItemRef  `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`                    // rework: parts taken out
+	Filings    []*Filing   `protobuf:"bytes,7,rep,name=filings,proto3" json:"filings,omitempty"`                    // rework: metal taken off parts
+	Treatments *Treatments `protobuf:"bytes,8,opt,name=treatments,proto3" json:"treatments,omitempty"`              // treat: what is new
+	Country    string      `protobuf:"bytes,9,opt,name=country,proto3" json:"country,omitempty"`                    // where it was done
+	LineLoss   *LineLoss   `protobuf:"bytes,10,opt,name=line_loss,json=lineLoss,proto3" json:"line_loss,omitempty"` // rework, from rules version 3 on; nothing else is done beside it
+	// Rework, from rules version 4 on. Nothing else is done beside it, but it may have one output.
+	LineRemoval   *LineRemoval `protobuf:"bytes,11,opt,name=line_removal,json=lineRemoval,proto3" json:"line_removal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4844,6 +4869,75 @@ func (x *Transform) GetLineLoss() *LineLoss {
 	return nil
 }
 
+func (x *Transform) GetLineRemoval() *LineRemoval {
+	if x != nil {
+		return x.LineRemoval
+	}
+	return nil
+}
+
+// LineRemoval takes stones or pearls off a line of a piece's bill. Without count and micrograms it
+// removes the whole line, and the later lines move up.
+type LineRemoval struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	BillLine      uint32                 `protobuf:"varint,1,opt,name=bill_line,json=billLine,proto3" json:"bill_line,omitempty"` // from 1
+	Count         uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	Micrograms    uint64                 `protobuf:"varint,3,opt,name=micrograms,proto3" json:"micrograms,omitempty"` // absent: not weighed; of a line with a mass, its share by count
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LineRemoval) Reset() {
+	*x = LineRemoval{}
+	mi := &file_custody_v1_event_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LineRemoval) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LineRemoval) ProtoMessage() {}
+
+func (x *LineRemoval) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LineRemoval.ProtoReflect.Descriptor instead.
+func (*LineRemoval) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *LineRemoval) GetBillLine() uint32 {
+	if x != nil {
+		return x.BillLine
+	}
+	return 0
+}
+
+func (x *LineRemoval) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *LineRemoval) GetMicrograms() uint64 {
+	if x != nil {
+		return x.Micrograms
+	}
+	return 0
+}
+
 // LineLoss is metal that polishing, sizing or wear took off a line of a piece's bill.
 type LineLoss struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4855,7 +4949,7 @@ type LineLoss struct {
 
 func (x *LineLoss) Reset() {
 	*x = LineLoss{}
-	mi := &file_custody_v1_event_proto_msgTypes[25]
+	mi := &file_custody_v1_event_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4867,7 +4961,7 @@ func (x *LineLoss) String() string {
 func (*LineLoss) ProtoMessage() {}
 
 func (x *LineLoss) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[25]
+	mi := &file_custody_v1_event_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4880,7 +4974,7 @@ func (x *LineLoss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineLoss.ProtoReflect.Descriptor instead.
 func (*LineLoss) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{25}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *LineLoss) GetBillLine() uint32 {
@@ -4917,7 +5011,7 @@ type Output struct {
 	OutsideIds  []*OutsideId  `protobuf:"bytes,13,rep,name=outside_ids,json=outsideIds,proto3" json:"outside_ids,omitempty"`
 	Reference   []byte        `protobuf:"bytes,14,opt,name=reference,proto3" json:"reference,omitempty"`
 	EqualPieces bool          `protobuf:"varint,15,opt,name=equal_pieces,json=equalPieces,proto3" json:"equal_pieces,omitempty"`
-	// Disassemble: which line of the piece's bill this is, from 1.
+	// Disassemble, or rework with a line removal: which line of the piece's bill this is, from 1.
 	BillLine      uint32 `protobuf:"varint,16,opt,name=bill_line,json=billLine,proto3" json:"bill_line,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4925,7 +5019,7 @@ type Output struct {
 
 func (x *Output) Reset() {
 	*x = Output{}
-	mi := &file_custody_v1_event_proto_msgTypes[26]
+	mi := &file_custody_v1_event_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4937,7 +5031,7 @@ func (x *Output) String() string {
 func (*Output) ProtoMessage() {}
 
 func (x *Output) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[26]
+	mi := &file_custody_v1_event_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4950,7 +5044,7 @@ func (x *Output) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Output.ProtoReflect.Descriptor instead.
 func (*Output) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{26}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Output) GetMaterial() Material {
@@ -5075,7 +5169,7 @@ type Allocation struct {
 
 func (x *Allocation) Reset() {
 	*x = Allocation{}
-	mi := &file_custody_v1_event_proto_msgTypes[27]
+	mi := &file_custody_v1_event_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5087,7 +5181,7 @@ func (x *Allocation) String() string {
 func (*Allocation) ProtoMessage() {}
 
 func (x *Allocation) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[27]
+	mi := &file_custody_v1_event_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5100,7 +5194,7 @@ func (x *Allocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Allocation.ProtoReflect.Descriptor instead.
 func (*Allocation) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Allocation) GetComponent() uint32 {
@@ -5132,7 +5226,7 @@ type Balance struct {
 
 func (x *Balance) Reset() {
 	*x = Balance{}
-	mi := &file_custody_v1_event_proto_msgTypes[28]
+	mi := &file_custody_v1_event_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5144,7 +5238,7 @@ func (x *Balance) String() string {
 func (*Balance) ProtoMessage() {}
 
 func (x *Balance) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[28]
+	mi := &file_custody_v1_event_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5157,7 +5251,7 @@ func (x *Balance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Balance.ProtoReflect.Descriptor instead.
 func (*Balance) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Balance) GetMaterial() Material {
@@ -5206,7 +5300,7 @@ type Filing struct {
 
 func (x *Filing) Reset() {
 	*x = Filing{}
-	mi := &file_custody_v1_event_proto_msgTypes[29]
+	mi := &file_custody_v1_event_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5218,7 +5312,7 @@ func (x *Filing) String() string {
 func (*Filing) ProtoMessage() {}
 
 func (x *Filing) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[29]
+	mi := &file_custody_v1_event_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5231,7 +5325,7 @@ func (x *Filing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filing.ProtoReflect.Descriptor instead.
 func (*Filing) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Filing) GetItem() *ItemRef {
@@ -5261,7 +5355,7 @@ type Reweigh struct {
 
 func (x *Reweigh) Reset() {
 	*x = Reweigh{}
-	mi := &file_custody_v1_event_proto_msgTypes[30]
+	mi := &file_custody_v1_event_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5273,7 +5367,7 @@ func (x *Reweigh) String() string {
 func (*Reweigh) ProtoMessage() {}
 
 func (x *Reweigh) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[30]
+	mi := &file_custody_v1_event_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5286,7 +5380,7 @@ func (x *Reweigh) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reweigh.ProtoReflect.Descriptor instead.
 func (*Reweigh) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Reweigh) GetItem() *ItemRef {
@@ -5332,7 +5426,7 @@ type Correct struct {
 
 func (x *Correct) Reset() {
 	*x = Correct{}
-	mi := &file_custody_v1_event_proto_msgTypes[31]
+	mi := &file_custody_v1_event_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5344,7 +5438,7 @@ func (x *Correct) String() string {
 func (*Correct) ProtoMessage() {}
 
 func (x *Correct) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[31]
+	mi := &file_custody_v1_event_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5357,7 +5451,7 @@ func (x *Correct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Correct.ProtoReflect.Descriptor instead.
 func (*Correct) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Correct) GetItem() *ItemRef {
@@ -5441,7 +5535,7 @@ type OriginCorrection struct {
 
 func (x *OriginCorrection) Reset() {
 	*x = OriginCorrection{}
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5453,7 +5547,7 @@ func (x *OriginCorrection) String() string {
 func (*OriginCorrection) ProtoMessage() {}
 
 func (x *OriginCorrection) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[32]
+	mi := &file_custody_v1_event_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5466,7 +5560,7 @@ func (x *OriginCorrection) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OriginCorrection.ProtoReflect.Descriptor instead.
 func (*OriginCorrection) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *OriginCorrection) GetComponent() uint32 {
@@ -5479,6 +5573,61 @@ func (x *OriginCorrection) GetComponent() uint32 {
 func (x *OriginCorrection) GetCountries() []string {
 	if x != nil {
 		return x.Countries
+	}
+	return nil
+}
+
+// Amend: the party that registered goods states them anew. They keep their id, and the earlier
+// statement stays readable. The goods were at most split, and no other member has owned or held them.
+type Amend struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Item  *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	// The goods as they are, in full. It has no acquisition, reference or earlier_item.
+	Goods         *ItemRegister `protobuf:"bytes,2,opt,name=goods,proto3" json:"goods,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Amend) Reset() {
+	*x = Amend{}
+	mi := &file_custody_v1_event_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Amend) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Amend) ProtoMessage() {}
+
+func (x *Amend) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Amend.ProtoReflect.Descriptor instead.
+func (*Amend) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *Amend) GetItem() *ItemRef {
+	if x != nil {
+		return x.Item
+	}
+	return nil
+}
+
+func (x *Amend) GetGoods() *ItemRegister {
+	if x != nil {
+		return x.Goods
 	}
 	return nil
 }
@@ -5497,7 +5646,7 @@ type Specify struct {
 
 func (x *Specify) Reset() {
 	*x = Specify{}
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5509,7 +5658,7 @@ func (x *Specify) String() string {
 func (*Specify) ProtoMessage() {}
 
 func (x *Specify) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[33]
+	mi := &file_custody_v1_event_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5522,7 +5671,7 @@ func (x *Specify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Specify.ProtoReflect.Descriptor instead.
 func (*Specify) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Specify) GetItem() *ItemRef {
@@ -5574,7 +5723,7 @@ type LineDetails struct {
 
 func (x *LineDetails) Reset() {
 	*x = LineDetails{}
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5586,7 +5735,7 @@ func (x *LineDetails) String() string {
 func (*LineDetails) ProtoMessage() {}
 
 func (x *LineDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[34]
+	mi := &file_custody_v1_event_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5599,7 +5748,7 @@ func (x *LineDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LineDetails.ProtoReflect.Descriptor instead.
 func (*LineDetails) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *LineDetails) GetLine() uint32 {
@@ -5638,6 +5787,7 @@ func (x *LineDetails) GetNature() Nature {
 }
 
 // Downgrade: the managing owner corrects stones or pearls towards the less valuable.
+// From rules version 4 on, so does the party that sold them to somebody outside.
 type Downgrade struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
@@ -5651,7 +5801,7 @@ type Downgrade struct {
 
 func (x *Downgrade) Reset() {
 	*x = Downgrade{}
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5663,7 +5813,7 @@ func (x *Downgrade) String() string {
 func (*Downgrade) ProtoMessage() {}
 
 func (x *Downgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[35]
+	mi := &file_custody_v1_event_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5676,7 +5826,7 @@ func (x *Downgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Downgrade.ProtoReflect.Descriptor instead.
 func (*Downgrade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Downgrade) GetItem() *ItemRef {
@@ -5726,7 +5876,7 @@ type Repair struct {
 
 func (x *Repair) Reset() {
 	*x = Repair{}
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5738,7 +5888,7 @@ func (x *Repair) String() string {
 func (*Repair) ProtoMessage() {}
 
 func (x *Repair) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[36]
+	mi := &file_custody_v1_event_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5751,7 +5901,7 @@ func (x *Repair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Repair.ProtoReflect.Descriptor instead.
 func (*Repair) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Repair) GetItem() *ItemRef {
@@ -5786,7 +5936,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5798,7 +5948,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[37]
+	mi := &file_custody_v1_event_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5811,7 +5961,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Offer) GetItem() *ItemRef {
@@ -5893,7 +6043,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5905,7 +6055,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[38]
+	mi := &file_custody_v1_event_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5918,7 +6068,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Accept) GetItem() *ItemRef {
@@ -5961,7 +6111,7 @@ type Decline struct {
 
 func (x *Decline) Reset() {
 	*x = Decline{}
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5973,7 +6123,7 @@ func (x *Decline) String() string {
 func (*Decline) ProtoMessage() {}
 
 func (x *Decline) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[39]
+	mi := &file_custody_v1_event_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5986,7 +6136,7 @@ func (x *Decline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decline.ProtoReflect.Descriptor instead.
 func (*Decline) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Decline) GetItem() *ItemRef {
@@ -6022,7 +6172,7 @@ type Withdraw struct {
 
 func (x *Withdraw) Reset() {
 	*x = Withdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6034,7 +6184,7 @@ func (x *Withdraw) String() string {
 func (*Withdraw) ProtoMessage() {}
 
 func (x *Withdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[40]
+	mi := &file_custody_v1_event_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6047,7 +6197,7 @@ func (x *Withdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withdraw.ProtoReflect.Descriptor instead.
 func (*Withdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Withdraw) GetItem() *ItemRef {
@@ -6077,7 +6227,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6089,7 +6239,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[41]
+	mi := &file_custody_v1_event_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6102,7 +6252,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Release) GetItem() *ItemRef {
@@ -6128,18 +6278,21 @@ func (x *Release) GetCountry() string {
 
 // Reenter: the party that released an item has it back, and says anew what it is.
 type Reenter struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Item          *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
-	Identity      Identity               `protobuf:"varint,2,opt,name=identity,proto3,enum=custody.v1.Identity" json:"identity,omitempty"`
-	Mass          *Mass                  `protobuf:"bytes,3,opt,name=mass,proto3" json:"mass,omitempty"`    // as weighed now
-	Count         uint32                 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"` // as counted now; absent: as before
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Item     *ItemRef               `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
+	Identity Identity               `protobuf:"varint,2,opt,name=identity,proto3,enum=custody.v1.Identity" json:"identity,omitempty"`
+	Mass     *Mass                  `protobuf:"bytes,3,opt,name=mass,proto3" json:"mass,omitempty"`    // as weighed now
+	Count    uint32                 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"` // as counted now; absent: as before
+	// Rules version 4: the release was a mistake, and the goods stayed with the party. It is recorded
+	// within 7 days of the release, with IDENTITY_STATED and without mass and count.
+	NeverLeft     bool `protobuf:"varint,5,opt,name=never_left,json=neverLeft,proto3" json:"never_left,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Reenter) Reset() {
 	*x = Reenter{}
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6151,7 +6304,7 @@ func (x *Reenter) String() string {
 func (*Reenter) ProtoMessage() {}
 
 func (x *Reenter) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[42]
+	mi := &file_custody_v1_event_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6164,7 +6317,7 @@ func (x *Reenter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reenter.ProtoReflect.Descriptor instead.
 func (*Reenter) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Reenter) GetItem() *ItemRef {
@@ -6195,6 +6348,13 @@ func (x *Reenter) GetCount() uint32 {
 	return 0
 }
 
+func (x *Reenter) GetNeverLeft() bool {
+	if x != nil {
+		return x.NeverLeft
+	}
+	return false
+}
+
 // Reclaim: the owner takes custody back after the term has ended. Countersigned
 // by an association that sponsors the holder.
 type Reclaim struct {
@@ -6208,7 +6368,7 @@ type Reclaim struct {
 
 func (x *Reclaim) Reset() {
 	*x = Reclaim{}
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6220,7 +6380,7 @@ func (x *Reclaim) String() string {
 func (*Reclaim) ProtoMessage() {}
 
 func (x *Reclaim) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[43]
+	mi := &file_custody_v1_event_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6233,7 +6393,7 @@ func (x *Reclaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reclaim.ProtoReflect.Descriptor instead.
 func (*Reclaim) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Reclaim) GetItem() *ItemRef {
@@ -6270,7 +6430,7 @@ type Share struct {
 
 func (x *Share) Reset() {
 	*x = Share{}
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6282,7 +6442,7 @@ func (x *Share) String() string {
 func (*Share) ProtoMessage() {}
 
 func (x *Share) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[44]
+	mi := &file_custody_v1_event_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6295,7 +6455,7 @@ func (x *Share) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Share.ProtoReflect.Descriptor instead.
 func (*Share) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Share) GetItem() *ItemRef {
@@ -6329,7 +6489,7 @@ type TitlePart struct {
 
 func (x *TitlePart) Reset() {
 	*x = TitlePart{}
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6341,7 +6501,7 @@ func (x *TitlePart) String() string {
 func (*TitlePart) ProtoMessage() {}
 
 func (x *TitlePart) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[45]
+	mi := &file_custody_v1_event_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6354,7 +6514,7 @@ func (x *TitlePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitlePart.ProtoReflect.Descriptor instead.
 func (*TitlePart) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *TitlePart) GetParty() []byte {
@@ -6385,7 +6545,7 @@ type BorderCross struct {
 
 func (x *BorderCross) Reset() {
 	*x = BorderCross{}
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6397,7 +6557,7 @@ func (x *BorderCross) String() string {
 func (*BorderCross) ProtoMessage() {}
 
 func (x *BorderCross) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[46]
+	mi := &file_custody_v1_event_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6410,7 +6570,7 @@ func (x *BorderCross) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BorderCross.ProtoReflect.Descriptor instead.
 func (*BorderCross) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *BorderCross) GetItem() *ItemRef {
@@ -6457,7 +6617,7 @@ type Attest struct {
 	Own            bool         `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`        // the acting party issues it itself
 	Issuer         string       `protobuf:"bytes,4,opt,name=issuer,proto3" json:"issuer,omitempty"`   // else: who did; the attestation is of a copy
 	Country        string       `protobuf:"bytes,5,opt,name=country,proto3" json:"country,omitempty"` // of the issuing authority; Kimberley certificate: required
-	Number         string       `protobuf:"bytes,6,opt,name=number,proto3" json:"number,omitempty"`   // capital letters and digits
+	Number         string       `protobuf:"bytes,6,opt,name=number,proto3" json:"number,omitempty"`   // capital letters and digits: 32, or 64 from rules version 4 on
 	DocumentSha256 []byte       `protobuf:"bytes,7,opt,name=document_sha256,json=documentSha256,proto3" json:"document_sha256,omitempty"`
 	IssuedMs       uint64       `protobuf:"varint,8,opt,name=issued_ms,json=issuedMs,proto3" json:"issued_ms,omitempty"`
 	ExpiresMs      uint64       `protobuf:"varint,9,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
@@ -6476,13 +6636,14 @@ type Attest struct {
 	OriginKind    OriginKind `protobuf:"varint,20,opt,name=origin_kind,json=originKind,proto3,enum=custody.v1.OriginKind" json:"origin_kind,omitempty"`
 	Refiner       string     `protobuf:"bytes,21,opt,name=refiner,proto3" json:"refiner,omitempty"`
 	RefinerId     string     `protobuf:"bytes,22,opt,name=refiner_id,json=refinerId,proto3" json:"refiner_id,omitempty"`
+	Past          *Past      `protobuf:"bytes,23,opt,name=past,proto3" json:"past,omitempty"` // rules version 4; only in a supplier's declaration
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Attest) Reset() {
 	*x = Attest{}
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6494,7 +6655,7 @@ func (x *Attest) String() string {
 func (*Attest) ProtoMessage() {}
 
 func (x *Attest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[47]
+	mi := &file_custody_v1_event_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6507,7 +6668,7 @@ func (x *Attest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attest.ProtoReflect.Descriptor instead.
 func (*Attest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Attest) GetItem() []byte {
@@ -6664,6 +6825,272 @@ func (x *Attest) GetRefinerId() string {
 	return ""
 }
 
+func (x *Attest) GetPast() *Past {
+	if x != nil {
+		return x.Past
+	}
+	return nil
+}
+
+// Past is the history of goods before their registration, as the filer's word. Lists of
+// countries and of names are strictly ascending.
+type Past struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Owners          []*PastOwner           `protobuf:"bytes,1,rep,name=owners,proto3" json:"owners,omitempty"`                                           // the earliest first
+	OwnersUnordered bool                   `protobuf:"varint,2,opt,name=owners_unordered,json=ownersUnordered,proto3" json:"owners_unordered,omitempty"` // their order is not known, as behind a melt
+	FromSource      bool                   `protobuf:"varint,3,opt,name=from_source,json=fromSource,proto3" json:"from_source,omitempty"`                // no earlier owner is missing
+	ProcessedIn     []string               `protobuf:"bytes,4,rep,name=processed_in,json=processedIn,proto3" json:"processed_in,omitempty"`
+	CustomsOrigin   []string               `protobuf:"bytes,5,rep,name=customs_origin,json=customsOrigin,proto3" json:"customs_origin,omitempty"`
+	ExportedFrom    []string               `protobuf:"bytes,6,rep,name=exported_from,json=exportedFrom,proto3" json:"exported_from,omitempty"`
+	ImportedTo      []string               `protobuf:"bytes,7,rep,name=imported_to,json=importedTo,proto3" json:"imported_to,omitempty"`
+	// All that was ever stated of the origin, even if it was corrected or withdrawn.
+	StatedCountries []string `protobuf:"bytes,8,rep,name=stated_countries,json=statedCountries,proto3" json:"stated_countries,omitempty"`
+	StatedProducers []string `protobuf:"bytes,9,rep,name=stated_producers,json=statedProducers,proto3" json:"stated_producers,omitempty"`
+	StatedRefiners  []string `protobuf:"bytes,10,rep,name=stated_refiners,json=statedRefiners,proto3" json:"stated_refiners,omitempty"`
+	// They outlast a withdrawal of the document. Only associations dismiss them.
+	Concerns      []*PastConcern `protobuf:"bytes,11,rep,name=concerns,proto3" json:"concerns,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Past) Reset() {
+	*x = Past{}
+	mi := &file_custody_v1_event_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Past) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Past) ProtoMessage() {}
+
+func (x *Past) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Past.ProtoReflect.Descriptor instead.
+func (*Past) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *Past) GetOwners() []*PastOwner {
+	if x != nil {
+		return x.Owners
+	}
+	return nil
+}
+
+func (x *Past) GetOwnersUnordered() bool {
+	if x != nil {
+		return x.OwnersUnordered
+	}
+	return false
+}
+
+func (x *Past) GetFromSource() bool {
+	if x != nil {
+		return x.FromSource
+	}
+	return false
+}
+
+func (x *Past) GetProcessedIn() []string {
+	if x != nil {
+		return x.ProcessedIn
+	}
+	return nil
+}
+
+func (x *Past) GetCustomsOrigin() []string {
+	if x != nil {
+		return x.CustomsOrigin
+	}
+	return nil
+}
+
+func (x *Past) GetExportedFrom() []string {
+	if x != nil {
+		return x.ExportedFrom
+	}
+	return nil
+}
+
+func (x *Past) GetImportedTo() []string {
+	if x != nil {
+		return x.ImportedTo
+	}
+	return nil
+}
+
+func (x *Past) GetStatedCountries() []string {
+	if x != nil {
+		return x.StatedCountries
+	}
+	return nil
+}
+
+func (x *Past) GetStatedProducers() []string {
+	if x != nil {
+		return x.StatedProducers
+	}
+	return nil
+}
+
+func (x *Past) GetStatedRefiners() []string {
+	if x != nil {
+		return x.StatedRefiners
+	}
+	return nil
+}
+
+func (x *Past) GetConcerns() []*PastConcern {
+	if x != nil {
+		return x.Concerns
+	}
+	return nil
+}
+
+// PastOwner is an earlier owner. What is not known of it is absent.
+type PastOwner struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Role          Role                   `protobuf:"varint,1,opt,name=role,proto3,enum=custody.v1.Role" json:"role,omitempty"`
+	Country       string                 `protobuf:"bytes,2,opt,name=country,proto3" json:"country,omitempty"`
+	Consumer      bool                   `protobuf:"varint,3,opt,name=consumer,proto3" json:"consumer,omitempty"` // in place of a role
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PastOwner) Reset() {
+	*x = PastOwner{}
+	mi := &file_custody_v1_event_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PastOwner) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PastOwner) ProtoMessage() {}
+
+func (x *PastOwner) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PastOwner.ProtoReflect.Descriptor instead.
+func (*PastOwner) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *PastOwner) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
+}
+
+func (x *PastOwner) GetCountry() string {
+	if x != nil {
+		return x.Country
+	}
+	return ""
+}
+
+func (x *PastOwner) GetConsumer() bool {
+	if x != nil {
+		return x.Consumer
+	}
+	return false
+}
+
+// PastConcern is a stop or a warning that the goods had elsewhere.
+type PastConcern struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Code  string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"` // one word of the list in SPEC.md, such as "recalled"
+	// What was found against the record, if anything.
+	Countries     []string    `protobuf:"bytes,2,rep,name=countries,proto3" json:"countries,omitempty"`
+	Nature        Nature      `protobuf:"varint,3,opt,name=nature,proto3,enum=custody.v1.Nature" json:"nature,omitempty"`
+	Treatments    *Treatments `protobuf:"bytes,4,opt,name=treatments,proto3" json:"treatments,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PastConcern) Reset() {
+	*x = PastConcern{}
+	mi := &file_custody_v1_event_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PastConcern) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PastConcern) ProtoMessage() {}
+
+func (x *PastConcern) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_event_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PastConcern.ProtoReflect.Descriptor instead.
+func (*PastConcern) Descriptor() ([]byte, []int) {
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *PastConcern) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *PastConcern) GetCountries() []string {
+	if x != nil {
+		return x.Countries
+	}
+	return nil
+}
+
+func (x *PastConcern) GetNature() Nature {
+	if x != nil {
+		return x.Nature
+	}
+	return Nature_NATURE_UNSPECIFIED
+}
+
+func (x *PastConcern) GetTreatments() *Treatments {
+	if x != nil {
+		return x.Treatments
+	}
+	return nil
+}
+
 // ClaimMade is one claim that a document bears out.
 type ClaimMade struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6675,7 +7102,7 @@ type ClaimMade struct {
 
 func (x *ClaimMade) Reset() {
 	*x = ClaimMade{}
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6687,7 +7114,7 @@ func (x *ClaimMade) String() string {
 func (*ClaimMade) ProtoMessage() {}
 
 func (x *ClaimMade) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[48]
+	mi := &file_custody_v1_event_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6700,7 +7127,7 @@ func (x *ClaimMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimMade.ProtoReflect.Descriptor instead.
 func (*ClaimMade) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ClaimMade) GetClaim() Claim {
@@ -6730,7 +7157,7 @@ type AttestWithdraw struct {
 
 func (x *AttestWithdraw) Reset() {
 	*x = AttestWithdraw{}
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6742,7 +7169,7 @@ func (x *AttestWithdraw) String() string {
 func (*AttestWithdraw) ProtoMessage() {}
 
 func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[49]
+	mi := &file_custody_v1_event_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6755,7 +7182,7 @@ func (x *AttestWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestWithdraw.ProtoReflect.Descriptor instead.
 func (*AttestWithdraw) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AttestWithdraw) GetItem() []byte {
@@ -6798,7 +7225,7 @@ type AttestReview struct {
 
 func (x *AttestReview) Reset() {
 	*x = AttestReview{}
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6810,7 +7237,7 @@ func (x *AttestReview) String() string {
 func (*AttestReview) ProtoMessage() {}
 
 func (x *AttestReview) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[50]
+	mi := &file_custody_v1_event_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6823,7 +7250,7 @@ func (x *AttestReview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttestReview.ProtoReflect.Descriptor instead.
 func (*AttestReview) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{50}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *AttestReview) GetItem() []byte {
@@ -6860,7 +7287,7 @@ type Dispute struct {
 
 func (x *Dispute) Reset() {
 	*x = Dispute{}
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6872,7 +7299,7 @@ func (x *Dispute) String() string {
 func (*Dispute) ProtoMessage() {}
 
 func (x *Dispute) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[51]
+	mi := &file_custody_v1_event_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6885,7 +7312,7 @@ func (x *Dispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispute.ProtoReflect.Descriptor instead.
 func (*Dispute) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{51}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Dispute) GetItem() []byte {
@@ -6930,7 +7357,7 @@ type Ruling struct {
 
 func (x *Ruling) Reset() {
 	*x = Ruling{}
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6942,7 +7369,7 @@ func (x *Ruling) String() string {
 func (*Ruling) ProtoMessage() {}
 
 func (x *Ruling) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[52]
+	mi := &file_custody_v1_event_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6955,7 +7382,7 @@ func (x *Ruling) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ruling.ProtoReflect.Descriptor instead.
 func (*Ruling) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{52}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Ruling) GetItem() []byte {
@@ -7006,7 +7433,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7018,7 +7445,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[53]
+	mi := &file_custody_v1_event_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7031,7 +7458,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{53}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Hold) GetItem() []byte {
@@ -7074,7 +7501,7 @@ type HoldRelease struct {
 
 func (x *HoldRelease) Reset() {
 	*x = HoldRelease{}
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7086,7 +7513,7 @@ func (x *HoldRelease) String() string {
 func (*HoldRelease) ProtoMessage() {}
 
 func (x *HoldRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[54]
+	mi := &file_custody_v1_event_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7099,7 +7526,7 @@ func (x *HoldRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRelease.ProtoReflect.Descriptor instead.
 func (*HoldRelease) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{54}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *HoldRelease) GetItem() []byte {
@@ -7134,7 +7561,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7146,7 +7573,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[55]
+	mi := &file_custody_v1_event_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7159,7 +7586,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{55}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Incident) GetItem() *ItemRef {
@@ -7190,7 +7617,7 @@ type Accredit struct {
 
 func (x *Accredit) Reset() {
 	*x = Accredit{}
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7202,7 +7629,7 @@ func (x *Accredit) String() string {
 func (*Accredit) ProtoMessage() {}
 
 func (x *Accredit) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[56]
+	mi := &file_custody_v1_event_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7215,7 +7642,7 @@ func (x *Accredit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accredit.ProtoReflect.Descriptor instead.
 func (*Accredit) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{56}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Accredit) GetParty() []byte {
@@ -7256,7 +7683,7 @@ type AccreditedKind struct {
 
 func (x *AccreditedKind) Reset() {
 	*x = AccreditedKind{}
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7268,7 +7695,7 @@ func (x *AccreditedKind) String() string {
 func (*AccreditedKind) ProtoMessage() {}
 
 func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[57]
+	mi := &file_custody_v1_event_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7281,7 +7708,7 @@ func (x *AccreditedKind) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditedKind.ProtoReflect.Descriptor instead.
 func (*AccreditedKind) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{57}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *AccreditedKind) GetKind() DocumentKind {
@@ -7302,7 +7729,7 @@ type AccreditRevoke struct {
 
 func (x *AccreditRevoke) Reset() {
 	*x = AccreditRevoke{}
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7314,7 +7741,7 @@ func (x *AccreditRevoke) String() string {
 func (*AccreditRevoke) ProtoMessage() {}
 
 func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[58]
+	mi := &file_custody_v1_event_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7327,7 +7754,7 @@ func (x *AccreditRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditRevoke.ProtoReflect.Descriptor instead.
 func (*AccreditRevoke) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{58}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *AccreditRevoke) GetParty() []byte {
@@ -7359,7 +7786,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7371,7 +7798,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[59]
+	mi := &file_custody_v1_event_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7384,7 +7811,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{59}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Recall) GetItem() []byte {
@@ -7434,7 +7861,7 @@ type Dismiss struct {
 
 func (x *Dismiss) Reset() {
 	*x = Dismiss{}
-	mi := &file_custody_v1_event_proto_msgTypes[60]
+	mi := &file_custody_v1_event_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7446,7 +7873,7 @@ func (x *Dismiss) String() string {
 func (*Dismiss) ProtoMessage() {}
 
 func (x *Dismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_event_proto_msgTypes[60]
+	mi := &file_custody_v1_event_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7459,7 +7886,7 @@ func (x *Dismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dismiss.ProtoReflect.Descriptor instead.
 func (*Dismiss) Descriptor() ([]byte, []int) {
-	return file_custody_v1_event_proto_rawDescGZIP(), []int{60}
+	return file_custody_v1_event_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Dismiss) GetEvent() []byte {
@@ -7493,7 +7920,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x05event\x18\x01 \x01(\fR\x05event\x12\x1e\n" +
 	"\n" +
 	"signatures\x18\x02 \x03(\fR\n" +
-	"signatures\"\xfa\x14\n" +
+	"signatures\"\xa5\x15\n" +
 	"\x05Event\x12\x1b\n" +
 	"\tledger_id\x18\x01 \x01(\fR\bledgerId\x12\x14\n" +
 	"\x05party\x18\x02 \x01(\fR\x05party\x12\x18\n" +
@@ -7525,6 +7952,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\ttransform\x18\" \x01(\v2\x15.custody.v1.TransformH\x00R\ttransform\x12/\n" +
 	"\areweigh\x18# \x01(\v2\x13.custody.v1.ReweighH\x00R\areweigh\x12/\n" +
 	"\acorrect\x18$ \x01(\v2\x13.custody.v1.CorrectH\x00R\acorrect\x12)\n" +
+	"\x05amend\x18% \x01(\v2\x11.custody.v1.AmendH\x00R\x05amend\x12)\n" +
 	"\x05offer\x18( \x01(\v2\x11.custody.v1.OfferH\x00R\x05offer\x12,\n" +
 	"\x06accept\x18) \x01(\v2\x12.custody.v1.AcceptH\x00R\x06accept\x12/\n" +
 	"\adecline\x18* \x01(\v2\x13.custody.v1.DeclineH\x00R\adecline\x122\n" +
@@ -7700,7 +8128,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x04prev\x18\x02 \x01(\fR\x04prev\"c\n" +
 	"\bItemVoid\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12.\n" +
-	"\x06reason\x18\x02 \x01(\x0e2\x16.custody.v1.VoidReasonR\x06reason\"\xdc\x03\n" +
+	"\x06reason\x18\x02 \x01(\x0e2\x16.custody.v1.VoidReasonR\x06reason\"\x98\x04\n" +
 	"\tTransform\x12-\n" +
 	"\aprocess\x18\x01 \x01(\x0e2\x13.custody.v1.ProcessR\aprocess\x12+\n" +
 	"\x06inputs\x18\x02 \x03(\v2\x13.custody.v1.ItemRefR\x06inputs\x12,\n" +
@@ -7714,7 +8142,14 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"treatments\x12\x18\n" +
 	"\acountry\x18\t \x01(\tR\acountry\x121\n" +
 	"\tline_loss\x18\n" +
-	" \x01(\v2\x14.custody.v1.LineLossR\blineLoss\"G\n" +
+	" \x01(\v2\x14.custody.v1.LineLossR\blineLoss\x12:\n" +
+	"\fline_removal\x18\v \x01(\v2\x17.custody.v1.LineRemovalR\vlineRemoval\"`\n" +
+	"\vLineRemoval\x12\x1b\n" +
+	"\tbill_line\x18\x01 \x01(\rR\bbillLine\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\x12\x1e\n" +
+	"\n" +
+	"micrograms\x18\x03 \x01(\x04R\n" +
+	"micrograms\"G\n" +
 	"\bLineLoss\x12\x1b\n" +
 	"\tbill_line\x18\x01 \x01(\rR\bbillLine\x12\x1e\n" +
 	"\n" +
@@ -7778,7 +8213,10 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	" \x03(\v2\x1c.custody.v1.OriginCorrectionR\x06origin\"N\n" +
 	"\x10OriginCorrection\x12\x1c\n" +
 	"\tcomponent\x18\x01 \x01(\rR\tcomponent\x12\x1c\n" +
-	"\tcountries\x18\x02 \x03(\tR\tcountries\"\xd8\x01\n" +
+	"\tcountries\x18\x02 \x03(\tR\tcountries\"`\n" +
+	"\x05Amend\x12'\n" +
+	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12.\n" +
+	"\x05goods\x18\x02 \x01(\v2\x18.custody.v1.ItemRegisterR\x05goods\"\xd8\x01\n" +
 	"\aSpecify\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12$\n" +
 	"\x04mass\x18\x02 \x01(\v2\x10.custody.v1.MassR\x04mass\x12-\n" +
@@ -7828,12 +8266,14 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\aRelease\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x121\n" +
 	"\x06reason\x18\x02 \x01(\x0e2\x19.custody.v1.OutsideReasonR\x06reason\x12\x18\n" +
-	"\acountry\x18\x03 \x01(\tR\acountry\"\xa0\x01\n" +
+	"\acountry\x18\x03 \x01(\tR\acountry\"\xbf\x01\n" +
 	"\aReenter\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x120\n" +
 	"\bidentity\x18\x02 \x01(\x0e2\x14.custody.v1.IdentityR\bidentity\x12$\n" +
 	"\x04mass\x18\x03 \x01(\v2\x10.custody.v1.MassR\x04mass\x12\x14\n" +
-	"\x05count\x18\x04 \x01(\rR\x05count\"h\n" +
+	"\x05count\x18\x04 \x01(\rR\x05count\x12\x1d\n" +
+	"\n" +
+	"never_left\x18\x05 \x01(\bR\tneverLeft\"h\n" +
 	"\aReclaim\x12'\n" +
 	"\x04item\x18\x01 \x01(\v2\x13.custody.v1.ItemRefR\x04item\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12 \n" +
@@ -7850,7 +8290,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x03 \x01(\tR\x02to\x12 \n" +
 	"\vcertificate\x18\x04 \x01(\fR\vcertificate\x12\x17\n" +
-	"\ahs_code\x18\x05 \x01(\tR\x06hsCode\"\x83\x06\n" +
+	"\ahs_code\x18\x05 \x01(\tR\x06hsCode\"\xa9\x06\n" +
 	"\x06Attest\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12,\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x18.custody.v1.DocumentKindR\x04kind\x12\x10\n" +
@@ -7880,7 +8320,34 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"originKind\x12\x18\n" +
 	"\arefiner\x18\x15 \x01(\tR\arefiner\x12\x1d\n" +
 	"\n" +
-	"refiner_id\x18\x16 \x01(\tR\trefinerId\"`\n" +
+	"refiner_id\x18\x16 \x01(\tR\trefinerId\x12$\n" +
+	"\x04past\x18\x17 \x01(\v2\x10.custody.v1.PastR\x04past\"\xc5\x03\n" +
+	"\x04Past\x12-\n" +
+	"\x06owners\x18\x01 \x03(\v2\x15.custody.v1.PastOwnerR\x06owners\x12)\n" +
+	"\x10owners_unordered\x18\x02 \x01(\bR\x0fownersUnordered\x12\x1f\n" +
+	"\vfrom_source\x18\x03 \x01(\bR\n" +
+	"fromSource\x12!\n" +
+	"\fprocessed_in\x18\x04 \x03(\tR\vprocessedIn\x12%\n" +
+	"\x0ecustoms_origin\x18\x05 \x03(\tR\rcustomsOrigin\x12#\n" +
+	"\rexported_from\x18\x06 \x03(\tR\fexportedFrom\x12\x1f\n" +
+	"\vimported_to\x18\a \x03(\tR\n" +
+	"importedTo\x12)\n" +
+	"\x10stated_countries\x18\b \x03(\tR\x0fstatedCountries\x12)\n" +
+	"\x10stated_producers\x18\t \x03(\tR\x0fstatedProducers\x12'\n" +
+	"\x0fstated_refiners\x18\n" +
+	" \x03(\tR\x0estatedRefiners\x123\n" +
+	"\bconcerns\x18\v \x03(\v2\x17.custody.v1.PastConcernR\bconcerns\"g\n" +
+	"\tPastOwner\x12$\n" +
+	"\x04role\x18\x01 \x01(\x0e2\x10.custody.v1.RoleR\x04role\x12\x18\n" +
+	"\acountry\x18\x02 \x01(\tR\acountry\x12\x1a\n" +
+	"\bconsumer\x18\x03 \x01(\bR\bconsumer\"\xa3\x01\n" +
+	"\vPastConcern\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1c\n" +
+	"\tcountries\x18\x02 \x03(\tR\tcountries\x12*\n" +
+	"\x06nature\x18\x03 \x01(\x0e2\x12.custody.v1.NatureR\x06nature\x126\n" +
+	"\n" +
+	"treatments\x18\x04 \x01(\v2\x16.custody.v1.TreatmentsR\n" +
+	"treatments\"`\n" +
 	"\tClaimMade\x12'\n" +
 	"\x05claim\x18\x01 \x01(\x0e2\x11.custody.v1.ClaimR\x05claim\x12*\n" +
 	"\x05level\x18\x02 \x01(\x0e2\x14.custody.v1.EvidenceR\x05level\"\x9c\x01\n" +
@@ -8059,7 +8526,7 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x14ACQUISITION_PRODUCED\x10\x01\x12&\n" +
 	"\"ACQUISITION_BOUGHT_FROM_NON_MEMBER\x10\x02\x12$\n" +
 	" ACQUISITION_STOCK_BEFORE_JOINING\x10\x03\x12\x18\n" +
-	"\x14ACQUISITION_TRADE_IN\x10\x04*\xc9\x01\n" +
+	"\x14ACQUISITION_TRADE_IN\x10\x04*\xfe\x01\n" +
 	"\n" +
 	"OriginKind\x12\x1b\n" +
 	"\x17ORIGIN_KIND_UNSPECIFIED\x10\x00\x12\x15\n" +
@@ -8068,7 +8535,9 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x14ORIGIN_KIND_RECYCLED\x10\x03\x12\x19\n" +
 	"\x15ORIGIN_KIND_LAB_GROWN\x10\x04\x12\x1d\n" +
 	"\x19ORIGIN_KIND_GRANDFATHERED\x10\x05\x12\x17\n" +
-	"\x13ORIGIN_KIND_UNKNOWN\x10\x06*\x86\x01\n" +
+	"\x13ORIGIN_KIND_UNKNOWN\x10\x06\x12\x19\n" +
+	"\x15ORIGIN_KIND_FARMED_IN\x10\a\x12\x18\n" +
+	"\x14ORIGIN_KIND_GROWN_IN\x10\b*\x86\x01\n" +
 	"\bEvidence\x12\x18\n" +
 	"\x14EVIDENCE_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fEVIDENCE_STATED\x10\x01\x12\x17\n" +
@@ -8232,7 +8701,7 @@ func file_custody_v1_event_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_event_proto_enumTypes = make([]protoimpl.EnumInfo, 36)
-var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
+var file_custody_v1_event_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_custody_v1_event_proto_goTypes = []any{
 	(PrivateField)(0),         // 0: custody.v1.PrivateField
 	(Role)(0),                 // 1: custody.v1.Role
@@ -8295,49 +8764,54 @@ var file_custody_v1_event_proto_goTypes = []any{
 	(*ItemRef)(nil),           // 58: custody.v1.ItemRef
 	(*ItemVoid)(nil),          // 59: custody.v1.ItemVoid
 	(*Transform)(nil),         // 60: custody.v1.Transform
-	(*LineLoss)(nil),          // 61: custody.v1.LineLoss
-	(*Output)(nil),            // 62: custody.v1.Output
-	(*Allocation)(nil),        // 63: custody.v1.Allocation
-	(*Balance)(nil),           // 64: custody.v1.Balance
-	(*Filing)(nil),            // 65: custody.v1.Filing
-	(*Reweigh)(nil),           // 66: custody.v1.Reweigh
-	(*Correct)(nil),           // 67: custody.v1.Correct
-	(*OriginCorrection)(nil),  // 68: custody.v1.OriginCorrection
-	(*Specify)(nil),           // 69: custody.v1.Specify
-	(*LineDetails)(nil),       // 70: custody.v1.LineDetails
-	(*Downgrade)(nil),         // 71: custody.v1.Downgrade
-	(*Repair)(nil),            // 72: custody.v1.Repair
-	(*Offer)(nil),             // 73: custody.v1.Offer
-	(*Accept)(nil),            // 74: custody.v1.Accept
-	(*Decline)(nil),           // 75: custody.v1.Decline
-	(*Withdraw)(nil),          // 76: custody.v1.Withdraw
-	(*Release)(nil),           // 77: custody.v1.Release
-	(*Reenter)(nil),           // 78: custody.v1.Reenter
-	(*Reclaim)(nil),           // 79: custody.v1.Reclaim
-	(*Share)(nil),             // 80: custody.v1.Share
-	(*TitlePart)(nil),         // 81: custody.v1.TitlePart
-	(*BorderCross)(nil),       // 82: custody.v1.BorderCross
-	(*Attest)(nil),            // 83: custody.v1.Attest
-	(*ClaimMade)(nil),         // 84: custody.v1.ClaimMade
-	(*AttestWithdraw)(nil),    // 85: custody.v1.AttestWithdraw
-	(*AttestReview)(nil),      // 86: custody.v1.AttestReview
-	(*Dispute)(nil),           // 87: custody.v1.Dispute
-	(*Ruling)(nil),            // 88: custody.v1.Ruling
-	(*Hold)(nil),              // 89: custody.v1.Hold
-	(*HoldRelease)(nil),       // 90: custody.v1.HoldRelease
-	(*Incident)(nil),          // 91: custody.v1.Incident
-	(*Accredit)(nil),          // 92: custody.v1.Accredit
-	(*AccreditedKind)(nil),    // 93: custody.v1.AccreditedKind
-	(*AccreditRevoke)(nil),    // 94: custody.v1.AccreditRevoke
-	(*Recall)(nil),            // 95: custody.v1.Recall
-	(*Dismiss)(nil),           // 96: custody.v1.Dismiss
-	(*MembersPropose)(nil),    // 97: custody.v1.MembersPropose
-	(*ProposalWithdraw)(nil),  // 98: custody.v1.ProposalWithdraw
-	(*NodeEndpoint)(nil),      // 99: custody.v1.NodeEndpoint
-	(*GovernanceKeys)(nil),    // 100: custody.v1.GovernanceKeys
-	(*Vote)(nil),              // 101: custody.v1.Vote
-	(*PartyRecover)(nil),      // 102: custody.v1.PartyRecover
-	(*PartyObject)(nil),       // 103: custody.v1.PartyObject
+	(*LineRemoval)(nil),       // 61: custody.v1.LineRemoval
+	(*LineLoss)(nil),          // 62: custody.v1.LineLoss
+	(*Output)(nil),            // 63: custody.v1.Output
+	(*Allocation)(nil),        // 64: custody.v1.Allocation
+	(*Balance)(nil),           // 65: custody.v1.Balance
+	(*Filing)(nil),            // 66: custody.v1.Filing
+	(*Reweigh)(nil),           // 67: custody.v1.Reweigh
+	(*Correct)(nil),           // 68: custody.v1.Correct
+	(*OriginCorrection)(nil),  // 69: custody.v1.OriginCorrection
+	(*Amend)(nil),             // 70: custody.v1.Amend
+	(*Specify)(nil),           // 71: custody.v1.Specify
+	(*LineDetails)(nil),       // 72: custody.v1.LineDetails
+	(*Downgrade)(nil),         // 73: custody.v1.Downgrade
+	(*Repair)(nil),            // 74: custody.v1.Repair
+	(*Offer)(nil),             // 75: custody.v1.Offer
+	(*Accept)(nil),            // 76: custody.v1.Accept
+	(*Decline)(nil),           // 77: custody.v1.Decline
+	(*Withdraw)(nil),          // 78: custody.v1.Withdraw
+	(*Release)(nil),           // 79: custody.v1.Release
+	(*Reenter)(nil),           // 80: custody.v1.Reenter
+	(*Reclaim)(nil),           // 81: custody.v1.Reclaim
+	(*Share)(nil),             // 82: custody.v1.Share
+	(*TitlePart)(nil),         // 83: custody.v1.TitlePart
+	(*BorderCross)(nil),       // 84: custody.v1.BorderCross
+	(*Attest)(nil),            // 85: custody.v1.Attest
+	(*Past)(nil),              // 86: custody.v1.Past
+	(*PastOwner)(nil),         // 87: custody.v1.PastOwner
+	(*PastConcern)(nil),       // 88: custody.v1.PastConcern
+	(*ClaimMade)(nil),         // 89: custody.v1.ClaimMade
+	(*AttestWithdraw)(nil),    // 90: custody.v1.AttestWithdraw
+	(*AttestReview)(nil),      // 91: custody.v1.AttestReview
+	(*Dispute)(nil),           // 92: custody.v1.Dispute
+	(*Ruling)(nil),            // 93: custody.v1.Ruling
+	(*Hold)(nil),              // 94: custody.v1.Hold
+	(*HoldRelease)(nil),       // 95: custody.v1.HoldRelease
+	(*Incident)(nil),          // 96: custody.v1.Incident
+	(*Accredit)(nil),          // 97: custody.v1.Accredit
+	(*AccreditedKind)(nil),    // 98: custody.v1.AccreditedKind
+	(*AccreditRevoke)(nil),    // 99: custody.v1.AccreditRevoke
+	(*Recall)(nil),            // 100: custody.v1.Recall
+	(*Dismiss)(nil),           // 101: custody.v1.Dismiss
+	(*MembersPropose)(nil),    // 102: custody.v1.MembersPropose
+	(*ProposalWithdraw)(nil),  // 103: custody.v1.ProposalWithdraw
+	(*NodeEndpoint)(nil),      // 104: custody.v1.NodeEndpoint
+	(*GovernanceKeys)(nil),    // 105: custody.v1.GovernanceKeys
+	(*Vote)(nil),              // 106: custody.v1.Vote
+	(*PartyRecover)(nil),      // 107: custody.v1.PartyRecover
+	(*PartyObject)(nil),       // 108: custody.v1.PartyObject
 }
 var file_custody_v1_event_proto_depIdxs = []int32{
 	38,  // 0: custody.v1.Event.group:type_name -> custody.v1.Group
@@ -8349,166 +8823,176 @@ var file_custody_v1_event_proto_depIdxs = []int32{
 	45,  // 6: custody.v1.Event.key_revoke:type_name -> custody.v1.KeyRevoke
 	46,  // 7: custody.v1.Event.policy_propose:type_name -> custody.v1.PolicyPropose
 	48,  // 8: custody.v1.Event.policy_approve:type_name -> custody.v1.PolicyApprove
-	97,  // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
-	98,  // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
-	99,  // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
-	100, // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
-	101, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
-	102, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
-	103, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
+	102, // 9: custody.v1.Event.members_propose:type_name -> custody.v1.MembersPropose
+	103, // 10: custody.v1.Event.proposal_withdraw:type_name -> custody.v1.ProposalWithdraw
+	104, // 11: custody.v1.Event.node_endpoint:type_name -> custody.v1.NodeEndpoint
+	105, // 12: custody.v1.Event.governance_keys:type_name -> custody.v1.GovernanceKeys
+	106, // 13: custody.v1.Event.vote:type_name -> custody.v1.Vote
+	107, // 14: custody.v1.Event.party_recover:type_name -> custody.v1.PartyRecover
+	108, // 15: custody.v1.Event.party_object:type_name -> custody.v1.PartyObject
 	56,  // 16: custody.v1.Event.item_register:type_name -> custody.v1.ItemRegister
 	59,  // 17: custody.v1.Event.item_void:type_name -> custody.v1.ItemVoid
 	60,  // 18: custody.v1.Event.transform:type_name -> custody.v1.Transform
-	66,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
-	67,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
-	73,  // 21: custody.v1.Event.offer:type_name -> custody.v1.Offer
-	74,  // 22: custody.v1.Event.accept:type_name -> custody.v1.Accept
-	75,  // 23: custody.v1.Event.decline:type_name -> custody.v1.Decline
-	76,  // 24: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
-	77,  // 25: custody.v1.Event.release:type_name -> custody.v1.Release
-	78,  // 26: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
-	79,  // 27: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
-	80,  // 28: custody.v1.Event.share:type_name -> custody.v1.Share
-	82,  // 29: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
-	69,  // 30: custody.v1.Event.specify:type_name -> custody.v1.Specify
-	71,  // 31: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
-	72,  // 32: custody.v1.Event.repair:type_name -> custody.v1.Repair
-	83,  // 33: custody.v1.Event.attest:type_name -> custody.v1.Attest
-	85,  // 34: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
-	87,  // 35: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
-	88,  // 36: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
-	89,  // 37: custody.v1.Event.hold:type_name -> custody.v1.Hold
-	90,  // 38: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
-	91,  // 39: custody.v1.Event.incident:type_name -> custody.v1.Incident
-	86,  // 40: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
-	92,  // 41: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
-	94,  // 42: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
-	95,  // 43: custody.v1.Event.recall:type_name -> custody.v1.Recall
-	96,  // 44: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
-	0,   // 45: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
-	0,   // 46: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
-	1,   // 47: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
-	2,   // 48: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
-	3,   // 49: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
-	47,  // 50: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
-	9,   // 51: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
-	13,  // 52: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
-	12,  // 53: custody.v1.Mass.unit:type_name -> custody.v1.Unit
-	15,  // 54: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
-	17,  // 55: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
-	9,   // 56: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
-	8,   // 57: custody.v1.Description.growth:type_name -> custody.v1.Growth
-	18,  // 58: custody.v1.Description.grade:type_name -> custody.v1.Grade
-	19,  // 59: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
-	4,   // 60: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
-	5,   // 61: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
-	6,   // 62: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
-	51,  // 63: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
-	54,  // 64: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
-	14,  // 65: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
-	53,  // 66: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
-	55,  // 67: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
-	11,  // 68: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
-	49,  // 69: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
-	7,   // 70: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
-	50,  // 71: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
-	10,  // 72: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
-	57,  // 73: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
-	4,   // 74: custody.v1.BillLine.material:type_name -> custody.v1.Material
-	5,   // 75: custody.v1.BillLine.form:type_name -> custody.v1.Form
-	6,   // 76: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
-	51,  // 77: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
-	11,  // 78: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
-	54,  // 79: custody.v1.BillLine.description:type_name -> custody.v1.Description
-	49,  // 80: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
-	7,   // 81: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
-	50,  // 82: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
-	53,  // 83: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
-	9,   // 84: custody.v1.BillLine.metal:type_name -> custody.v1.Metal
-	58,  // 85: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
-	20,  // 86: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
-	21,  // 87: custody.v1.Transform.process:type_name -> custody.v1.Process
-	58,  // 88: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
-	62,  // 89: custody.v1.Transform.outputs:type_name -> custody.v1.Output
-	64,  // 90: custody.v1.Transform.balances:type_name -> custody.v1.Balance
-	57,  // 91: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
-	58,  // 92: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
-	65,  // 93: custody.v1.Transform.filings:type_name -> custody.v1.Filing
-	50,  // 94: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
-	61,  // 95: custody.v1.Transform.line_loss:type_name -> custody.v1.LineLoss
-	4,   // 96: custody.v1.Output.material:type_name -> custody.v1.Material
-	5,   // 97: custody.v1.Output.form:type_name -> custody.v1.Form
-	6,   // 98: custody.v1.Output.nature:type_name -> custody.v1.Nature
-	51,  // 99: custody.v1.Output.mass:type_name -> custody.v1.Mass
-	11,  // 100: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
-	54,  // 101: custody.v1.Output.description:type_name -> custody.v1.Description
-	49,  // 102: custody.v1.Output.composition:type_name -> custody.v1.Constituent
-	7,   // 103: custody.v1.Output.stage:type_name -> custody.v1.Stage
-	63,  // 104: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
-	55,  // 105: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
-	4,   // 106: custody.v1.Balance.material:type_name -> custody.v1.Material
-	9,   // 107: custody.v1.Balance.metal:type_name -> custody.v1.Metal
-	58,  // 108: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
-	58,  // 109: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
-	51,  // 110: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
-	58,  // 111: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
-	22,  // 112: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
-	54,  // 113: custody.v1.Correct.description:type_name -> custody.v1.Description
-	55,  // 114: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
-	68,  // 115: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
-	58,  // 116: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
-	51,  // 117: custody.v1.Specify.mass:type_name -> custody.v1.Mass
-	70,  // 118: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
-	57,  // 119: custody.v1.Specify.added:type_name -> custody.v1.BillLine
-	51,  // 120: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
-	6,   // 121: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
-	58,  // 122: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
-	58,  // 123: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
-	6,   // 124: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
-	50,  // 125: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
-	58,  // 126: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
-	58,  // 127: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
-	23,  // 128: custody.v1.Offer.mode:type_name -> custody.v1.Mode
-	52,  // 129: custody.v1.Offer.part:type_name -> custody.v1.Portion
-	58,  // 130: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
-	52,  // 131: custody.v1.Accept.received:type_name -> custody.v1.Portion
-	58,  // 132: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
-	24,  // 133: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
-	58,  // 134: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
-	58,  // 135: custody.v1.Release.item:type_name -> custody.v1.ItemRef
-	25,  // 136: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
-	58,  // 137: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
-	26,  // 138: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
-	51,  // 139: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
-	58,  // 140: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
-	58,  // 141: custody.v1.Share.item:type_name -> custody.v1.ItemRef
-	81,  // 142: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
-	58,  // 143: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
-	27,  // 144: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
-	84,  // 145: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
-	52,  // 146: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
-	52,  // 147: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
-	6,   // 148: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
-	50,  // 149: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
-	15,  // 150: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
-	28,  // 151: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
-	16,  // 152: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
-	29,  // 153: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
-	30,  // 154: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
-	31,  // 155: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
-	55,  // 156: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
-	32,  // 157: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
-	33,  // 158: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
-	58,  // 159: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
-	34,  // 160: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
-	93,  // 161: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
-	27,  // 162: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
-	35,  // 163: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
-	164, // [164:164] is the sub-list for method output_type
-	164, // [164:164] is the sub-list for method input_type
-	164, // [164:164] is the sub-list for extension type_name
-	164, // [164:164] is the sub-list for extension extendee
-	0,   // [0:164] is the sub-list for field type_name
+	67,  // 19: custody.v1.Event.reweigh:type_name -> custody.v1.Reweigh
+	68,  // 20: custody.v1.Event.correct:type_name -> custody.v1.Correct
+	70,  // 21: custody.v1.Event.amend:type_name -> custody.v1.Amend
+	75,  // 22: custody.v1.Event.offer:type_name -> custody.v1.Offer
+	76,  // 23: custody.v1.Event.accept:type_name -> custody.v1.Accept
+	77,  // 24: custody.v1.Event.decline:type_name -> custody.v1.Decline
+	78,  // 25: custody.v1.Event.withdraw:type_name -> custody.v1.Withdraw
+	79,  // 26: custody.v1.Event.release:type_name -> custody.v1.Release
+	80,  // 27: custody.v1.Event.reenter:type_name -> custody.v1.Reenter
+	81,  // 28: custody.v1.Event.reclaim:type_name -> custody.v1.Reclaim
+	82,  // 29: custody.v1.Event.share:type_name -> custody.v1.Share
+	84,  // 30: custody.v1.Event.border_cross:type_name -> custody.v1.BorderCross
+	71,  // 31: custody.v1.Event.specify:type_name -> custody.v1.Specify
+	73,  // 32: custody.v1.Event.downgrade:type_name -> custody.v1.Downgrade
+	74,  // 33: custody.v1.Event.repair:type_name -> custody.v1.Repair
+	85,  // 34: custody.v1.Event.attest:type_name -> custody.v1.Attest
+	90,  // 35: custody.v1.Event.attest_withdraw:type_name -> custody.v1.AttestWithdraw
+	92,  // 36: custody.v1.Event.dispute:type_name -> custody.v1.Dispute
+	93,  // 37: custody.v1.Event.ruling:type_name -> custody.v1.Ruling
+	94,  // 38: custody.v1.Event.hold:type_name -> custody.v1.Hold
+	95,  // 39: custody.v1.Event.hold_release:type_name -> custody.v1.HoldRelease
+	96,  // 40: custody.v1.Event.incident:type_name -> custody.v1.Incident
+	91,  // 41: custody.v1.Event.attest_review:type_name -> custody.v1.AttestReview
+	97,  // 42: custody.v1.Event.accredit:type_name -> custody.v1.Accredit
+	99,  // 43: custody.v1.Event.accredit_revoke:type_name -> custody.v1.AccreditRevoke
+	100, // 44: custody.v1.Event.recall:type_name -> custody.v1.Recall
+	101, // 45: custody.v1.Event.dismiss:type_name -> custody.v1.Dismiss
+	0,   // 46: custody.v1.Commitment.field:type_name -> custody.v1.PrivateField
+	0,   // 47: custody.v1.Opening.field:type_name -> custody.v1.PrivateField
+	1,   // 48: custody.v1.PartyAdmit.role:type_name -> custody.v1.Role
+	2,   // 49: custody.v1.PartySuspend.reason:type_name -> custody.v1.SuspendReason
+	3,   // 50: custody.v1.KeyRevoke.reason:type_name -> custody.v1.RevokeReason
+	47,  // 51: custody.v1.PolicyPropose.node:type_name -> custody.v1.NodeKeys
+	9,   // 52: custody.v1.Constituent.metal:type_name -> custody.v1.Metal
+	13,  // 53: custody.v1.Mass.basis:type_name -> custody.v1.MassBasis
+	12,  // 54: custody.v1.Mass.unit:type_name -> custody.v1.Unit
+	15,  // 55: custody.v1.OriginComponent.kind:type_name -> custody.v1.OriginKind
+	17,  // 56: custody.v1.OriginComponent.state_ownership:type_name -> custody.v1.StateOwnership
+	9,   // 57: custody.v1.OriginComponent.metal:type_name -> custody.v1.Metal
+	8,   // 58: custody.v1.Description.growth:type_name -> custody.v1.Growth
+	18,  // 59: custody.v1.Description.grade:type_name -> custody.v1.Grade
+	19,  // 60: custody.v1.OutsideId.kind:type_name -> custody.v1.OutsideIdKind
+	4,   // 61: custody.v1.ItemRegister.material:type_name -> custody.v1.Material
+	5,   // 62: custody.v1.ItemRegister.form:type_name -> custody.v1.Form
+	6,   // 63: custody.v1.ItemRegister.nature:type_name -> custody.v1.Nature
+	51,  // 64: custody.v1.ItemRegister.mass:type_name -> custody.v1.Mass
+	54,  // 65: custody.v1.ItemRegister.description:type_name -> custody.v1.Description
+	14,  // 66: custody.v1.ItemRegister.acquisition:type_name -> custody.v1.Acquisition
+	53,  // 67: custody.v1.ItemRegister.origin:type_name -> custody.v1.OriginComponent
+	55,  // 68: custody.v1.ItemRegister.outside_ids:type_name -> custody.v1.OutsideId
+	11,  // 69: custody.v1.ItemRegister.count_basis:type_name -> custody.v1.CountBasis
+	49,  // 70: custody.v1.ItemRegister.composition:type_name -> custody.v1.Constituent
+	7,   // 71: custody.v1.ItemRegister.stage:type_name -> custody.v1.Stage
+	50,  // 72: custody.v1.ItemRegister.treatments:type_name -> custody.v1.Treatments
+	10,  // 73: custody.v1.ItemRegister.model:type_name -> custody.v1.Model
+	57,  // 74: custody.v1.ItemRegister.bill:type_name -> custody.v1.BillLine
+	4,   // 75: custody.v1.BillLine.material:type_name -> custody.v1.Material
+	5,   // 76: custody.v1.BillLine.form:type_name -> custody.v1.Form
+	6,   // 77: custody.v1.BillLine.nature:type_name -> custody.v1.Nature
+	51,  // 78: custody.v1.BillLine.mass:type_name -> custody.v1.Mass
+	11,  // 79: custody.v1.BillLine.count_basis:type_name -> custody.v1.CountBasis
+	54,  // 80: custody.v1.BillLine.description:type_name -> custody.v1.Description
+	49,  // 81: custody.v1.BillLine.composition:type_name -> custody.v1.Constituent
+	7,   // 82: custody.v1.BillLine.stage:type_name -> custody.v1.Stage
+	50,  // 83: custody.v1.BillLine.treatments:type_name -> custody.v1.Treatments
+	53,  // 84: custody.v1.BillLine.origin:type_name -> custody.v1.OriginComponent
+	9,   // 85: custody.v1.BillLine.metal:type_name -> custody.v1.Metal
+	58,  // 86: custody.v1.ItemVoid.item:type_name -> custody.v1.ItemRef
+	20,  // 87: custody.v1.ItemVoid.reason:type_name -> custody.v1.VoidReason
+	21,  // 88: custody.v1.Transform.process:type_name -> custody.v1.Process
+	58,  // 89: custody.v1.Transform.inputs:type_name -> custody.v1.ItemRef
+	63,  // 90: custody.v1.Transform.outputs:type_name -> custody.v1.Output
+	65,  // 91: custody.v1.Transform.balances:type_name -> custody.v1.Balance
+	57,  // 92: custody.v1.Transform.additions:type_name -> custody.v1.BillLine
+	58,  // 93: custody.v1.Transform.removed:type_name -> custody.v1.ItemRef
+	66,  // 94: custody.v1.Transform.filings:type_name -> custody.v1.Filing
+	50,  // 95: custody.v1.Transform.treatments:type_name -> custody.v1.Treatments
+	62,  // 96: custody.v1.Transform.line_loss:type_name -> custody.v1.LineLoss
+	61,  // 97: custody.v1.Transform.line_removal:type_name -> custody.v1.LineRemoval
+	4,   // 98: custody.v1.Output.material:type_name -> custody.v1.Material
+	5,   // 99: custody.v1.Output.form:type_name -> custody.v1.Form
+	6,   // 100: custody.v1.Output.nature:type_name -> custody.v1.Nature
+	51,  // 101: custody.v1.Output.mass:type_name -> custody.v1.Mass
+	11,  // 102: custody.v1.Output.count_basis:type_name -> custody.v1.CountBasis
+	54,  // 103: custody.v1.Output.description:type_name -> custody.v1.Description
+	49,  // 104: custody.v1.Output.composition:type_name -> custody.v1.Constituent
+	7,   // 105: custody.v1.Output.stage:type_name -> custody.v1.Stage
+	64,  // 106: custody.v1.Output.allocation:type_name -> custody.v1.Allocation
+	55,  // 107: custody.v1.Output.outside_ids:type_name -> custody.v1.OutsideId
+	4,   // 108: custody.v1.Balance.material:type_name -> custody.v1.Material
+	9,   // 109: custody.v1.Balance.metal:type_name -> custody.v1.Metal
+	58,  // 110: custody.v1.Filing.item:type_name -> custody.v1.ItemRef
+	58,  // 111: custody.v1.Reweigh.item:type_name -> custody.v1.ItemRef
+	51,  // 112: custody.v1.Reweigh.mass:type_name -> custody.v1.Mass
+	58,  // 113: custody.v1.Correct.item:type_name -> custody.v1.ItemRef
+	22,  // 114: custody.v1.Correct.reason:type_name -> custody.v1.CorrectReason
+	54,  // 115: custody.v1.Correct.description:type_name -> custody.v1.Description
+	55,  // 116: custody.v1.Correct.outside_ids:type_name -> custody.v1.OutsideId
+	69,  // 117: custody.v1.Correct.origin:type_name -> custody.v1.OriginCorrection
+	58,  // 118: custody.v1.Amend.item:type_name -> custody.v1.ItemRef
+	56,  // 119: custody.v1.Amend.goods:type_name -> custody.v1.ItemRegister
+	58,  // 120: custody.v1.Specify.item:type_name -> custody.v1.ItemRef
+	51,  // 121: custody.v1.Specify.mass:type_name -> custody.v1.Mass
+	72,  // 122: custody.v1.Specify.lines:type_name -> custody.v1.LineDetails
+	57,  // 123: custody.v1.Specify.added:type_name -> custody.v1.BillLine
+	51,  // 124: custody.v1.LineDetails.mass:type_name -> custody.v1.Mass
+	6,   // 125: custody.v1.LineDetails.nature:type_name -> custody.v1.Nature
+	58,  // 126: custody.v1.Downgrade.item:type_name -> custody.v1.ItemRef
+	58,  // 127: custody.v1.Downgrade.part:type_name -> custody.v1.ItemRef
+	6,   // 128: custody.v1.Downgrade.nature:type_name -> custody.v1.Nature
+	50,  // 129: custody.v1.Downgrade.treatments:type_name -> custody.v1.Treatments
+	58,  // 130: custody.v1.Repair.item:type_name -> custody.v1.ItemRef
+	58,  // 131: custody.v1.Offer.item:type_name -> custody.v1.ItemRef
+	23,  // 132: custody.v1.Offer.mode:type_name -> custody.v1.Mode
+	52,  // 133: custody.v1.Offer.part:type_name -> custody.v1.Portion
+	58,  // 134: custody.v1.Accept.item:type_name -> custody.v1.ItemRef
+	52,  // 135: custody.v1.Accept.received:type_name -> custody.v1.Portion
+	58,  // 136: custody.v1.Decline.item:type_name -> custody.v1.ItemRef
+	24,  // 137: custody.v1.Decline.reason:type_name -> custody.v1.DeclineReason
+	58,  // 138: custody.v1.Withdraw.item:type_name -> custody.v1.ItemRef
+	58,  // 139: custody.v1.Release.item:type_name -> custody.v1.ItemRef
+	25,  // 140: custody.v1.Release.reason:type_name -> custody.v1.OutsideReason
+	58,  // 141: custody.v1.Reenter.item:type_name -> custody.v1.ItemRef
+	26,  // 142: custody.v1.Reenter.identity:type_name -> custody.v1.Identity
+	51,  // 143: custody.v1.Reenter.mass:type_name -> custody.v1.Mass
+	58,  // 144: custody.v1.Reclaim.item:type_name -> custody.v1.ItemRef
+	58,  // 145: custody.v1.Share.item:type_name -> custody.v1.ItemRef
+	83,  // 146: custody.v1.Share.owners:type_name -> custody.v1.TitlePart
+	58,  // 147: custody.v1.BorderCross.item:type_name -> custody.v1.ItemRef
+	27,  // 148: custody.v1.Attest.kind:type_name -> custody.v1.DocumentKind
+	89,  // 149: custody.v1.Attest.claims:type_name -> custody.v1.ClaimMade
+	52,  // 150: custody.v1.Attest.quantity:type_name -> custody.v1.Portion
+	52,  // 151: custody.v1.Attest.drawn:type_name -> custody.v1.Portion
+	6,   // 152: custody.v1.Attest.found_nature:type_name -> custody.v1.Nature
+	50,  // 153: custody.v1.Attest.treatments:type_name -> custody.v1.Treatments
+	15,  // 154: custody.v1.Attest.origin_kind:type_name -> custody.v1.OriginKind
+	86,  // 155: custody.v1.Attest.past:type_name -> custody.v1.Past
+	87,  // 156: custody.v1.Past.owners:type_name -> custody.v1.PastOwner
+	88,  // 157: custody.v1.Past.concerns:type_name -> custody.v1.PastConcern
+	1,   // 158: custody.v1.PastOwner.role:type_name -> custody.v1.Role
+	6,   // 159: custody.v1.PastConcern.nature:type_name -> custody.v1.Nature
+	50,  // 160: custody.v1.PastConcern.treatments:type_name -> custody.v1.Treatments
+	28,  // 161: custody.v1.ClaimMade.claim:type_name -> custody.v1.Claim
+	16,  // 162: custody.v1.ClaimMade.level:type_name -> custody.v1.Evidence
+	29,  // 163: custody.v1.AttestWithdraw.reason:type_name -> custody.v1.AttestWithdrawReason
+	30,  // 164: custody.v1.AttestReview.outcome:type_name -> custody.v1.ReviewOutcome
+	31,  // 165: custody.v1.Dispute.ground:type_name -> custody.v1.DisputeGround
+	55,  // 166: custody.v1.Ruling.outside_id:type_name -> custody.v1.OutsideId
+	32,  // 167: custody.v1.Ruling.outcome:type_name -> custody.v1.RulingOutcome
+	33,  // 168: custody.v1.Hold.authority:type_name -> custody.v1.HoldAuthority
+	58,  // 169: custody.v1.Incident.item:type_name -> custody.v1.ItemRef
+	34,  // 170: custody.v1.Incident.kind:type_name -> custody.v1.IncidentKind
+	98,  // 171: custody.v1.Accredit.kinds:type_name -> custody.v1.AccreditedKind
+	27,  // 172: custody.v1.AccreditedKind.kind:type_name -> custody.v1.DocumentKind
+	35,  // 173: custody.v1.Recall.ground:type_name -> custody.v1.RecallGround
+	174, // [174:174] is the sub-list for method output_type
+	174, // [174:174] is the sub-list for method input_type
+	174, // [174:174] is the sub-list for extension type_name
+	174, // [174:174] is the sub-list for extension extendee
+	0,   // [0:174] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_event_proto_init() }
@@ -8537,6 +9021,7 @@ func file_custody_v1_event_proto_init() {
 		(*Event_Transform)(nil),
 		(*Event_Reweigh)(nil),
 		(*Event_Correct)(nil),
+		(*Event_Amend)(nil),
 		(*Event_Offer)(nil),
 		(*Event_Accept)(nil),
 		(*Event_Decline)(nil),
@@ -8568,7 +9053,7 @@ func file_custody_v1_event_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_event_proto_rawDesc), len(file_custody_v1_event_proto_rawDesc)),
 			NumEnums:      36,
-			NumMessages:   61,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2169,9 +2169,13 @@ type ItemView struct {
 	Recalled bool `protobuf:"varint,24,opt,name=recalled,proto3" json:"recalled,omitempty"`
 	// For a former owner, and for a holder without title. Other readers who do not own the item get it if
 	// it has a code. Absent with consistency final, and from nodes of earlier releases.
-	News          *ItemNews `protobuf:"bytes,25,opt,name=news,proto3" json:"news,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	News *ItemNews `protobuf:"bytes,25,opt,name=news,proto3" json:"news,omitempty"`
+	// The goods were at most split, and no other member has owned or held them: see Amend.
+	Amendable bool `protobuf:"varint,26,opt,name=amendable,proto3" json:"amendable,omitempty"`
+	// The last ledger time at which a Reenter can say that the goods never left.
+	NeverLeftUntilMs uint64 `protobuf:"varint,27,opt,name=never_left_until_ms,json=neverLeftUntilMs,proto3" json:"never_left_until_ms,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ItemView) Reset() {
@@ -2377,6 +2381,20 @@ func (x *ItemView) GetNews() *ItemNews {
 		return x.News
 	}
 	return nil
+}
+
+func (x *ItemView) GetAmendable() bool {
+	if x != nil {
+		return x.Amendable
+	}
+	return false
+}
+
+func (x *ItemView) GetNeverLeftUntilMs() uint64 {
+	if x != nil {
+		return x.NeverLeftUntilMs
+	}
+	return 0
 }
 
 // ItemNews is what a share link says today of an item, the piece that it is set in, and the other parts of
@@ -4548,7 +4566,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\x9d\a\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xea\a\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4578,7 +4596,9 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"created_by\x18\x16 \x01(\fR\tcreatedBy\x12<\n" +
 	"\x0estolen_numbers\x18\x17 \x03(\v2\x15.custody.v1.OutsideIdR\rstolenNumbers\x12\x1a\n" +
 	"\brecalled\x18\x18 \x01(\bR\brecalled\x12(\n" +
-	"\x04news\x18\x19 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\" \n" +
+	"\x04news\x18\x19 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\x12\x1c\n" +
+	"\tamendable\x18\x1a \x01(\bR\tamendable\x12-\n" +
+	"\x13never_left_until_ms\x18\x1b \x01(\x04R\x10neverLeftUntilMs\" \n" +
 	"\bItemNews\x12\x14\n" +
 	"\x05codes\x18\x01 \x03(\tR\x05codes\"\xd2\x05\n" +
 	"\n" +
