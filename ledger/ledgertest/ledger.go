@@ -74,6 +74,12 @@ func OnVersion3(g *ledger.Genesis) {
 	g.RulesVersion = ledger.RulesVersion3
 }
 
+// OnVersion4 is like OnVersion3, for rules version 4.
+func OnVersion4(g *ledger.Genesis) {
+	OnVersion3(g)
+	g.RulesVersion = ledger.RulesVersion4
+}
+
 // Loopback is the edit for tests that may dial the nodes: it keeps them on this machine.
 func Loopback(g *ledger.Genesis) {
 	for i := range g.Nodes {

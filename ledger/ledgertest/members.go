@@ -70,6 +70,15 @@ func (l *Ledger) ActivateVersion3() {
 	}
 }
 
+// ActivateVersion4 is like ActivateVersion3, for rules version 4.
+func (l *Ledger) ActivateVersion4() {
+	l.t.Helper()
+	l.ActivateVersion3()
+	if l.Policy().RulesVersion() == ledger.RulesVersion3 {
+		l.Want("", l.Resolve(l.AdoptRules(ledger.RulesVersion4)))
+	}
+}
+
 // AdoptRules has the founders that still vote carry a proposal for a rules version, and
 // returns the resolution that activates it.
 func (l *Ledger) AdoptRules(version uint32) ledger.Resolution {

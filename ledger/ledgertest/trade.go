@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -54,6 +56,15 @@ func Stone() *custodyv1.ItemRegister {
 func (l *Ledger) Register(by *Actor, goods *custodyv1.ItemRegister) ledger.ItemID {
 	l.t.Helper()
 	return ledger.NewItemID(l.Do(by, goods), 0)
+}
+
+// Amendment returns the event that restates an item as the goods of a registration.
+func (l *Ledger) Amendment(item ledger.ItemID, goods *custodyv1.ItemRegister) *custodyv1.Amend {
+	goods = proto.CloneOf(goods)
+	goods.Acquisition = 0
+	goods.Reference = nil
+	goods.EarlierItem = nil
+	return &custodyv1.Amend{Item: l.Ref(item), Goods: goods}
 }
 
 // Ref names an item as its next event must.

@@ -168,6 +168,10 @@ func (w *World) downgrade() *plan {
 	if !ok {
 		return nil
 	}
+	return w.downgradeOf(t)
+}
+
+func (w *World) downgradeOf(t thing) *plan {
 	part, line, _ := w.somePart(t)
 	b := &custodyv1.Downgrade{Item: w.ref(t.ID), BillLine: line, Nature: oneOf[custodyv1.Nature](w, 0, 0, 1, 2, 2, 2, 3, 4, 5)}
 	if part != nil {

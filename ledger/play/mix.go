@@ -20,6 +20,7 @@ type Mix struct {
 	Wild      int // events made without looking
 	Jewelry   int // rules version 3: unweighed pieces, filling in, downgrades, repairs, later documents
 	Issuers   int // rules version 3: accreditations, reviews, recalls
+	Fixes     int // rules version 4: amendments, voided sales, stones off a line, and all else that it adds
 	Mistakes  int // percent
 
 	GroupSize int
@@ -35,6 +36,12 @@ var Everything = Mix{
 var Version3 = Mix{
 	Register: 8, Sales: 5, Lending: 3, Parts: 5, Outside: 5, Splits: 3, Merges: 1, Cuts: 1, Melts: 2, Pieces: 10, Scales: 3, Papers: 4, Incidents: 4,
 	Wild: 3, Jewelry: 12, Issuers: 6, Mistakes: 6,
+}
+
+// Version4 is a mix for tests of a ledger under rules version 4, with much of what that version adds.
+var Version4 = Mix{
+	Register: 10, Sales: 5, Lending: 3, Parts: 5, Outside: 5, Splits: 5, Merges: 2, Cuts: 1, Melts: 1, Pieces: 6, Scales: 4, Papers: 5, Incidents: 4,
+	Wild: 3, Jewelry: 10, Issuers: 3, Fixes: 12, Mistakes: 6,
 }
 
 // Plain is a mix of what most of the trade does most of the time.
@@ -70,6 +77,7 @@ func init() {
 	incidents := func(m Mix) int { return m.Incidents }
 	jewelry := func(m Mix) int { return m.Jewelry }
 	issuers := func(m Mix) int { return m.Issuers }
+	fixes := func(m Mix) int { return m.Fixes }
 	actions = []action{
 		{"register", registers, (*World).register},
 		{"sell", sales, (*World).sell},
@@ -120,6 +128,13 @@ func init() {
 		{"review", issuers, (*World).review},
 		{"recall", func(m Mix) int { return m.Issuers / 3 }, (*World).recall},
 		{"dismiss", func(m Mix) int { return m.Issuers / 3 }, (*World).dismiss},
+		{"amend", fixes, (*World).amend},
+		{"void a sale", func(m Mix) int { return m.Fixes / 2 }, (*World).voidSale},
+		{"downgrade sold goods", func(m Mix) int { return m.Fixes / 3 }, (*World).downgradeSold},
+		{"remove stones", fixes, (*World).removeStones},
+		{"register cultivated goods", func(m Mix) int { return m.Fixes / 4 }, (*World).registerCultivated},
+		{"refine scrap", func(m Mix) int { return m.Fixes / 4 }, (*World).refineScrap},
+		{"declare a past", func(m Mix) int { return m.Fixes / 2 }, (*World).declarePast},
 	}
 	mistakes = wrongs()
 }
