@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -15,8 +16,8 @@ import (
 
 // NewGenesis puts a genesis together from the public parts of its members. The
 // order of the parts does not matter: equal parts, name, time and quorum give
-// equal bytes. A quorum of 0 is a majority. The ledger begins on the newest rules if the
-// parts have recovery keys, and otherwise on version 1.
+// equal bytes. A quorum of 0 is a majority. The ledger begins on the rules that the parts
+// were made for.
 func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]byte, error) {
 	genesis := ledger.Genesis{
 		Format: ledger.GenesisFormat, Name: name, CreatedMs: uint64(created.UnixMilli()),
@@ -31,7 +32,7 @@ func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]
 	}
 	slices.SortFunc(genesis.Associations, func(a, b ledger.Association) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(genesis.Nodes, func(a, b ledger.Node) int { return cmp.Compare(a.ID, b.ID) })
-	if err := chooseRules(&genesis); err != nil {
+	if err := chooseRules(&genesis, parts); err != nil {
 		return nil, err
 	}
 	if peer := repeatedPeerAddress(genesis.Nodes); peer != "" {
@@ -41,25 +42,24 @@ func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]
 }
 
 // chooseRules sets the format and rules version that the associations made their parts for.
-func chooseRules(genesis *ledger.Genesis) error {
-	var with, without []string
-	for _, a := range genesis.Associations {
-		if a.RecoveryKey != "" {
-			with = append(with, a.Name)
-		} else {
-			without = append(without, a.Name)
+func chooseRules(genesis *ledger.Genesis, parts []Part) error {
+	founders := map[uint32][]string{}
+	for _, part := range parts {
+		genesis.RulesVersion = part.foundsOn()
+		founders[part.foundsOn()] = append(founders[part.foundsOn()], part.Association.Name)
+	}
+	if len(founders) > 1 {
+		var groups []string
+		for _, version := range slices.Backward(slices.Sorted(maps.Keys(founders))) {
+			slices.Sort(founders[version])
+			groups = append(groups, fmt.Sprintf("version %d (%s)", version, strings.Join(founders[version], ", ")))
 		}
+		return fmt.Errorf("%w: the parts are for different rules: %s; "+
+			"all founders must run `custodyd init node` with the same --rules", ledger.ErrGenesis, strings.Join(groups, " and "))
 	}
-	if len(with) == 0 {
-		return nil
+	if genesis.RulesVersion > ledger.RulesVersion1 {
+		genesis.Format = ledger.GenesisFormat2
 	}
-	if len(without) > 0 {
-		return fmt.Errorf("%w: the parts are for different rules: version %d (%s) and version 1 (%s); "+
-			"all founders must run `custodyd init node` with the same --rules",
-			ledger.ErrGenesis, ledger.RulesVersionNewest, strings.Join(with, ", "), strings.Join(without, ", "))
-	}
-	genesis.Format = ledger.GenesisFormat2
-	genesis.RulesVersion = ledger.RulesVersionNewest
 	return nil
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -54,6 +55,16 @@ type Part struct {
 	Format      string             `json:"format"`
 	Association ledger.Association `json:"association"`
 	Node        ledger.Node        `json:"node"`
+	// RulesVersion is that of the ledger to found, from version 4 on. Earlier releases refuse a part that has it.
+	RulesVersion uint32 `json:"rules_version,omitempty"`
+}
+
+// foundsOn returns the rules version that the part was made for.
+func (p Part) foundsOn() uint32 {
+	if p.Association.RecoveryKey == "" {
+		return ledger.RulesVersion1
+	}
+	return cmp.Or(p.RulesVersion, ledger.RulesVersion3)
 }
 
 // Identity are the keys by which a node is known.
@@ -92,8 +103,10 @@ type IdentityRequest struct {
 	Passphrase    []byte
 	KeyOptions    keyfile.Options
 	// RecoverySheet is a new file for the association's recovery key, which a founder of a
-	// ledger on the newest rules needs. If it is empty, no such key is made.
+	// ledger on rules version 3 or later needs. If it is empty, no such key is made.
 	RecoverySheet string
+	// RulesVersion is what a founder with a RecoverySheet founds the ledger on; 0 means 3.
+	RulesVersion uint32
 
 	Random io.Reader
 	Now    time.Time
@@ -162,6 +175,9 @@ func createKeys(dir string, request IdentityRequest) (Part, error) {
 	// A genesis of this part alone shows whether it can stand in any.
 	if _, err := NewGenesis("check", request.Now, 0, []Part{part}); err != nil || request.RecoverySheet == "" {
 		return part, err
+	}
+	if request.RulesVersion > ledger.RulesVersion3 {
+		part.RulesVersion = request.RulesVersion
 	}
 	part.Association.RecoveryKey, err = createRecoveryKey(request)
 	return part, err

@@ -38,7 +38,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 //	ready HOST:PORT...         waits until the nodes' /readyz answers
 //	network [OPTION...]        founds and runs three nodes; sets CUSTODY_GENESIS,
 //	                           NODE1..3, DATA1..3, and writes guild1.key..guild3.key;
-//	                           one: a single node; rules3: on rules version 3;
+//	                           one: a single node; rules3, rules4: on that rules version;
 //	                           closed: with local_reads: false, so that every caller
 //	                           sees its own trade only
 //	stopnetwork                ends the nodes as an operator does
@@ -148,6 +148,9 @@ func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	options := localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Contains(args, "closed")}
 	if slices.Contains(args, "rules3") {
 		options.RulesVersion = ledger.RulesVersion3
+	}
+	if slices.Contains(args, "rules4") {
+		options.RulesVersion = ledger.RulesVersion4
 	}
 	if slices.Contains(args, "one") {
 		options.Members = localnet.MadeUp()[:1]

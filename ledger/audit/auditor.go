@@ -378,6 +378,13 @@ func (a *auditRun) rest(ctx context.Context, source Source, head TreeHead, w *wa
 	p := startPipeline(ctx, source, a.State.Replayer(), from, head.Size)
 	defer p.stop()
 	for run := range p.verified {
+		if a.State.needsLeeways(run) {
+			p.stop()
+			if err := a.fillLeeways(ctx, source); err != nil {
+				return err
+			}
+			return a.rest(ctx, source, head, w)
+		}
 		block, wrong := p.replayer.Replay(a.State, run)
 		if err := a.apply(ctx, block, w); err != nil {
 			return err

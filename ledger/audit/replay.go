@@ -80,6 +80,10 @@ func (r *Replayer) Finish(view rules.View, head TreeHead) (rules.Block, error) {
 }
 
 func (r *Replayer) replay(view rules.View, entries *Verified, end *TreeHead) (rules.Block, error) {
+	if s, ok := view.(*State); ok && r.failed == nil && s.needsLeeways(entries) {
+		r.failed = refused(r.head.Size, RuleBroken, ledger.Reject(ledger.RulesUnknown,
+			"a state that was saved under earlier rules cannot judge version 4; use an Auditor, or start at the genesis"))
+	}
 	if r.failed != nil {
 		return rules.Block{}, r.failed
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // State is what a verified ledger comes to, in memory: the view that its next
-// entries are judged on. An item takes about 255 bytes with its matter, reference and
+// entries are judged on. An item takes about 265 bytes with its matter, reference and
 // first event, every further event about 40. Not safe for concurrent use while
 // it changes.
 //
@@ -42,6 +42,8 @@ type State struct {
 
 	policy     rules.PolicyState
 	recoveries []bundle.Recovery
+
+	lacksLeeways bool // see needsLeeways
 }
 
 type keyRow struct {
@@ -57,6 +59,8 @@ type itemRow struct {
 	matter     packed
 	status     rules.Status
 	offered    bool
+	amendable  bool
+	releasedAt uint64
 	registered uint64
 	last       uint64 // index of the entry that holds the last event
 	lastIndex  uint64
@@ -74,11 +78,12 @@ type marks struct {
 	damaged  bool
 	disputes []rules.Dispute
 	holds    []rules.Hold
+	amended  uint64
 }
 
 func (m marks) none() bool {
 	return len(m.title) == 0 && len(m.terms) == 0 && m.within == ledger.ItemID{} && !m.lost && !m.stolen && !m.damaged &&
-		len(m.disputes) == 0 && len(m.holds) == 0
+		len(m.disputes) == 0 && len(m.holds) == 0 && m.amended == 0
 }
 
 // holderRow is a party, or somebody outside.
@@ -227,13 +232,18 @@ func (s *State) putItem(i rules.Item) {
 		matter:     s.items.rows[row].matter,
 		status:     i.Status,
 		offered:    i.Offered,
+		amendable:  i.Amendable,
+		releasedAt: i.ReleasedAt,
 		registered: i.Registered,
 		last:       uint64(s.events.row(i.Last)),
 		lastIndex:  i.LastIndex,
 		born:       i.Born,
 		occurred:   i.Occurred,
 	}
-	m := marks{terms: i.Terms, within: i.Within, lost: i.Lost, stolen: i.Stolen, damaged: i.Damaged, disputes: i.Disputes, holds: i.Holds}
+	m := marks{
+		terms: i.Terms, within: i.Within, lost: i.Lost, stolen: i.Stolen, damaged: i.Damaged,
+		disputes: i.Disputes, holds: i.Holds, amended: i.Amended,
+	}
 	if len(i.Title) > 1 || i.Title[0].Parts != 1 {
 		m.title = i.Title
 	}
@@ -288,7 +298,7 @@ func (s *State) Key(id sign.KeyID) (rules.Key, bool) {
 	return row.key, ok
 }
 
-// Item implements rules.View.
+// Item implements rules.View. After Load, its Leeway is reliable only once rules version 4 is in force.
 func (s *State) Item(id ledger.ItemID) (rules.Item, bool) {
 	row, ok := s.items.find(id)
 	if !ok {
@@ -315,6 +325,9 @@ func (s *State) Item(id ledger.ItemID) (rules.Item, bool) {
 		Damaged:    m.damaged,
 		Disputes:   m.disputes,
 		Holds:      m.holds,
+		Amendable:  i.amendable,
+		Amended:    m.amended,
+		ReleasedAt: i.releasedAt,
 	}, true
 }
 

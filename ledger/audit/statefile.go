@@ -69,6 +69,10 @@ const councilMagic = "custody-audit-state/v5\n"
 // councilMagic, with values that earlier programs cannot read.
 const version3Magic = "custody-audit-state/v6\n"
 
+// version4Magic begins the state of a ledger under rules version 4. Each item is followed by
+// amendable u8 | amended u64 | released at u64.
+const version4Magic = "custody-audit-state/v7\n"
+
 // ErrStateFile is wrapped by every error about the bytes of a state file.
 var ErrStateFile = errors.New("not a valid audit state file")
 
@@ -77,6 +81,7 @@ func (s *State) Save(to io.Writer) error {
 	sum := sha256.New()
 	w := stateWriter{to: bufio.NewWriterSize(io.MultiWriter(to, sum), 1<<16)}
 	w.council = s.policy.Council != nil
+	w.version4 = s.magic() == version4Magic
 	w.text(s.magic())
 	w.blob(s.file)
 	w.uint64(s.head.Size)
@@ -134,14 +139,17 @@ func (s *State) magic() string {
 		return stateMagic
 	case ledger.RulesVersion2:
 		return councilMagic
+	case ledger.RulesVersion3:
+		return version3Magic
 	}
-	return version3Magic
+	return version4Magic
 }
 
 type stateWriter struct {
-	to      *bufio.Writer // keeps the first error
-	buf     [8]byte
-	council bool // the file begins with councilMagic
+	to       *bufio.Writer // keeps the first error
+	buf      [8]byte
+	council  bool // the file begins with councilMagic or a later one
+	version4 bool
 }
 
 func (w *stateWriter) bytes(b []byte) { w.to.Write(b) }
@@ -260,6 +268,11 @@ func (w *stateWriter) item(s *State, row uint32) {
 		w.short(id.Number)
 	}
 	w.blob([]byte(i.matter))
+	if w.version4 {
+		w.flag(i.amendable)
+		w.uint64(m.amended)
+		w.uint64(i.releasedAt)
+	}
 }
 
 func (w *stateWriter) offer(s *State, o rules.Offer) {
@@ -332,11 +345,12 @@ func Load(from io.Reader) (*State, error) {
 // stateReader reads values; after the first error it gives zeros. What it
 // allocates is bounded by what it has read.
 type stateReader struct {
-	from    *bufio.Reader
-	sum     hash.Hash
-	err     error
-	buf     [128]byte
-	council bool // the file begins with councilMagic
+	from     *bufio.Reader
+	sum      hash.Hash
+	err      error
+	buf      [128]byte
+	council  bool // the file begins with councilMagic or a later one
+	version4 bool
 }
 
 func (r *stateReader) fail(format string, args ...any) {
@@ -438,7 +452,8 @@ func (r *stateReader) each(count uint64, read func()) {
 
 func (r *stateReader) state() *State {
 	magic := string(r.take(len(stateMagic)))
-	if r.council = magic == councilMagic || magic == version3Magic; magic != stateMagic && !r.council {
+	r.version4 = magic == version4Magic
+	if r.council = magic == councilMagic || magic == version3Magic || r.version4; magic != stateMagic && !r.council {
 		r.fail("it does not begin with %q; another version of the program may have written it", stateMagic)
 		return nil
 	}
@@ -456,6 +471,7 @@ func (r *stateReader) state() *State {
 	r.each(uint64(r.uint32()), func() { r.registration(s) })
 	r.policyState(s)
 	r.memory(s)
+	s.lacksLeeways = !r.version4 && len(s.items.rows) > 0
 	if r.err == nil && magic != s.magic() {
 		r.fail("it begins with %q, and is of rules version %d", magic, s.policy.RulesVersion())
 	}
@@ -557,6 +573,11 @@ func (r *stateReader) item(s *State) {
 		claims = append(claims, rules.OutsideID{Kind: custodyv1.OutsideIdKind(r.enum()), Issuer: r.short(), Number: r.short()})
 	})
 	i.matter = packed(r.blob(math.MaxUint32))
+	if r.version4 {
+		i.amendable = r.flag()
+		m.amended = r.index(s)
+		i.releasedAt = r.uint64()
+	}
 	if i.status < rules.Live || i.status > rules.Destroyed {
 		r.fail("an item has status %d", i.status)
 	}

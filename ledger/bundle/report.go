@@ -183,7 +183,7 @@ type Holding struct {
 	Event   Event
 }
 
-// Holders lists everybody who held the item, in order.
+// Holders lists everybody who held the item, in order. It leaves out a release that was voided.
 func (i Item) Holders() []Holding {
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	holders := []Holding{{Party: i.First.Party, Event: i.Events[0]}}
@@ -191,7 +191,13 @@ func (i Item) Holders() []Holding {
 		switch b := e.Body.(type) {
 		case *custodyv1.Offer:
 			offers[e.ID] = b
-		case *custodyv1.Reenter, *custodyv1.Reclaim:
+		case *custodyv1.Reenter:
+			if b.NeverLeft && len(holders) > 1 {
+				holders = holders[:len(holders)-1]
+			} else {
+				holders = append(holders, Holding{Party: e.Party, Event: e})
+			}
+		case *custodyv1.Reclaim:
 			holders = append(holders, Holding{Party: e.Party, Event: e})
 		case *custodyv1.Accept:
 			offer := offers[ledger.EventID(b.Offer)]

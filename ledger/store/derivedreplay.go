@@ -20,7 +20,7 @@ type Step struct {
 	Table   // with what earlier steps set
 	Index   uint64
 	Event   *ledger.Event
-	Before  rules.View // without references and drawn documents
+	Before  rules.View // without references, drawn documents, and the true Leeway and Amended of items
 	Changes rules.Changes
 
 	batch *pebble.Batch
@@ -165,10 +165,17 @@ func (r *replay) flush() error {
 
 func (r *replay) Party(id ledger.PartyID) (rules.Party, bool)  { return r.parties.get(id) }
 func (r *replay) Key(id sign.KeyID) (rules.Key, bool)          { return r.keys.get(id) }
-func (r *replay) Item(id ledger.ItemID) (rules.Item, bool)     { return r.items.get(id) }
 func (r *replay) Matter(id ledger.ItemID) (rules.Matter, bool) { return r.matters.get(id) }
 func (r *replay) Paper(rules.PaperID) (rules.Paper, bool)      { return rules.Paper{}, false }
 func (r *replay) Policy() rules.PolicyState                    { return r.policy }
+
+// Item gives every item all leeway: the ledger has accepted the event, and less would only lead to refusals.
+func (r *replay) Item(id ledger.ItemID) (rules.Item, bool) {
+	item, ok := r.items.get(id)
+	item.SetLeeway(rules.Leeway{Amendable: true, ReleasedAt: r.sequencer.Head().RecordedAt})
+	item.Amended = 0
+	return item, ok
+}
 
 func (r *replay) Attestation(id ledger.EventID) (rules.Attestation, bool) {
 	return r.attestations.get(id)

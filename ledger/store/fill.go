@@ -112,7 +112,7 @@ func (s *Store) fillLosses(h *holdings, from uint64) (next uint64, err error) {
 		for _, k := range keys {
 			w.set(k[0], k[1])
 		}
-		w.rightsSize(to)
+		w.setNumber(metaRights, to)
 		return complete, nil
 	})
 	return to, err
@@ -120,10 +120,23 @@ func (s *Store) fillLosses(h *holdings, from uint64) (next uint64, err error) {
 
 // fill finds who lost what by the entries of a range; l has what was lost before.
 func (h *holdings) fill(l *losing, from, to uint64) error {
-	return h.entries(from, to, func(index uint64, b []byte) error {
+	return h.events(from, to, func(e *storedEvent) error {
 		if err := h.ctx.Err(); err != nil {
 			return err
 		}
+		losses, err := h.losses(e)
+		for _, loss := range losses {
+			if err == nil {
+				err = l.lose(loss)
+			}
+		}
+		return err
+	})
+}
+
+// events calls use for each event in a range of entries, except those of governance. use must not keep it.
+func (r reading) events(from, to uint64, use func(*storedEvent) error) error {
+	return r.entries(from, to, func(index uint64, b []byte) error {
 		entry, err := ledger.DecodeEntry(b)
 		if err != nil {
 			return corruptEntry(index, err, "it cannot be decoded")
@@ -135,13 +148,7 @@ func (h *holdings) fill(l *losing, from, to uint64) error {
 		if rejection != nil {
 			return corruptEntry(index, rejection, "its event cannot be decoded")
 		}
-		losses, err := h.losses(&storedEvent{bytes: b, entry: entry, event: event})
-		for _, loss := range losses {
-			if err == nil {
-				err = l.lose(loss)
-			}
-		}
-		return err
+		return use(&storedEvent{bytes: b, entry: entry, event: event})
 	})
 }
 

@@ -12,8 +12,10 @@ const (
 	itemOwnedByHolder                // title is left out: the holder is the only owner
 	itemHasTerms
 	itemHasOffers
-	itemHasMore // a second byte of flags follows
-	itemFlags   = 1<<iota - 1
+	itemHasMore   // a second byte of flags follows
+	itemAmendable // itemVersion4 only
+	itemReleased  // itemVersion4 only
+	itemFlags     = 1<<iota - 1
 )
 
 const (
@@ -23,6 +25,7 @@ const (
 	itemDamaged
 	itemHasDisputes
 	itemHasHolds
+	itemAmended   // itemVersion4 only
 	itemMoreFlags = 1<<iota - 1
 )
 
@@ -39,15 +42,27 @@ const (
 //
 // What a flag says is not there, or follows from what stands before, is left out and
 // may not be written: a stone with its registrant takes about 69 bytes.
+// It leaves out the fields that only rules version 4 reads.
 func encodeItem(i rules.Item) ([]byte, error) {
+	i.SetLeeway(rules.Leeway{})
+	i.Amended = 0
+	b, err := encodeItem4(i)
+	b[0] = itemVersion
+	return b, err
+}
+
+// encodeItem4 is like encodeItem, with version 4, the time of the release before the custody, and the index of the
+// amendment at the end.
+func encodeItem4(i rules.Item) ([]byte, error) {
 	held, owned := i.Custody.Is(i.Registrant), ownedByHolder(i)
 	more := bit(i.Set(), itemWithin) | bit(i.Lost, itemLost) | bit(i.Stolen, itemStolen) | bit(i.Damaged, itemDamaged) |
-		bit(len(i.Disputes) > 0, itemHasDisputes) | bit(len(i.Holds) > 0, itemHasHolds)
+		bit(len(i.Disputes) > 0, itemHasDisputes) | bit(len(i.Holds) > 0, itemHasHolds) | bit(i.Amended != 0, itemAmended)
 	e := encoder{b: make([]byte, 0, 96+32*len(i.Title)+32*len(i.Terms)+128*len(i.Offers)+64*len(i.Disputes)+40*len(i.Holds))}
-	e.uint8(itemVersion)
+	e.uint8(itemVersion4)
 	e.uint8(uint8(i.Status))
 	e.uint8(bit(i.Offered, itemOffered) | bit(held, itemHeldByRegistrant) | bit(owned, itemOwnedByHolder) |
-		bit(len(i.Terms) > 0, itemHasTerms) | bit(len(i.Offers) > 0, itemHasOffers) | bit(more != 0, itemHasMore))
+		bit(len(i.Terms) > 0, itemHasTerms) | bit(len(i.Offers) > 0, itemHasOffers) | bit(more != 0, itemHasMore) |
+		bit(i.Amendable, itemAmendable) | bit(i.ReleasedAt != 0, itemReleased))
 	e.bytes(i.Registrant[:])
 	e.number(i.Registered)
 	e.bytes(i.Last[:])
@@ -57,6 +72,9 @@ func encodeItem(i rules.Item) ([]byte, error) {
 	}
 	e.number(i.Born)
 	e.number(i.Occurred - i.Born)
+	if i.ReleasedAt != 0 {
+		e.number(i.ReleasedAt)
+	}
 	if !held {
 		e.holder(i.Custody)
 	}
@@ -73,6 +91,9 @@ func encodeItem(i rules.Item) ([]byte, error) {
 	}
 	listed(&e, i.Disputes, (*encoder).dispute)
 	listed(&e, i.Holds, (*encoder).hold)
+	if i.Amended != 0 {
+		e.number(i.Amended)
+	}
 	return e.b, e.err
 }
 
@@ -81,17 +102,22 @@ const itemHeadBytes = 3
 
 // endsWithParty tells by the head of an encoded item that its last field is the custody, which
 // ends with the party that has it or that released it.
-func endsWithParty(head []byte) bool { return head[2]&^itemOffered == itemOwnedByHolder }
+func endsWithParty(head []byte) bool {
+	return head[2]&^(itemOffered|itemAmendable|itemReleased) == itemOwnedByHolder
+}
 
 // hasOffers tells of an encoded item whether it has open offers.
 func hasOffers(b []byte) bool { return len(b) > 2 && b[2]&itemHasOffers != 0 }
 
-// hasMoreFlags reports whether an encoded item is set, lost, stolen, damaged, disputed or held.
+// hasMoreFlags reports whether an encoded item is set, lost, stolen, damaged, disputed, held or amended.
 func hasMoreFlags(b []byte) bool { return len(b) > 2 && b[2]&itemHasMore != 0 }
 
 func decodeItem(id ledger.ItemID, b []byte) (rules.Item, error) {
 	d := decoder{b: b}
-	d.version(itemVersion)
+	version := d.uint8()
+	if version != itemVersion && version != itemVersion4 {
+		d.fail("version %d, expected %d or %d", version, itemVersion, itemVersion4)
+	}
 	i := rules.Item{ID: id, Status: rules.Status(d.uint8())}
 	if d.err == nil && (i.Status < rules.Live || i.Status > rules.Destroyed) {
 		d.fail("item status %d", i.Status)
@@ -106,6 +132,8 @@ func decodeItem(id ledger.ItemID, b []byte) (rules.Item, error) {
 	if i.Occurred = i.Born + d.number(); i.Occurred < i.Born {
 		d.fail("an event after the end of time")
 	}
+	i.Amendable = flags&itemAmendable != 0
+	i.ReleasedAt = d.nonzero(flags&itemReleased != 0)
 	i.Custody = rules.Inside(i.Registrant)
 	if flags&itemHeldByRegistrant == 0 {
 		i.Custody = d.holder()
@@ -125,7 +153,20 @@ func decodeItem(id ledger.ItemID, b []byte) (rules.Item, error) {
 	if flags&itemHasMore != 0 {
 		d.more(&i)
 	}
+	if version == itemVersion && (i.Leeway() != rules.Leeway{} || i.Amended != 0) {
+		d.fail("fields of version %d", itemVersion4)
+	}
 	return i, d.end()
+}
+
+// nonzero reads a number that is left out if it is 0.
+func (d *decoder) nonzero(there bool) (n uint64) {
+	if there {
+		if n = d.number(); n == 0 {
+			d.fail("a zero is left out")
+		}
+	}
+	return n
 }
 
 // more reads what stands behind the second byte of flags.
@@ -143,6 +184,7 @@ func (d *decoder) more(i *rules.Item) {
 	}
 	i.Disputes = listOf(d, flags&itemHasDisputes != 0, disputeBytes, (*decoder).dispute)
 	i.Holds = listOf(d, flags&itemHasHolds != 0, holdBytes, (*decoder).hold)
+	i.Amended = d.nonzero(flags&itemAmended != 0)
 }
 
 func ownedByHolder(i rules.Item) bool {

@@ -113,6 +113,8 @@ func idsGiven(event *ledger.Event, item ledger.ItemID) []*custodyv1.OutsideId {
 	switch body := event.Body.(type) {
 	case *custodyv1.ItemRegister:
 		return body.OutsideIds
+	case *custodyv1.Amend:
+		return body.Goods.OutsideIds
 	case *custodyv1.Correct:
 		return body.OutsideIds
 	case *custodyv1.Transform:

@@ -26,8 +26,11 @@ const formatVersion = 7
 // which would misjudge it refuses the folder.
 const formatCouncil = 8
 
-// formatRules3 does the same for a ledger under rules version 3.
-const formatRules3 = 9
+// These do the same for later rules versions.
+const (
+	formatRules3 = 9
+	formatRules4 = 10
+)
 
 // formatOf returns the format of a ledger under a rules version.
 func formatOf(rulesVersion uint32) uint32 {
@@ -36,8 +39,10 @@ func formatOf(rulesVersion uint32) uint32 {
 		return formatVersion
 	case ledger.RulesVersion2:
 		return formatCouncil
+	case ledger.RulesVersion3:
+		return formatRules3
 	}
-	return formatRules3
+	return formatRules4
 }
 
 // Create founds a ledger in a folder that is empty or does not exist; it is on
@@ -72,6 +77,7 @@ func Create(dir string, genesisFile []byte, opts Options) error {
 // Open opens a ledger that Create founded. It checks that the genesis is the
 // ledger's, and that last entry, head and tree belong together. Apart from a
 // ReadOnly open, the folder is locked until Close or the end of the process.
+// It reads once all entries that a release before rules version 4 recorded.
 // The error is ErrNotFounded, ErrLocked, ErrNewerFormat, a CorruptError, or one
 // of the file system.
 func Open(dir string, opts Options) (*Store, error) {
@@ -87,7 +93,10 @@ func Open(dir string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.load(); err != nil {
+	if err = s.load(); err == nil {
+		err = s.fillLeeways(opts.Log, leewayStep)
+	}
+	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -266,8 +275,8 @@ func (r reading) format() (uint32, error) {
 		return 0, corrupt(nil, "the format version has %d bytes", len(b))
 	}
 	version := binary.BigEndian.Uint32(b)
-	if version < formatVersion || version > formatRules3 {
-		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatRules3)
+	if version < formatVersion || version > formatRules4 {
+		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, formatRules4)
 	}
 	return version, nil
 }

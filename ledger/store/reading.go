@@ -25,6 +25,8 @@ type reading struct {
 	items      *packedItems
 	itemKeys   *itemKeyFilter // may be nil
 	size       uint64         // from has at least so many entries; a snapshot has no more
+
+	lacksLeeways bool // as Store.lacksLeeways
 }
 
 // lastRead is what was read last: a view of an item asks for it and for the event that
@@ -213,15 +215,22 @@ func (r reading) item(id ledger.ItemID) (i rules.Item, found bool, err error) {
 func (r reading) storedItem(id ledger.ItemID) (i rules.Item, found bool, err error) {
 	var buffer [unpackedBytesMax]byte
 	if b := r.items.get(id, r.size, &buffer); b != nil {
-		i, err = decodeItem(id, b)
+		if i, err = decodeItem(id, b); err == nil {
+			err = r.addLeeway(&i, b[0])
+		}
 		return i, true, err
 	}
+	var version uint8
 	found, err = r.get(itemKey(id), "an item", func(b []byte) (err error) {
 		if i, err = decodeItem(id, b); err == nil {
+			version = b[0]
 			r.items.keep(id, r.size, b)
 		}
 		return err
 	})
+	if found && err == nil {
+		err = r.addLeeway(&i, version)
+	}
 	return i, found, err
 }
 

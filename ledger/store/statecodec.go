@@ -14,6 +14,7 @@ const (
 	partyVersion = 2
 	keyVersion   = 1
 	itemVersion  = 3
+	itemVersion4 = 4 // from rules version 4 on
 )
 
 const (

@@ -45,6 +45,8 @@ type Store struct {
 	id          ledger.LedgerID
 	claimsFrom  uint64 // registrations before it have a key for the outside ids that they claim
 
+	lacksLeeways bool // it is read-only, and an earlier release wrote to it last
+
 	writing   sync.Mutex
 	frontier  *merkle.Frontier // under writing
 	cached    stateCache       // under writing
@@ -90,7 +92,10 @@ type state struct {
 }
 
 func (s *Store) reading() reading {
-	return reading{from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom, items: s.items, itemKeys: &s.itemKeys, size: s.state.Load().head.Size}
+	return reading{
+		from: s.db, policies: &s.policies, claimsFrom: s.claimsFrom, lacksLeeways: s.lacksLeeways,
+		items: s.items, itemKeys: &s.itemKeys, size: s.state.Load().head.Size,
+	}
 }
 
 // Genesis gives the ledger's genesis and its file. Neither may be changed.

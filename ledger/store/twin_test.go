@@ -170,6 +170,9 @@ func compareAudit(t *testing.T, state *auditor.State, trade *storetest.Trade) {
 	t.Helper()
 	for id, want := range trade.Twin.Items {
 		got, ok := state.Item(id)
+		if state.Policy().RulesVersion() < ledger.RulesVersion4 { // its file has none
+			got.SetLeeway(want.Leeway())
+		}
 		matter, known := state.Matter(id)
 		if !ok || !known || !reflect.DeepEqual(normalItem(got), normalItem(want)) || !reflect.DeepEqual(matter, normalMatter(trade.Twin.Matters[id])) {
 			t.Fatalf("an audit has item %s as %+v of %+v, want %+v of %+v", id, got, matter, want, trade.Twin.Matters[id])
@@ -382,6 +385,9 @@ func normalItem(i rules.Item) rules.Item {
 }
 
 func normalMatter(m rules.Matter) rules.Matter {
+	if len(m.Bill) == 0 {
+		m.Bill = nil
+	}
 	if len(m.Children) == 0 {
 		m.Children = nil
 	}

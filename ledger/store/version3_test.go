@@ -18,15 +18,23 @@ import (
 // TestReadersAgreeOnVersion3 checks that after random trade under rules version 3 the store,
 // a saved audit state and the bundle of every item have the state of the twin.
 func TestReadersAgreeOnVersion3(t *testing.T) {
+	readersAgree(t, storetest.NewTradeOnVersion3(picks(3)), play.Version3,
+		"Specify", "Downgrade", "Repair", "AttestReview", "Accredit", "AccreditRevoke", "Recall", "Dismiss")
+}
+
+func TestReadersAgreeOnVersion4(t *testing.T) {
+	readersAgree(t, storetest.NewTradeOnVersion4(picks(4)), play.Version4, "Amend", "Reenter", "Transform")
+}
+
+func readersAgree(t *testing.T, trade *storetest.Trade, mix play.Mix, bodies ...string) {
 	sequential(t)
-	trade := storetest.NewTradeOnVersion3(picks(3))
 	opts := storetest.NewCrashable().Options()
 	s := found(t, trade, opts)
 	for index := range uint64(40) {
 		var batches []store.Batch
 		var want [][]ledger.Outcome
 		for range 50 {
-			submission := trade.Play(play.Options{Mix: play.Version3})
+			submission := trade.Play(play.Options{Mix: mix})
 			outcomes, _ := trade.Twin.Apply(trade.Now, submission)
 			batches = append(batches, store.Batch{At: trade.Now, Submissions: []ledger.Submission{submission}})
 			want = append(want, outcomes)
@@ -37,7 +45,7 @@ func TestReadersAgreeOnVersion3(t *testing.T) {
 		}
 		compareOutcomes(t, got, want)
 	}
-	requireEveryNewEvent(t, trade.Twin)
+	requireEvents(t, trade.Twin, bodies)
 	compare(t, s, trade.Twin)
 	closeStore(t, s)
 	s = open(t, opts)
@@ -61,17 +69,17 @@ func TestReadersAgreeOnVersion3(t *testing.T) {
 	compareBundles(t, trade)
 }
 
-func requireEveryNewEvent(t *testing.T, twin *storetest.Twin) {
+func requireEvents(t *testing.T, twin *storetest.Twin, bodies []string) {
 	t.Helper()
 	seen := map[string]bool{}
 	for _, index := range twin.Events {
-		event, rejection := ledger.DecodeEvent(ledger.RulesVersion3, twin.Entry(index).Signed)
+		event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, twin.Entry(index).Signed)
 		if rejection != nil {
 			t.Fatal(rejection)
 		}
 		seen[reflect.TypeOf(event.Body).Elem().Name()] = true
 	}
-	for _, body := range []string{"Specify", "Downgrade", "Repair", "AttestReview", "Accredit", "AccreditRevoke", "Recall", "Dismiss"} {
+	for _, body := range bodies {
 		if !seen[body] {
 			t.Errorf("the trade has no %s event", body)
 		}
@@ -107,6 +115,9 @@ func compareBundles(t *testing.T, trade *storetest.Trade) {
 		report, err := bundle.Verify(file, trust)
 		if err != nil {
 			t.Fatalf("the bundle of %s: %v", id, err)
+		}
+		if got, want := report.Items[0].Leeway(), twin.Items[id].Leeway(); got != want {
+			t.Fatalf("the bundle of %s gives %+v, want %+v", id, got, want)
 		}
 		if got := report.Items[0].Matter; !reflect.DeepEqual(normalMatter(got), normalMatter(twin.Matters[id])) {
 			t.Fatalf("the bundle of %s gives %+v, want %+v", id, got, twin.Matters[id])

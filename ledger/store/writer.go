@@ -116,6 +116,7 @@ func (w *writer) changes(c rules.Changes) {
 	w.changed = c
 	w.store.thefts.mark(c)
 	if c.Policy != nil {
+		w.next.policy = *c.Policy
 		w.format(formatOf(c.Policy.RulesVersion()))
 	}
 	for _, p := range c.Parties {
@@ -128,9 +129,7 @@ func (w *writer) changes(c rules.Changes) {
 	}
 	for _, i := range c.Items {
 		before, existed := w.before(i)
-		value, err := encodeItem(i)
-		w.put(itemKey(i.ID), value, err)
-		w.items = append(w.items, value)
+		w.item(before, existed, i)
 		w.itemIndexes(before, existed, i)
 		w.offers(before, i)
 	}
@@ -150,7 +149,6 @@ func (w *writer) changes(c rules.Changes) {
 		w.set(referenceKey(r.Party, r.Reference), r.Item[:])
 	}
 	if c.Policy != nil {
-		w.next.policy = *c.Policy
 		value, err := encodePolicy(*c.Policy)
 		w.put(metaPolicy, value, err)
 	}
@@ -329,14 +327,17 @@ func (w *writer) head(head ledger.Head) {
 	w.set(metaHead, w.next.head.encode())
 	w.latest(head.Size, w.store.recent.latestWith(w.entries))
 	if w.store.rights.complete.Load() {
-		w.rightsSize(head.Size)
+		w.setNumber(metaRights, head.Size)
+	}
+	if !w.next.itemsHaveLeeway() {
+		w.setNumber(metaLeeway, head.Size)
 	}
 }
 
-func (w *writer) rightsSize(size uint64) {
+func (w *writer) setNumber(key []byte, n uint64) {
 	var value encoder
-	value.number(size)
-	w.set(metaRights, value.b)
+	value.number(n)
+	w.set(key, value.b)
 }
 
 func (w *writer) position(p ledger.Position) {

@@ -83,6 +83,8 @@ func claimedBy(event *ledger.Event) (ids []*custodyv1.OutsideId) {
 	switch body := event.Body.(type) {
 	case *custodyv1.ItemRegister:
 		return body.OutsideIds
+	case *custodyv1.Amend:
+		return body.Goods.OutsideIds
 	case *custodyv1.Correct:
 		return body.OutsideIds
 	case *custodyv1.Transform:

@@ -150,7 +150,7 @@ func (s *ledgerService) linkSight(snapshot *store.Snapshot, key rules.Key, item 
 // consumerSale returns the index of the last entry before end by which a party sold an item to a consumer, alone
 // or in the piece that it was set in at end. It returns 0 if there is none.
 func (s *ledgerService) consumerSale(snapshot *store.Snapshot, party ledger.PartyID, item rules.Item, end uint64) (uint64, error) {
-	var sale, transformed uint64
+	var sale, saleBefore, transformed uint64
 	err := snapshot.ItemEntries(item.ID, 0, func(index uint64, entry []byte) (bool, error) {
 		event, err := eventOf(index, entry)
 		if event == nil || index >= end {
@@ -158,8 +158,13 @@ func (s *ledgerService) consumerSale(snapshot *store.Snapshot, party ledger.Part
 		}
 		switch body := event.Body.(type) {
 		case *custodyv1.Release:
+			saleBefore = sale
 			if event.Party == party && body.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 				sale = index
+			}
+		case *custodyv1.Reenter:
+			if body.NeverLeft {
+				sale = saleBefore
 			}
 		case *custodyv1.Transform:
 			transformed = index

@@ -151,6 +151,9 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 		view.RegisteredBy = nil
 		view.CreatedBy = nil
 	}
+	if item.until == 0 || v.soldOutside() {
+		v.addLeeway(view, item.ID)
+	}
 	if view.News, err = v.news(item.ID); err != nil {
 		return nil, retryIfFilling(err)
 	}
@@ -165,6 +168,19 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 		view.StolenNumbers = append(view.StolenNumbers, &custodyv1.OutsideId{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
 	}
 	return view, err
+}
+
+// addLeeway tells the party that could put a mistake right that it still can.
+func (v viewer) addLeeway(view *custodyv1.ItemView, id ledger.ItemID) {
+	item, _ := v.snapshot.Item(id)
+	if item.Status != rules.Live {
+		return
+	}
+	seesAll := v.kind == access.Reader
+	view.Amendable = item.Amendable && (seesAll || item.Registrant == v.party)
+	if outside := item.Custody.Outside; outside != nil && (seesAll || outside.ReleasedBy == v.party) {
+		view.NeverLeftUntilMs = item.NeverLeftUntil()
+	}
 }
 
 // seenPiece returns the outermost piece around an item, as the viewer sees it.

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -35,6 +36,9 @@ func itemView(snapshot *store.Snapshot, item seen) (*custodyv1.ItemView, error) 
 	if err := contract.MadeBy(view, made); err != nil {
 		return nil, damaged(item.Registered, err)
 	}
+	if err := applyAmendment(snapshot, view, item.Amended); err != nil {
+		return nil, err
+	}
 	if item.Set() {
 		view.Within = item.Within[:]
 	}
@@ -57,6 +61,24 @@ func itemView(snapshot *store.Snapshot, item seen) (*custodyv1.ItemView, error) 
 		view.Contested, err = snapshot.Contested(item.Item)
 	}
 	return view, err
+}
+
+// applyAmendment restates the registration or output of a view as the amendment at an index does; 0 is none.
+// A holder without title cannot read that entry, and would take the old grades and numbers for today's.
+func applyAmendment(snapshot *store.Snapshot, view *custodyv1.ItemView, index uint64) error {
+	if index == 0 {
+		return nil
+	}
+	_, _, event, err := snapshot.Event(index)
+	if err != nil {
+		return err
+	}
+	amend, ok := event.Body.(*custodyv1.Amend)
+	if !ok {
+		return damaged(index, errors.New("it is no amendment"))
+	}
+	contract.AmendedBy(view, amend)
+	return nil
 }
 
 func damaged(index uint64, err error) error {

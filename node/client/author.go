@@ -278,3 +278,21 @@ func milliseconds(t time.Time) uint64 {
 	}
 	return uint64(max(t.UnixMilli(), 0))
 }
+
+// Amend states anew, in full, goods that the party registered; see ItemView.amendable. It needs rules version 4.
+// The acquisition, reference and earlier item of goods are ignored, so a changed registration can be passed.
+func (a *Author) Amend(item ledger.ItemRef, goods *custodyv1.ItemRegister, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	stated := &custodyv1.ItemRegister{}
+	proto.Merge(stated, goods)
+	stated.Acquisition = 0
+	stated.Reference = nil
+	stated.EarlierItem = nil
+	return a.sign(ledger.EventOf(&custodyv1.Amend{Item: itemRef(item), Goods: stated}), private)
+}
+
+// VoidRelease says that a release was a mistake and the goods never left; see ItemView.never_left_until_ms.
+// It needs rules version 4.
+func (a *Author) VoidRelease(item ledger.ItemRef, private ...ledger.Opening) (ledger.SignedEvent, error) {
+	body := &custodyv1.Reenter{Item: itemRef(item), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true}
+	return a.sign(ledger.EventOf(body), private)
+}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -65,6 +67,24 @@ func MadeBy(view *custodyv1.ItemView, made *ledger.Event) error {
 		view.Output = b.Outputs[at]
 	}
 	return nil
+}
+
+// AmendedBy replaces what MadeBy put into a view with what an amendment states.
+func AmendedBy(view *custodyv1.ItemView, amend *custodyv1.Amend) {
+	goods := proto.CloneOf(amend.Goods)
+	if first := view.Registration; first != nil {
+		goods.Acquisition = first.Acquisition
+		goods.Reference = first.Reference
+		goods.EarlierItem = first.EarlierItem
+		view.Registration = goods
+		return
+	}
+	view.Output = &custodyv1.Output{
+		Material: goods.Material, Form: goods.Form, Nature: goods.Nature, Stage: goods.Stage, Mass: goods.Mass,
+		Count: goods.Count, CountBasis: goods.CountBasis, EqualPieces: goods.EqualPieces, Composition: goods.Composition,
+		Description: goods.Description, HsCode: goods.HsCode, OutsideIds: goods.OutsideIds,
+		FinenessPermyriad: goods.FinenessPermyriad, Reference: view.Output.GetReference(),
+	}
 }
 
 func holderOf(h ledger.StatedHolder) *custodyv1.Holder {

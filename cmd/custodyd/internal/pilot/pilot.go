@@ -125,6 +125,7 @@ func (p *Plan) Found(passphrase []byte) (genesis []byte, err error) {
 	part, err := node.CreateIdentity(p.config.IdentityDir, node.IdentityRequest{
 		ID: p.NodeID, Association: p.Host, Country: p.Country, PeerAddress: p.PeerAddress, ClientAddress: p.ClientAddress,
 		Passphrase: passphrase, RecoverySheet: p.path(OfficeFolder, node.RecoverySheetFile), Random: rand.Reader, Now: time.Now(),
+		RulesVersion: ledger.RulesVersionNewest,
 	})
 	if err != nil {
 		return nil, err
