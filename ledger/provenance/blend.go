@@ -72,6 +72,7 @@ type blend struct {
 	mixedIn         string // see Component.mixedIn
 	reportedIn      string // the countries that were reported for any of them
 	alternatives    []rules.Source
+	amendments      []*Amendment
 	refinedBy       []string
 	opinion         string
 	disputed        bool
@@ -90,10 +91,12 @@ func (b *blend) add(c Component) {
 		b.reported = c.Reported
 		b.refinedBy = c.refinedBy.all()
 		b.alternatives = c.alternatives.all()
+		b.amendments = c.amendments.all()
 	} else {
+		b.amendments = common(b.amendments, c.amendments.all())
 		b.reported = mixReports(b.reported, c.Reported)
 		b.refinedBy = mixRefiners(b.refinedBy, c.refinedBy.all())
-		b.alternatives = slices.DeleteFunc(slices.Clone(b.alternatives), func(s rules.Source) bool { return !slices.Contains(c.alternatives.all(), s) })
+		b.alternatives = common(b.alternatives, c.alternatives.all())
 	}
 	if b.opinion != c.Opinion {
 		b.opinion = ""
@@ -116,6 +119,11 @@ func (b *blend) add(c Component) {
 	}
 }
 
+// common returns the elements of a that b has too.
+func common[T comparable](a, b []T) []T {
+	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
+}
+
 func blendOf(components []Component) *blend {
 	b := &blend{}
 	for _, c := range components {
@@ -131,6 +139,7 @@ func (c *Component) inherit(b *blend) {
 	c.Sorted = b.sorted
 	c.Corrected = b.corrected
 	c.alternatives = freeze(b.alternatives)
+	c.amendments = freeze(b.amendments)
 	c.refinedBy = freeze(b.refinedBy)
 	c.mixedIn = b.mixedIn
 	if b.count > 1 {
@@ -141,7 +150,7 @@ func (c *Component) inherit(b *blend) {
 		c.ProducerLevel = max(b.producer, stated)
 		c.ProducerBasis = max(b.producerBasis, BasisSeller)
 	}
-	if c.Kind == unknown {
+	if c.Kind == unknown || b.reported != nil && Reportable(c.Kind, b.reported.Kind) {
 		c.setReported(b.reported)
 		return
 	}

@@ -88,6 +88,7 @@ func (b *Builder) make(event *Event) error {
 			return fmt.Errorf("provenance: entry %d makes item %s, which already exists", event.Index, id)
 		}
 		item := &Item{MadeBy: event, Position: position, Events: []*Event{event}, graph: &b.graph}
+		item.Lot = lotOf(item)
 		b.graph.items[id] = item
 		b.graph.Items = append(b.graph.Items, item)
 		event.Made = append(event.Made, item)
@@ -107,6 +108,9 @@ func (b *Builder) registers(event *Event) error {
 		}
 		item.Item = after
 		item.Piece = b.graph.items[after.Within]
+		if back, _ := event.Body.(*custodyv1.Reenter); back.GetNeverLeft() {
+			item.voidRelease(event)
+		}
 		n := len(item.Spans)
 		if n > 0 && sameSpan(item.Spans[n-1], after) {
 			continue
@@ -117,6 +121,16 @@ func (b *Builder) registers(event *Event) error {
 		item.Spans = append(item.Spans, Span{Custody: after.Custody, Title: after.Title, Terms: after.Terms, Within: after.Within, From: event})
 	}
 	return nil
+}
+
+// voidRelease moves the time outside from Spans to Voided, and reopens the span before it.
+func (i *Item) voidRelease(reentry *Event) {
+	for last := len(i.Spans) - 1; last > 0 && i.Spans[last].Custody.Outside != nil; last-- {
+		i.Spans[last].To = reentry
+		i.Voided = append(i.Voided, i.Spans[last])
+		i.Spans = i.Spans[:last]
+		i.Spans[last-1].To = nil
+	}
 }
 
 func sameSpan(s Span, i rules.Item) bool {
@@ -135,6 +149,7 @@ func (b *Builder) matters(event *Event) error {
 		}
 		versions[n] = newVersion(item, matter, event)
 		versions[n].refiner = b.refiner(event)
+		versions[n].descriptions = versions[n].describeLines()
 	}
 	for _, v := range versions {
 		item := v.item
@@ -178,7 +193,10 @@ func sources(event *Event, item *Item) []*Item {
 		return event.Named
 	case *custodyv1.Transform:
 		switch body.Process {
-		case custodyv1.Process_PROCESS_REWORK: // of what was filed
+		case custodyv1.Process_PROCESS_REWORK: // of a line, or of what was filed
+			if body.LineRemoval != nil {
+				return event.Named[:1]
+			}
 			return event.Named[len(event.Named)-len(body.Filings):]
 		case custodyv1.Process_PROCESS_DISASSEMBLE: // of the piece's bill; what was set in it is what it was
 			return event.Named[:1]
@@ -197,6 +215,11 @@ func (b *Builder) say(event *Event) {
 		for n, output := range body.Outputs {
 			event.Made[n].Described = ofOutput(output)
 		}
+		if body.LineRemoval != nil {
+			b.graph.lastSuperseding = event.Index
+		}
+	case *custodyv1.Amend:
+		b.amend(event, body)
 	case *custodyv1.Accept:
 		if len(event.Made) > 0 { // the same goods, as far as a description holds for a part
 			whole := event.Named[0].Described

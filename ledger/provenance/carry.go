@@ -10,6 +10,10 @@ import (
 
 // carryAll derives the components of a version from those of what went into it.
 func (v *version) carryAll(cache *inflowCache) {
+	if a := v.event.amendment; a != nil {
+		v.carryAmended(a)
+		return
+	}
 	v.components = v.carry(0, v.matter, cache.inflow(v))
 	var unlistedBefore []Component
 	if v.flow != flowLine {
@@ -20,7 +24,7 @@ func (v *version) carryAll(cache *inflowCache) {
 	for n, line := range v.matter.Bill {
 		var inflow []Component
 		for _, from := range v.from {
-			inflow = append(inflow, from.bill(n+1)...)
+			inflow = append(inflow, from.bill(v.lineBefore(n+1))...)
 		}
 		components := v.carry(n+1, line, mixOf(inflow))
 		if _, listed := v.event.Body.(*custodyv1.Specify); listed && len(inflow) == 0 {
@@ -48,7 +52,7 @@ func (v *version) carry(line int, part rules.Matter, in *mix) []Component {
 		if name := v.accreditedRefiner(); name != "" {
 			c.refinedBy = freeze([]string{name})
 		}
-		if r := c.Reported; r != nil && !fitsNature(r.Kind, part.Nature) { // the nature was filled in since
+		if r := c.Reported; r != nil && !fits(r.Kind, part) { // the nature was filled in since
 			c.support.warnings = append(c.support.warnings, Warning{Code: WarningContrary, Event: r.Document.Event, Document: r.Document})
 			c.setReported(nil)
 		}
@@ -70,7 +74,7 @@ func (v *version) derive(c *Component, line int, part rules.Matter, in *mix) {
 		}
 	}
 	switch {
-	case (v.flow == flowPart || v.flow == flowWorked) && part.Material != custodyv1.Material_MATERIAL_METAL:
+	case (v.flow == flowPart || v.flow == flowWorked || v.dividesLine(line)) && part.Material != custodyv1.Material_MATERIAL_METAL:
 		c.inherit(&in.whole)
 	case v.flow == flowSorted && len(in.components) > 1:
 		c.inherit(mixOf(v.allocated(in.components)).of(c.Component, part.Origin))

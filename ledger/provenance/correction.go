@@ -20,6 +20,9 @@ func (i *Item) Corrected() (list []Correction) {
 	states := append(slices.Clone(i.replaced[len(i.replaced)-len(i.Corrections):]), i.Described)
 	for n, event := range i.Corrections {
 		c := Correction{Event: event, Before: states[n], After: states[n+1]}
+		if a := i.AmendedAfter(event.Index); a != nil && len(a.Before.Corrections) == n+1 {
+			c.After = a.Before.Described
+		}
 		if len(event.Body.(*custodyv1.Correct).Origin) > 0 {
 			if at := slices.IndexFunc(i.versions, func(v *version) bool { return v.event == event }); at > 0 {
 				c.OriginBefore, c.OriginAfter = i.versions[at-1].matter.Origin, i.versions[at].matter.Origin

@@ -76,9 +76,13 @@ type Places struct {
 	Uncoded bool
 }
 
-// Places returns the present values and those that corrections replaced.
+// Places returns the present values and those that corrections and amendments replaced.
 func (i *Item) Places() (p Places) {
-	for _, d := range append([]Described{i.Described}, i.replaced...) {
+	all := append([]Described{i.Described}, i.replaced...)
+	for _, a := range i.Amendments {
+		all = append(all, a.Before.Described)
+	}
+	for _, d := range all {
 		p.ProcessedIn = addNames(p.ProcessedIn, d.ProcessedIn)
 		p.CustomsOrigin = addNames(p.CustomsOrigin, d.CustomsOrigin)
 		p.ExportedFrom = addNames(p.ExportedFrom, d.ExportedFrom)
@@ -100,25 +104,7 @@ func (p Part) Description() *custodyv1.Description {
 	if p.Line == 0 {
 		return p.Item.Description
 	}
-	// The rules keep no descriptions of a bill, so they are taken from the events that wrote it.
-	piece, bill := p.Item, []*custodyv1.BillLine(nil)
-	for _, e := range piece.Events {
-		switch body := e.Body.(type) {
-		case *custodyv1.ItemRegister:
-			bill = append(bill, body.Bill...)
-		case *custodyv1.Specify:
-			bill = append(bill, body.Added...)
-		case *custodyv1.Transform:
-			if e == piece.MadeBy || body.Process == custodyv1.Process_PROCESS_REWORK && e.Named[0] == piece {
-				bill = append(bill, body.Additions...)
-			}
-		}
-	}
-	inherited := len(piece.Lines) - len(bill) // from the equal pieces that this one was taken from
-	if p.Line <= inherited {
-		return Part{Item: piece.MadeBy.Named[0], Line: p.Line}.Description()
-	}
-	return bill[p.Line-inherited-1].Description
+	return p.version().descriptions[p.Line-1]
 }
 
 // Numbers returns the part's registered numbers or, if it has none, those of its grading reports.
@@ -134,11 +120,10 @@ func (p Part) Numbers() (numbers []rules.OutsideID) {
 		}
 		return numbers
 	}
-	for _, a := range p.Item.Attestations {
+	for _, a := range p.reports() {
 		b := a.Attest
 		id := rules.OutsideID{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: b.Issuer, Number: b.Number}
-		isReport := b.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT && int(b.BillLine) == p.Line
-		if isReport && b.Number != "" && a.Stands() && !slices.Contains(numbers, id) {
+		if b.Number != "" && !slices.Contains(numbers, id) {
 			numbers = append(numbers, id)
 		}
 	}

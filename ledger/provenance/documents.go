@@ -27,7 +27,10 @@ func (v *version) claim() {
 	for n := range v.claims {
 		c := &v.claims[n]
 		c.Claim = custodyv1.Claim(n)
-		if v.carries(c.Claim) {
+		if v.event.amendment != nil { // only contradictions outlast it
+			c.Disputed = v.from[0].claims[n].Disputed
+			c.said = v.from[0].claims[n].said
+		} else if v.carries(c.Claim) {
 			for at, from := range v.from {
 				in := from.claims[n]
 				if at == 0 {
@@ -113,7 +116,7 @@ func (v *version) carries(claim custodyv1.Claim) bool {
 	case custodyv1.Claim_CLAIM_LOCATION:
 		return v.flow != flowLine && v.flow != flowJoined
 	case custodyv1.Claim_CLAIM_MASS, custodyv1.Claim_CLAIM_IDENTITY:
-		return v.flow == flowCorrected || v.flow == flowSame && v.matter.Mass == v.from[0].matter.Mass
+		return v.flow == flowCorrected || v.flow == flowSame && v.matter.Mass == v.from[0].matter.Mass && removalOf(v.event) == nil
 	case custodyv1.Claim_CLAIM_TREATMENT:
 		return v.flow == flowPart || v.flow == flowSorted || (v.flow == flowSame || v.flow == flowCorrected) && slices.Equal(v.matter.Treatments, v.from[0].matter.Treatments)
 	case custodyv1.Claim_CLAIM_FINENESS, custodyv1.Claim_CLAIM_CONFORMITY:
@@ -140,9 +143,18 @@ func (i *Item) Findings() []*Attestation {
 }
 
 // Papers lists all attestations about the item, what is set in it and what these
-// were made of, withdrawn ones too. By index.
+// were made of, withdrawn ones too, except the superseded ones. By index.
 func (i *Item) Papers() []*Attestation {
-	return i.papers(func(*Attestation) bool { return true })
+	old := i.Superseded()
+	return i.papers(func(a *Attestation) bool { return !slices.Contains(old, a) })
+}
+
+// Superseded lists the attestations about matter that was since amended, or taken off the bill. By index.
+func (i *Item) Superseded() []*Attestation {
+	if i.graph == nil || i.graph.lastSuperseding == 0 {
+		return nil
+	}
+	return superseded(i.papers(func(a *Attestation) bool { return a.Index < i.graph.lastSuperseding }), i.Parts()...)
 }
 
 // papers chooses among the attestations about every version that the item is of.
@@ -171,7 +183,7 @@ func (i *Item) papers(choose func(*Attestation) bool) []*Attestation {
 			}
 		}
 		for _, from := range at.from {
-			open = append(open, goods{from, cmp.Or(at.version.line, at.line)})
+			open = append(open, goods{from, cmp.Or(at.version.line, at.lineBefore(at.line))})
 		}
 	}
 	return ordered(papers)

@@ -33,6 +33,9 @@ type Graph struct {
 	recalls      []*Event
 	revoked      map[ledger.PartyID]*Event // the last revocation of its accreditation for cause
 	dismissed    map[ledger.EventID]*Event // the dismissal of the warning that an event raised
+
+	// lastSuperseding is the index of the last amendment or line removal; 0 if there is none.
+	lastSuperseding uint64
 }
 
 // Item finds an item; nil if it is not in the graph.
@@ -52,6 +55,8 @@ type Event struct {
 	Named      []*Item       // that it advances or is about, in the order of the event
 	Made       []*Item       // that it creates, by position
 	Changes    rules.Changes // all that the rules wrote
+
+	amendment *Amendment
 }
 
 // Item is one item and what the graph knows of it. Its registers are those after
@@ -69,7 +74,10 @@ type Item struct {
 	Children []*Item      // set in it now, or when it ended
 	Piece    *Item        // that it is set in; nil if none
 	Spans    []Span       // who had and who owned it, by time; never empty
+	Voided   []Span       // outside the ledger by a release that was voided; they are not in Spans
+	Lot      *Lot         // nil unless it was registered, or only split off registered goods
 	Described
+	Amendments   []*Amendment   // of the item itself, by index
 	Attestations []*Attestation // about it or a line of its bill, by index
 	// Contested tells that another live item claims one of the same outside ids. Of a
 	// bundle it is known for subjects with statements only.
@@ -113,7 +121,7 @@ type Span struct {
 	To      *Event // nil for now
 }
 
-// Described is what was said of an item beside its matter, as corrections leave it.
+// Described is what was said of an item beside its matter, as corrections and amendments leave it.
 type Described struct {
 	Description   *custodyv1.Description // nil if none
 	OutsideIDs    []OutsideID
@@ -138,7 +146,7 @@ type Attestation struct {
 	*Event
 	Attest    *custodyv1.Attest
 	Item      *Item  // that it was filed on
-	About     *Item  // Item, or the part set in it that Attest.Part names; Attest.BillLine is a line of this one
+	About     *Item  // Item, or the part set in it that Attest.Part names; Attest.BillLine was then a line of this one
 	Withdrawn *Event // nil while it stands
 	Reason    custodyv1.AttestWithdrawReason
 	Expired   bool // by Graph.Time
@@ -198,6 +206,7 @@ type Component struct {
 
 	issuers      frozen[Issuer]
 	alternatives frozen[rules.Source]
+	amendments   frozen[*Amendment] // that all of it went through
 	refinedBy    frozen[string]
 	mixedIn      string // countries that were reported for some of what was mixed into it
 	support      *support
@@ -223,19 +232,8 @@ type Part struct {
 	// Unlisted marks the part that stands for whatever an incomplete bill leaves out. Item is the
 	// piece and Line is 0; its material, mass and origin are unknown.
 	Unlisted bool
-}
 
-// ListedBy returns the event that put a line on the bill of its piece, or of the equal pieces that
-// this was taken from. For other parts it returns the event that made the item.
-func (p Part) ListedBy() *Event {
-	if p.Line == 0 {
-		return p.Item.MadeBy
-	}
-	v := p.Item.current()
-	for len(v.from) == 1 && len(v.from[0].lines) >= p.Line {
-		v = v.from[0]
-	}
-	return v.event
+	at *version // nil for the present one
 }
 
 // Parts lists what an item consists of: itself, or of a piece the lines of its bill

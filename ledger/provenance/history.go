@@ -20,18 +20,21 @@ type History struct {
 	Path      []*Item        // the items that it went through, by first entry
 	Documents []*Attestation // by entry, including withdrawn ones but not those of strangers
 	Revisions []Revision     // by entry
+	// Amendments changed the part, or passed the past of another on to it. They are in no order.
+	Amendments []*Amendment
+	// Superseded are those of Documents that count only against the part, because it was amended since.
+	Superseded []*Attestation
+}
+
+// Supports reports whether a document of the history speaks for the part.
+func (h History) Supports(a *Attestation) bool {
+	return a.Stands() && !slices.Contains(h.Superseded, a)
 }
 
 // History returns the joint history of the part's components.
 func (p Part) History() History {
 	h := History{Path: []*Item{p.Item}}
-	var root support
-	for _, c := range p.Components {
-		if c.support != nil {
-			root.from = append(root.from, c.support)
-		}
-	}
-	root.walk(func(at *support) {
+	supportOf(p).walk(func(at *support) {
 		if at.at != nil && at.at.item.ID != p.Item.ID {
 			h.Path = append(h.Path, at.at.item)
 		}
@@ -41,13 +44,43 @@ func (p Part) History() History {
 			}
 		}
 		h.Revisions = append(h.Revisions, at.revisions...)
+		if at.amendment != nil {
+			h.Amendments = append(h.Amendments, at.amendment)
+		}
 	})
 	slices.SortFunc(h.Path, compareItems)
 	h.Path = slices.Compact(h.Path)
 	h.Documents = ordered(h.Documents)
+	if len(h.Amendments) > 0 {
+		h.Superseded = superseded(h.Documents, p)
+	}
 	slices.SortStableFunc(h.Revisions, func(a, b Revision) int { return cmp.Compare(a.Document.Index, b.Document.Index) })
 	h.Revisions = slices.CompactFunc(h.Revisions, func(a, b Revision) bool { return a.Document == b.Document })
 	return h
+}
+
+// supportOf returns a support above all components of some parts.
+func supportOf(parts ...Part) *support {
+	root := &support{}
+	for _, p := range parts {
+		for _, c := range p.Components {
+			if c.support != nil {
+				root.from = append(root.from, c.support)
+			}
+		}
+	}
+	return root
+}
+
+// superseded returns the documents that are about none of the parts as they are recorded today.
+func superseded(documents []*Attestation, parts ...Part) []*Attestation {
+	current := map[*Attestation]bool{}
+	supportOf(parts...).walkCurrent(func(at *support) {
+		for _, f := range at.filed {
+			current[f.Attestation] = true
+		}
+	})
+	return slices.DeleteFunc(slices.Clone(documents), func(a *Attestation) bool { return current[a] })
 }
 
 // noteRevision records a report that revises the one before it.

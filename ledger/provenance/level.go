@@ -14,6 +14,9 @@ const (
 	documented  = custodyv1.Evidence_EVIDENCE_DOCUMENTED
 	unknown     = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
 	mined       = custodyv1.OriginKind_ORIGIN_KIND_MINED
+	labGrown    = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+	grownIn     = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+	farmedIn    = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
 
 	claimsCount = custodyv1.Claim_CLAIM_CONFORMITY + 1
 )
@@ -34,6 +37,10 @@ type support struct {
 	filed     []filing
 	warnings  []Warning
 	revisions []Revision
+
+	// superseded leads to what an amendment replaced, which counts only against the goods. That node has the amendment.
+	superseded *support
+	amendment  *Amendment
 }
 
 // filing is a document about a component.
@@ -43,7 +50,12 @@ type filing struct {
 }
 
 // walk visits a support and all below it, each once.
-func (g *support) walk(visit func(*support)) {
+func (g *support) walk(visit func(*support)) { g.traverse(true, visit) }
+
+// walkCurrent is like walk, but stops at amendments.
+func (g *support) walkCurrent(visit func(*support)) { g.traverse(false, visit) }
+
+func (g *support) traverse(superseded bool, visit func(*support)) {
 	if g == nil {
 		return
 	}
@@ -53,7 +65,11 @@ func (g *support) walk(visit func(*support)) {
 		at := open[len(open)-1]
 		open = open[:len(open)-1]
 		visit(at)
-		for _, below := range at.from {
+		from := at.from
+		if superseded && at.superseded != nil {
+			from = append(slices.Clip(from), at.superseded)
+		}
+		for _, below := range from {
 			if !seen[below] {
 				seen[below] = true
 				open = append(open, below)
@@ -64,7 +80,7 @@ func (g *support) walk(visit func(*support)) {
 
 func (g *support) collect() []*Attestation {
 	var papers []*Attestation
-	g.walk(func(at *support) { papers = append(papers, at.papers...) })
+	g.walkCurrent(func(at *support) { papers = append(papers, at.papers...) })
 	return ordered(papers)
 }
 

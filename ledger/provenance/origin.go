@@ -79,6 +79,7 @@ func (c Component) recorded() (o Origin, documents []*Attestation) {
 			documents = append(documents, f.Attestation)
 			if f.main {
 				o.Ever.join(f.news())
+				o.Ever.join(f.pastNews())
 			}
 			o.Warnings = append(o.Warnings, f.warnings()...)
 		}
@@ -97,7 +98,7 @@ func (c Component) recorded() (o Origin, documents []*Attestation) {
 // GrownBy returns the correction that made a component laboratory-grown, or nil if none did.
 // Documents from before it were about natural goods, and do not bear that origin out.
 func (o Origin) GrownBy() *Event {
-	if o.Kind != custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+	if o.Said().Kind != labGrown {
 		return nil
 	}
 	for _, w := range o.Warnings {

@@ -70,7 +70,7 @@ func (c *Component) hear(a *Attestation, part rules.Matter) {
 			c.addAlternative(a.source())
 		}
 	}
-	if c.Kind == unknown {
+	if Reportable(c.Kind, a.Attest.OriginKind) {
 		c.report(a, part)
 	}
 }
@@ -121,7 +121,7 @@ func (v *version) limit(a *Attestation, whole bool, part rules.Matter) (limit st
 func (c *Component) raise(a *Attestation, limit strength) {
 	b := a.Attest
 	sameKind := b.OriginKind == 0 || family(b.OriginKind) == family(c.Kind)
-	if c.Kind != unknown && a.confirmsPlace() && sameKind && (c.Countries == "") == (len(b.Countries) == 0) {
+	if c.Kind != unknown && c.Reported == nil && a.confirmsPlace() && sameKind && (c.Countries == "") == (len(b.Countries) == 0) {
 		level := min(a.Gives(claimOrigin), limit.level)
 		if level > c.Level || level == c.Level && limit.basis > c.Basis {
 			c.Level = level

@@ -9,7 +9,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Reported is the origin that a later document gives goods whose recorded origin is unknown.
+// Reported is the origin that a later document gives goods whose recorded origin is unknown, or laboratory-grown.
 type Reported struct {
 	// Source has the kind, countries, producer and refiner. Its kind is zero if the document
 	// names only a producer or a refiner; the origin is then still unknown.
@@ -41,7 +41,12 @@ func (c Component) Said() rules.Source {
 	return s
 }
 
-// report applies a document about all of a component of unknown origin.
+// Reportable reports whether a document that states one kind of origin can fill in a record of another.
+func Reportable(recorded, stated custodyv1.OriginKind) bool {
+	return recorded == unknown || recorded == labGrown && stated == grownIn
+}
+
+// report applies a document about all of a component whose origin it can fill in.
 func (c *Component) report(a *Attestation, part rules.Matter) {
 	r := &Reported{Source: a.source(), Level: stated, Basis: a.Basis, Issuers: a.Issuers(), Document: a}
 	entitled := a.byOwner || a.Basis == BasisIssuer
@@ -131,7 +136,7 @@ func mixReports(a, b *Reported) *Reported {
 	case a.Kind == b.Kind:
 		r.Countries = union(a.Countries, b.Countries)
 	case family(a.Kind) == family(b.Kind):
-		r.Kind = mined
+		r.Kind = family(a.Kind)
 		r.Countries = union(a.Countries, b.Countries)
 	default:
 		r.Kind = 0

@@ -10,6 +10,7 @@ import (
 
 // subject is what the record said of the goods that a document is about, when it was filed.
 type subject struct {
+	at            *version
 	several       bool // a piece of more than one part; the document does not say which it means
 	unweighed     bool
 	natureUnknown bool
@@ -34,7 +35,7 @@ func (a *Attestation) attach() {
 			open = append(open, open[0].Children...)
 		}
 	}
-	s := subject{several: len(parts) > 1, unweighed: goods.Unweighed(), natureUnknown: goods.NatureUnknown(), recorded: &Mentions{}}
+	s := subject{at: v, several: len(parts) > 1, unweighed: goods.Unweighed(), natureUnknown: goods.NatureUnknown(), recorded: &Mentions{}}
 	for _, part := range parts {
 		if part.Material != custodyv1.Material_MATERIAL_METAL {
 			s.stones++
@@ -54,6 +55,9 @@ func (a *Attestation) attach() {
 	s.contradicted = !slices.ContainsFunc(parts, func(part rules.Matter) bool { return !contradicts(said, part) })
 	a.subject = s
 }
+
+// Goods returns the item or line that the document is about, as recorded when it was filed.
+func (a *Attestation) Goods() rules.Matter { return a.subject.at.goods(int(a.Attest.BillLine)) }
 
 // goods returns a line of the bill, from 1, or for 0 the whole matter.
 func (v *version) goods(line int) rules.Matter {
@@ -104,7 +108,7 @@ func contradicts(said rules.Source, part rules.Matter) bool {
 		}
 	}
 	other := func(name string, names []string) bool { return name != "" && len(names) > 0 && !hasName(names, name) }
-	return !fitsNature(said.Kind, part.Nature) || other(said.Producer, recorded.Producers) || other(said.Refiner, recorded.Refiners)
+	return !fits(said.Kind, part) || other(said.Producer, recorded.Producers) || other(said.Refiner, recorded.Refiners)
 }
 
 // placesDiffer reports whether two origins exclude each other by kind or by country.
@@ -120,12 +124,32 @@ func definite(kind custodyv1.OriginKind) bool {
 	return kind != 0 && kind != unknown && kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED
 }
 
-// family treats a by-product of mining as mined.
+// family groups the kinds that do not contradict each other. Pearls that are recorded as mined were harvested,
+// which includes farming.
 func family(kind custodyv1.OriginKind) custodyv1.OriginKind {
-	if kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT {
+	switch kind {
+	case custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT, farmedIn:
 		return mined
+	case grownIn:
+		return labGrown
 	}
 	return kind
+}
+
+// Cultivated reports whether the countries of an origin are those of a farm or a laboratory, and not of a mine.
+func Cultivated(kind custodyv1.OriginKind) bool { return kind == farmedIn || kind == grownIn }
+
+// fits reports whether a part can have a kind of origin.
+func fits(kind custodyv1.OriginKind, part rules.Matter) bool {
+	switch kind {
+	case farmedIn:
+		return part.Nature == custodyv1.Nature_NATURE_CULTURED ||
+			part.NatureUnknown() && part.Material == custodyv1.Material_MATERIAL_PEARL
+	case grownIn:
+		return part.Nature == custodyv1.Nature_NATURE_LAB_GROWN || part.Nature == custodyv1.Nature_NATURE_COMPOSITE ||
+			part.NatureUnknown()
+	}
+	return fitsNature(kind, part.Nature)
 }
 
 func fitsNature(kind custodyv1.OriginKind, nature custodyv1.Nature) bool {

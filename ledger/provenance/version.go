@@ -13,11 +13,12 @@ type version struct {
 	matter  rules.Matter
 	from    []*version // what it was made of: the version before, or the inputs
 	flow    flow
-	line    int    // disassembled: which line of the piece's bill it was, from 1
+	line    int    // with flowLine: which line of the piece's bill it was, from 1
 	refiner string // the accredited name of the party that refined it
 
-	attestations []*Attestation // about the item while it was so
-	outer        []*Attestation // about a whole piece that it was set in
+	descriptions []*custodyv1.Description // of the lines of its bill
+	attestations []*Attestation           // about the item while it was so
+	outer        []*Attestation           // about a whole piece that it was set in
 	components   []Component
 	unlisted     []Component // of what an incomplete bill leaves out
 	lines        [][]Component
@@ -77,6 +78,10 @@ func newVersion(item *Item, matter rules.Matter, event *Event) *version {
 			v.flow, v.from = flowNew, nil // its children keep their matter
 		default:
 			v.flow = flowJoined
+			if body.LineRemoval != nil {
+				v.flow = flowLine
+				v.line = int(output.BillLine)
+			}
 		}
 	}
 	return v

@@ -78,9 +78,8 @@ func (p Part) Grading() Grading {
 	if p.Unlisted {
 		return g
 	}
-	for _, a := range p.Item.Attestations {
-		fits := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT && int(a.Attest.BillLine) == p.Line
-		if fits && a.Stands() && (p.Line != 0 || p.Item.mayHaveReport(a.Attest.Number)) && (g.Report == nil || a.Basis >= g.Report.Basis) {
+	for _, a := range p.reports() {
+		if (p.Line != 0 || p.Item.mayHaveReport(a.Attest.Number)) && (g.Report == nil || a.Basis >= g.Report.Basis) {
 			g.Report = a
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -48,9 +49,10 @@ type judged struct {
 	parties  answer // of parties and places, once and for all
 	narrowed answer // maybe where the nature is open; never no
 
-	statedProducer string // plain
-	statedListed   answer // whether Rule.Producers has it, under any spelling
-	originOpen     bool   // the mining country may still be the customs origin
+	statedProducer string   // plain
+	statedListed   answer   // whether Rule.Producers has it, under any spelling
+	originOpen     bool     // the mining country may still be the customs origin
+	cultivatedIn   []string // countries of a farm or a laboratory
 
 	stated      []statement
 	statedWorst answer
@@ -86,7 +88,9 @@ func NewScreener(p *Policy) *Screener {
 func (s *Screener) Judge(f *Facts) (Verdict, []Reason) {
 	f = f.withoutPlaceholder()
 	verdict, reasons := s.byRules(f)
-	others := s.listed(f)
+	former, others := s.byFormer(f, verdict)
+	verdict = max(verdict, former)
+	others = append(others, s.listed(f)...)
 	for _, alert := range f.Alerts {
 		r := alert.reason()
 		r.BadNews = true
@@ -128,7 +132,8 @@ func (s *Screener) byRules(f *Facts) (Verdict, []Reason) {
 // Covers tells whether any rule or list is about such goods at all.
 func (s *Screener) Covers(f *Facts) bool {
 	rules := s.covering(f)
-	return f.Unlisted || s.listsCover(f) || covered(rules, s.stones(f, rules), s.times(f, rules))
+	return f.Unlisted || s.listsCover(f) || covered(rules, s.stones(f, rules), s.times(f, rules)) ||
+		slices.ContainsFunc(f.Former, func(was Former) bool { return !was.Unlisted && s.Covers(&was.Facts) })
 }
 
 func covered(rules []judged, stones, times []uint64) bool {
@@ -149,6 +154,9 @@ func (s *Screener) covering(f *Facts) []judged {
 	var rules []judged
 	for i := range s.policy.Rules {
 		r := &s.policy.Rules[i]
+		if f.former {
+			r = r.withoutDemands()
+		}
 		narrowed := r.narrow(f)
 		if narrowed == no || r.exempts(f) {
 			continue
@@ -159,6 +167,9 @@ func (s *Screener) covering(f *Facts) []judged {
 			originOpen: r.SilenceOpenIfMined && f.Silent[CustomsOrigin] && f.Silent[ProcessedIn],
 		})
 		j := &rules[len(rules)-1]
+		if provenance.Cultivated(f.Kind) {
+			j.cultivatedIn = f.Countries
+		}
 		j.stated = j.statements(f, s.producers[i])
 		for _, stated := range j.stated {
 			j.statedWorst = max(j.statedWorst, stated.answer)
@@ -168,6 +179,8 @@ func (s *Screener) covering(f *Facts) []judged {
 }
 
 func (r *Rule) narrow(f *Facts) answer {
+	// An amendment must not soften a verdict by passing on the doubtful nature of another line.
+	amended := f.former || len(f.Former) > 0
 	switch {
 	case !allows(r.Materials, f.Material), !allows(r.Metals, f.Metal), !allows(r.Stages, f.Stage):
 		return no
@@ -177,7 +190,7 @@ func (r *Rule) narrow(f *Facts) answer {
 		return no
 	case !r.allowsHS(f.HSCode) && !slices.ContainsFunc(f.EarlierHS, r.allowsHS):
 		return no
-	case len(r.Natures) > 0 && f.NatureOpen:
+	case len(r.Natures) > 0 && f.NatureOpen && !(amended && allows(r.Natures, f.Nature)):
 		return maybe
 	case !allows(r.Natures, f.Nature):
 		return no
@@ -254,7 +267,11 @@ func (j *judged) hits(w possibility) answer {
 }
 
 func (j *judged) country(c string) answer {
-	if slices.Contains(j.MinedIn, c) || c != "" && len(j.MinedOutside) > 0 && !slices.Contains(j.MinedOutside, c) {
+	hit := c != "" && len(j.MinedOutside) > 0 && !slices.Contains(j.MinedOutside, c)
+	if slices.Contains(j.cultivatedIn, c) {
+		hit = slices.Contains(j.ProcessedIn, c)
+	}
+	if hit || slices.Contains(j.MinedIn, c) {
 		return yes
 	}
 	if j.originOpen && slices.Contains(j.CustomsOrigin, c) {

@@ -25,7 +25,7 @@ type Facts struct {
 	EarlierHS []string
 
 	Kind           custodyv1.OriginKind
-	Countries      []string // possible mining countries; none: any
+	Countries      []string // where it may be mined, farmed or grown; none: any
 	Level          custodyv1.Evidence
 	Disputed       bool // the claim of origin
 	Producer       string
@@ -57,10 +57,15 @@ type Facts struct {
 	// Alerts keep goods from being clear even if no rule is about them.
 	Alerts []Doubt
 
-	// Begun is when the last of the registrations behind it was recorded.
+	// Begun is when the last of the registrations and amendments behind it was recorded.
 	Begun uint64
 	// Shown tells whether documents locate all of it as an exemption asks; nil if none do.
 	Shown func(Located) bool
+
+	Former []Former // the records that amendments replaced
+
+	former   bool     // these are the facts of a Former
+	someFrom []string // the countries beside an unknown Kind
 }
 
 // Range is from Low to High, both possible.
@@ -71,6 +76,7 @@ type Hand struct {
 	Party   ledger.PartyID // zero if outside the ledger
 	Country string         // of the party, or where the goods went
 	Step    Step
+	Voided  bool // the release to it was voided
 }
 
 // Place tells apart what a record says of places.
@@ -118,7 +124,7 @@ func (f *Facts) mined() bool {
 	case custodyv1.OriginKind_ORIGIN_KIND_RECYCLED, custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN:
 		return false
 	}
-	return true
+	return !provenance.Cultivated(f.Kind)
 }
 
 // withoutPlaceholder treats a producer such as "unknown" as none. That a state owns it still counts against the goods.

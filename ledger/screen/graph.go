@@ -144,6 +144,7 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 	result := Result{Item: item.ID, AsOf: when, Concerns: concerns}
 	read := reader{graph: g, policy: s.policy, subject: item, moving: moving, upstream: map[*provenance.Item]*past{}}
 	for n, part := range parts {
+		history := part.History()
 		components := part.Components
 		if len(components) == 0 { // a line of which nothing is said
 			components = []provenance.Component{{Component: rules.Component{Micrograms: part.Matter.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}}
@@ -152,6 +153,10 @@ func (s *Screener) parts(g *provenance.Graph, item *provenance.Item, parts []pro
 			origin := c.Origin()
 			f := read.facts(part, origin, when)
 			f.addConcerns(concerns.OfPart(n + 1))
+			f.addPasts(history)
+			if len(history.Amendments) > 0 {
+				f.addFormer(part, c)
+			}
 			f.Suppliers = s.suppliersOf(part.Item)
 			verdict, reasons := s.Judge(f)
 			loose, looseReasons := s.judgeLoose(part, *f, verdict)
@@ -184,10 +189,11 @@ const whileLoose = " while loose"
 // judgeLoose returns the verdict on a set stone as a loose one, or Clear if that is no worse. Rules may spare
 // jewelry, but setting a stone does not undo a banned import of it.
 func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Verdict, []Reason) {
-	if !f.Set || !telling.IsStone(f.Material) {
+	wasSetStone := func(was Former) bool { return was.Set && telling.IsStone(was.Material) }
+	if !(f.Set && telling.IsStone(f.Material)) && !slices.ContainsFunc(f.Former, wasSetStone) {
 		return Clear, nil
 	}
-	f.Set = false
+	f.Set = f.Set && !telling.IsStone(f.Material)
 	placed := func(at *provenance.Item) bool {
 		made, _ := at.MadeBy.Body.(*custodyv1.Transform)
 		return at.Matter.Form != custodyv1.Form_FORM_PIECE && cmp.Or(at.ProcessedIn, at.CustomsOrigin, made.GetCountry()) != ""
@@ -195,6 +201,13 @@ func (s *Screener) judgeLoose(part provenance.Part, f Facts, asSet Verdict) (Ver
 	if !slices.ContainsFunc(provenance.Upstream(part.Item), placed) { // where it was set is not where it was cut
 		f.Silent[ProcessedIn] = true
 		f.Silent[CustomsOrigin] = true
+	}
+	f.Former = slices.Clone(f.Former)
+	for i, was := range f.Former {
+		if wasSetStone(was) {
+			f.Former[i].Set = false
+			f.Former[i].Silent = f.Silent
+		}
 	}
 	verdict, reasons := s.Judge(&f)
 	if verdict <= asSet {
@@ -228,19 +241,34 @@ type past struct {
 
 func (r *reader) facts(part provenance.Part, origin provenance.Origin, when Range) *Facts {
 	p := r.past(part.Item)
+	f := &Facts{
+		Set:  part.Line > 0 || part.Item != r.subject || r.subject.Matter.Form == custodyv1.Form_FORM_PIECE || part.Item.Set() && !r.moving,
+		When: when, Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, Begun: p.begun,
+		Shown: func(l Located) bool { return located(part, l, 0) },
+	}
+	f.setGoods(part, origin)
+	if part.Line > 0 {
+		f.Begun = max(f.Begun, part.ListedBy().RecordedAt)
+	}
+	return f
+}
+
+// setGoods sets the facts of matter and origin.
+func (f *Facts) setGoods(part provenance.Part, origin provenance.Origin) {
 	m := part.Matter
 	c := origin.Component
 	c.Source = c.Said()
-	f := &Facts{
+	*f = Facts{
 		Material: m.Material, Metal: c.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage,
-		Set:  part.Line > 0 || part.Item != r.subject || r.subject.Matter.Form == custodyv1.Form_FORM_PIECE || part.Item.Set() && !r.moving,
-		Kind: c.Kind, Level: c.Level, Disputed: c.Disputed, Producer: c.Producer, ProducerLevel: c.ProducerLevel, StateOwnership: c.StateOwnership,
-		Stone: largest(m, c), When: when,
-		Hands: p.hands, Places: p.places, Gap: p.gap, Silent: p.silent, Doubts: p.doubts, NatureOpen: m.NatureUnknown(), Begun: p.begun,
-		Unlisted: part.Unlisted, Refiner: c.Refiner, RefinerID: c.RefinerID, RefinedBy: c.RefinedBy(),
+		Stone: largest(m, c), NatureOpen: m.NatureUnknown(), Unlisted: part.Unlisted,
+		Kind: c.Kind, Level: c.Level, Disputed: c.Disputed, Word: origin.Word(),
+		Producer: c.Producer, ProducerLevel: c.ProducerLevel, StateOwnership: c.StateOwnership,
+		Refiner: c.Refiner, RefinerID: c.RefinerID, RefinedBy: c.RefinedBy(),
 		Reported: c.Reported != nil, Alternatives: origin.Alternatives, Earlier: origin.Earlier(),
+
+		Set: f.Set, When: f.When, Hands: f.Hands, Places: f.Places, Gap: f.Gap, Silent: f.Silent,
+		Doubts: f.Doubts, Begun: f.Begun, Shown: f.Shown,
 	}
-	f.Word = origin.Word()
 	f.Mixed = len(f.Word.Issuers) > 1 && mixed(c)
 	if part.Line == 0 {
 		f.HSCode = part.Item.HSCode
@@ -248,14 +276,12 @@ func (r *reader) facts(part provenance.Part, origin provenance.Origin, when Rang
 		if f.EarlierHS = places.HSCodes; places.Uncoded {
 			f.EarlierHS = append(f.EarlierHS, "")
 		}
-	} else {
-		f.Begun = max(f.Begun, part.ListedBy().RecordedAt)
 	}
-	if c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+	if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+		f.someFrom = strings.Fields(c.Countries)
+	} else {
 		f.Countries = strings.Fields(c.Countries)
 	}
-	f.Shown = func(l Located) bool { return located(part, l) }
-	return f
 }
 
 // anyStone is the size of a stone that nobody weighed.
@@ -302,6 +328,9 @@ func (r *reader) past(item *provenance.Item) *past {
 	for _, at := range provenance.Upstream(item) {
 		r.item(p, at)
 		r.places(p, at)
+		if line, ok := at.TakenFrom(); ok {
+			p.begun = max(p.begun, line.ListedBy().RecordedAt)
+		}
 		if _, ok := at.MadeBy.Body.(*custodyv1.ItemRegister); ok {
 			p.begun = max(p.begun, at.MadeBy.RecordedAt)
 			if at.Acquisition != custodyv1.Acquisition_ACQUISITION_PRODUCED {
@@ -329,8 +358,9 @@ func (r *reader) item(p *past, at *provenance.Item) {
 		}
 		r.span(p, at, span)
 	}
+	p.addVoided(at, provenance.Span{})
 	for _, e := range at.Events {
-		if b, ok := e.Body.(*custodyv1.Reenter); ok && b.Identity < r.policy.Reentry {
+		if b, ok := e.Body.(*custodyv1.Reenter); ok && !b.NeverLeft && b.Identity < r.policy.Reentry {
 			p.doubts = append(p.doubts, Doubt{
 				fmt.Sprintf("it was outside the ledger and came back with its identity %s; the rule file asks for %s", vocabulary.Word(b.Identity), vocabulary.Word(r.policy.Reentry)), step(at, e, "came back"),
 			})
@@ -340,6 +370,7 @@ func (r *reader) item(p *past, at *provenance.Item) {
 
 // spans adds those of a piece that an item was set in, while it was.
 func (r *reader) spans(p *past, piece *provenance.Item, while provenance.Span) {
+	p.addVoided(piece, while)
 	for _, span := range piece.Spans {
 		after := while.To != nil && span.From.Index >= while.To.Index
 		before := span.To != nil && span.To.Index <= while.From.Index
@@ -361,7 +392,7 @@ func (r *reader) span(p *past, at *provenance.Item, span provenance.Span) {
 		} else {
 			hand.Party, hand.Country = h.Party, r.graph.Parties[h.Party].Country
 		}
-		if !slices.ContainsFunc(p.hands, func(o Hand) bool { return o.Party == hand.Party && o.Country == hand.Country }) {
+		if !slices.ContainsFunc(p.hands, func(o Hand) bool { return o.Party == hand.Party && o.Country == hand.Country && !o.Voided }) {
 			p.hands = append(p.hands, hand)
 		}
 	}
@@ -393,42 +424,38 @@ func (r *reader) places(p *past, at *provenance.Item) {
 	}
 }
 
-// lineLocated reports whether a document shows where a line of a bill was. It must have been filed
-// since the line was listed, on its piece or on the equal pieces that this was taken from.
-func lineLocated(part provenance.Part, l Located) bool {
-	listed := part.ListedBy().Index
-	covers := func(a *provenance.Attestation) bool {
-		line := int(a.Attest.BillLine)
-		return a.Index > listed && (line == 0 || line == part.Line) && shows(a, l)
-	}
-	for at := part.Item; !slices.ContainsFunc(at.Attestations, covers); at = at.MadeBy.Named[0] {
-		if at.MadeBy.Index <= listed {
-			return false
-		}
-	}
-	return true
-}
-
-// located tells whether documents show where all of a part was: one about it, or about
-// everything that it was made of, without a way around.
-func located(part provenance.Part, l Located) bool {
+// located reports whether documents filed after an entry show where all of a part was: one about it, or about
+// everything that it was made of, without a way around. No document reaches across an amendment.
+func located(part provenance.Part, l Located, since uint64) bool {
+	counts := func(a *provenance.Attestation) bool { return a.Index > since && shows(a, l) }
 	if part.Line > 0 {
-		return lineLocated(part, l)
+		return slices.ContainsFunc(part.Filed(), counts)
 	}
-	seen := map[*provenance.Item]bool{}
-	open := []*provenance.Item{part.Item}
-	for len(open) > 0 {
-		at := open[len(open)-1]
-		open = open[:len(open)-1]
-		if seen[at] || slices.ContainsFunc(at.Attestations, func(a *provenance.Attestation) bool { return a.Attest.BillLine == 0 && shows(a, l) }) {
+	type goods struct {
+		*provenance.Item
+		next *provenance.Amendment // the first after the matter left the item
+	}
+	seen := map[goods]bool{}
+	for open := []goods{{Item: part.Item}}; len(open) > 0; open = open[1:] {
+		at := open[0]
+		covers := func(a *provenance.Attestation) bool {
+			return a.Attest.BillLine == 0 && at.AmendedAfter(a.Index) == at.next && counts(a)
+		}
+		if seen[at] || slices.ContainsFunc(at.Attestations, covers) {
 			continue
 		}
-		if len(at.Inputs) == 0 {
+		seen[at] = true
+		if line, ok := at.TakenFrom(); ok {
+			if !located(line, l, since) {
+				return false
+			}
+			continue
+		}
+		if len(at.Inputs) == 0 || at.AmendedAfter(0) != at.next {
 			return false
 		}
-		seen[at] = true
 		for _, in := range at.Inputs {
-			open = append(open, in.Item)
+			open = append(open, goods{in.Item, in.Item.AmendedAfter(in.By.Index)})
 		}
 	}
 	return true
@@ -545,7 +572,7 @@ func minedIn(item *provenance.Item, c provenance.Component, countries []string) 
 
 // brings tells whether a registered item may have brought any of a component.
 func brings(item *provenance.Item, c provenance.Component) bool {
-	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE || len(item.Lot.Amendments) > 0 {
 		return true
 	}
 	for _, own := range item.Origin {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -114,12 +115,12 @@ func (s *Screener) weak(f *Facts) string {
 
 func (j *judged) countryText(f *Facts, face box, r *Reason) {
 	if at := slices.IndexFunc(face.countries, func(c string) bool { return j.country(c) == maybe }); at >= 0 {
-		r.Texts = append(r.Texts, "its customs origin may be "+face.countries[at]+
-			": the record shows neither that it was mined elsewhere nor where it was worked on")
+		why := "the record shows neither that it was mined elsewhere nor where it was worked on"
+		if provenance.Cultivated(f.Kind) {
+			why = "the record does not show where it was worked on"
+		}
+		r.Texts = append(r.Texts, "its customs origin may be "+face.countries[at]+": "+why)
 		r.Origin = true
-	}
-	if len(j.MinedIn)+len(j.MinedOutside) == 0 {
-		return
 	}
 	var hit []string
 	for _, c := range face.countries {
@@ -131,6 +132,9 @@ func (j *judged) countryText(f *Facts, face box, r *Reason) {
 	if f.Material == custodyv1.Material_MATERIAL_PEARL {
 		verb, noun = "harvested", "country of harvest"
 	}
+	if provenance.Cultivated(f.Kind) {
+		verb, noun = vocabulary.Word(f.Kind), "country"
+	}
 	switch {
 	case len(hit) == 0:
 		return
@@ -139,7 +143,7 @@ func (j *judged) countryText(f *Facts, face box, r *Reason) {
 	case len(hit) == len(face.countries):
 		r.Texts = append(r.Texts, verb+" in "+strings.Join(hit, " or "))
 	default:
-		r.Texts = append(r.Texts, fmt.Sprintf("may be %s in %s: possible are %s", verb, strings.Join(hit, " or "), strings.Join(face.countries, ", ")))
+		r.Texts = append(r.Texts, fmt.Sprintf("may be %s in %s: possible are %s", verb, strings.Join(hit, " or "), strings.TrimSuffix(strings.Join(face.countries, ", "), ", ")))
 	}
 	r.Origin, r.mined = true, hit
 }
@@ -199,6 +203,10 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 	}
 	for _, h := range f.Hands {
 		if !j.hand(h) {
+			continue
+		}
+		if h.Voided {
+			add("a release to "+h.Country+" was recorded, and then voided", h.Step)
 			continue
 		}
 		who := "somebody outside the ledger"

@@ -14,11 +14,12 @@ type assessment struct {
 	item    *provenance.Item
 	records []record
 	found   []Concern
+	changes map[*provenance.Amendment]Changes
 }
 
 // assess returns all concerns of an item.
 func assess(item *provenance.Item, records []record) Concerns {
-	a := &assessment{item: item, records: records}
+	a := &assessment{item: item, records: records, changes: map[*provenance.Amendment]Changes{}}
 	a.addState(0, item)
 	for piece := item.Piece; piece != nil; piece = piece.Piece {
 		a.addState(0, piece)
@@ -29,6 +30,7 @@ func assess(item *provenance.Item, records []record) Concerns {
 		}
 		a.addWarnings(i+1, r)
 		a.addDocuments(i+1, r)
+		a.addAmendments(i+1, r)
 		a.addNotes(i+1, r)
 	}
 	a.addAdvisories()
@@ -105,6 +107,9 @@ func (a *assessment) addWarnings(part int, r record) {
 				continue
 			}
 			c := r.weighWithdrawal(OfWarning(w), w.Document)
+			if (c.Code == OriginCorrected || c.Code == Downgraded) && isSlip(w.Event) {
+				c.Rank = Note
+			}
 			if i >= len(o.Warnings) {
 				c.Scope = cmp.Or(c.Scope, Lifted)
 			}

@@ -26,8 +26,9 @@ type Owner struct {
 
 // Chain lists the owners of one or more lots.
 type Chain struct {
-	// Gap means that the owners before the first record are unknown.
-	Gap bool `json:"gap,omitempty"`
+	// Gap means that owners before the first record are unknown.
+	Gap     bool    `json:"gap,omitempty"`
+	Earlier Earlier `json:"earlier,omitzero"`
 	// Pooled is the set of owners before a melt, in ascending order.
 	Pooled []Owner `json:"pooled,omitempty"`
 	// Owners are in order of time. Joint owners follow each other.
@@ -44,8 +45,9 @@ func ownerOf(g *provenance.Graph, h rules.Holder) Owner {
 	return Owner{NonMember, h.Outside.Country}
 }
 
-// chainsOf follows the stages in order, and returns the chains of the last.
-func chainsOf(stages []stage) []Chain {
+// chains follows the stages in order, and returns the chains of the last.
+func (r record) chains() []Chain {
+	stages := r.stages
 	chains := make([][]Chain, len(stages))
 	for i, s := range stages {
 		var list []Chain
@@ -59,7 +61,8 @@ func chainsOf(stages []stage) []Chain {
 		made, _ := s.MadeBy.Body.(*custodyv1.Transform)
 		switch {
 		case len(list) == 0:
-			produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED && s.Matter.Form != custodyv1.Form_FORM_PIECE
+			produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED &&
+				s.Matter.Form != custodyv1.Form_FORM_PIECE && s.Created.Form != custodyv1.Form_FORM_PIECE
 			list = []Chain{{Gap: !produced}}
 		case isMelted(s.Item) || len(list) > chainsMax:
 			list = []Chain{pool(list)}
@@ -67,7 +70,12 @@ func chainsOf(stages []stage) []Chain {
 			title = nil
 		}
 		owners := s.newOwners(title)
+		earlier, complete := EarlierOwners(r.history, s.Item)
 		for _, c := range list {
+			if len(earlier.Owners) > 0 {
+				c.Earlier = earlier
+				c.Gap = !complete
+			}
 			c.Owners = append(slices.Clip(c.Owners), owners...)
 			chains[i] = append(chains[i], c)
 		}
@@ -91,7 +99,8 @@ func (s stage) newOwners(title []rules.Share) (owners []Owner) {
 func addChains(list []Chain, chains ...Chain) []Chain {
 	for _, c := range chains {
 		same := func(d Chain) bool {
-			return c.Gap == d.Gap && slices.Equal(c.Pooled, d.Pooled) && slices.Equal(c.Owners, d.Owners)
+			return c.Gap == d.Gap && slices.Equal(c.Pooled, d.Pooled) && slices.Equal(c.Owners, d.Owners) &&
+				c.Earlier.Unordered == d.Earlier.Unordered && slices.Equal(c.Earlier.Owners, d.Earlier.Owners)
 		}
 		if !slices.ContainsFunc(list, same) {
 			list = append(list, c)
@@ -104,8 +113,14 @@ func pool(chains []Chain) (all Chain) {
 	for _, c := range chains {
 		all.Gap = all.Gap || c.Gap
 		all.Pooled = append(append(all.Pooled, c.Pooled...), c.Owners...)
+		all.Earlier.Owners = append(all.Earlier.Owners, c.Earlier.Owners...)
 	}
-	slices.SortFunc(all.Pooled, func(a, b Owner) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Country, b.Country)) })
-	all.Pooled = slices.Compact(all.Pooled)
+	all.Pooled = ownerSet(all.Pooled)
+	all.Earlier = Earlier{ownerSet(all.Earlier.Owners), len(all.Earlier.Owners) > 0}
 	return all
+}
+
+func ownerSet(owners []Owner) []Owner {
+	slices.SortFunc(owners, func(a, b Owner) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Country, b.Country)) })
+	return slices.Compact(owners)
 }

@@ -46,6 +46,7 @@ const (
 	DocumentForged Code = "document-forged" // Ground: "file" if another filing of the same file was withdrawn
 	DocumentDenied Code = "document-denied" // Ground: "file" or "number" if another filing was denied
 	DisputeUpheld  Code = "dispute-upheld"  // Ground, At; Detail: "inherited" if it was about other goods in the record
+	OtherStop      Code = "other-stop"      // only with Past
 )
 
 // The warnings.
@@ -63,8 +64,18 @@ const (
 	NumberContested   Code = "number-contested"
 	OriginCorrected   Code = "origin-corrected" // Was, Found, At
 	Downgraded        Code = "downgraded"       // Found
+	Upgraded          Code = "upgraded"         // Changes, At; Ground: AfterSale, AfterDocument or AfterSplit
+	LotAmended        Code = "lot-amended"      // Changes
+	OtherWarning      Code = "other-warning"    // only with Past
 	Damaged           Code = "damaged"
 	NotChecked        Code = "not-checked" // Ground: NoAdvisories, NoRecalls, NoRecord, NoParts or NoNews
+)
+
+// The grounds of Upgraded.
+const (
+	AfterSale     = "sale"
+	AfterDocument = "document"
+	AfterSplit    = "split" // the reader's entries do not show whether another item of the lot was sold
 )
 
 // The grounds of NotChecked.
@@ -85,6 +96,8 @@ const (
 
 // The notes.
 const (
+	Amended         Code = "amended" // Changes, At
+	SaleVoided      Code = "sale-voided"
 	AnswerWithdrawn Code = "answer-withdrawn" // Found
 	FindingCleared  Code = "finding-cleared"  // Found
 	ClaimedFirst    Code = "claimed-first"
@@ -97,15 +110,16 @@ const (
 )
 
 var (
-	stops    = []Code{Stolen, Lost, Held, Recalled, StolenNumber, DocumentForged, DocumentDenied, DisputeUpheld}
+	stops    = []Code{Stolen, Lost, Held, Recalled, StolenNumber, DocumentForged, DocumentDenied, DisputeUpheld, OtherStop}
 	private  = []Code{SupplierListed, ScreeningFlagged, AnswerUnrecorded}
 	warnings = []Code{
 		DisputeOpen, NatureFound, OriginFound, TreatmentFound, DocumentsDiffer, FindingWithdrawn, DocumentWithdrawn,
-		DocumentReused, DeniedByOther, IssuerRevoked, NumberContested, OriginCorrected, Downgraded, Damaged, NotChecked,
+		DocumentReused, DeniedByOther, IssuerRevoked, NumberContested, OriginCorrected, Downgraded, Upgraded, LotAmended,
+		Damaged, OtherWarning, NotChecked,
 	}
 	notes = []Code{
 		AnswerWithdrawn, FindingCleared, ClaimedFirst, DocumentExpired, InTransit, IdentityStated, CutLoss, NoKnownOutput,
-		CustomsOrigin,
+		CustomsOrigin, Amended, SaleVoided,
 	}
 	codes = slices.Concat(stops, private, warnings, notes)
 )
@@ -113,7 +127,8 @@ var (
 // Codes returns all codes, the most serious first.
 func Codes() []Code { return slices.Clone(codes) }
 
-// Rank returns the rank of the code where it is about the goods themselves.
+// Rank returns the rank of the code where it is about the goods themselves. A slip that was put right before any
+// sale makes OriginCorrected, Downgraded and DocumentWithdrawn notes.
 func (c Code) Rank() Rank {
 	switch {
 	case slices.Contains(stops, c):

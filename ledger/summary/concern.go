@@ -27,6 +27,9 @@ type Concern struct {
 	Was      Finding  `json:"was,omitzero"`
 	Count    uint64   `json:"count,omitempty"`
 	At       uint64   `json:"at_ms,omitempty"`
+	Changes  Changes  `json:"changes,omitempty"`
+	// Past means that the goods had the concern before their registration, on a supplier's word.
+	Past bool `json:"past,omitempty"`
 
 	// Cause is for readers who have the entries. It is zero if only a node or a list shows the concern.
 	Cause Cause `json:"-"`
@@ -65,7 +68,7 @@ func (c Concern) Private() bool { return c.Scope == Unconfirmed || slices.Contai
 // the record is right and the rules see every origin that was ever stated.
 func (c Concern) Unsettled() bool {
 	switch c.Code {
-	case Damaged, OriginCorrected, Downgraded:
+	case Damaged, OriginCorrected, Downgraded, Upgraded:
 		return false
 	case NotChecked:
 		return c.Ground != NoRecalls
@@ -180,6 +183,6 @@ var refinements = map[Code][]Code{
 
 func (c Concern) covers(vague Concern) bool {
 	sameNews := c.Code == vague.Code || slices.Contains(refinements[vague.Code], c.Code)
-	return sameNews && c.Scope == vague.Scope && (vague.Ground == "" || vague.Ground == c.Ground) &&
+	return sameNews && c.Past == vague.Past && c.Scope == vague.Scope && (vague.Ground == "" || vague.Ground == c.Ground) &&
 		(vague.Detail == "" || vague.Detail == c.Detail) && len(without(vague.Found.Countries, c.Found.Countries...)) == 0
 }

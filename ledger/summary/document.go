@@ -113,7 +113,12 @@ func (a *assessment) addDocuments(part int, r record) {
 				a.add(part, c, d.Event)
 			}
 		}
-		if d.Expired && d.Stands() {
+		if d.Dismissed == nil {
+			for _, c := range pastConcerns(d.Past()) {
+				a.add(part, c, d.Event)
+			}
+		}
+		if d.Expired && r.history.Supports(d) {
 			a.add(part, Concern{Code: DocumentExpired, Document: name(d.Attest.Kind), At: d.Attest.ExpiresMs}, d.Event)
 		}
 	}
@@ -140,7 +145,10 @@ func (r record) weighWithdrawal(c Concern, d *provenance.Attestation) Concern {
 		c.Code = FindingCleared
 	case adverse:
 		c.Code = FindingWithdrawn
-	case isAnswer && c.Ground == string(advisory.Mistake) && !r.soldWith(d):
+	case c.Ground != string(advisory.Mistake) || r.soldWith(d):
+	case d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE:
+		c.Rank = Note
+	case isAnswer:
 		c.Code = AnswerWithdrawn
 		found = FindingOf(provenance.Stated(d.Attest))
 	}

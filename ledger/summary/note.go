@@ -19,13 +19,20 @@ const cutLossMax = 850
 func (a *assessment) addNotes(part int, r record) {
 	if r.Line > 0 {
 		for _, c := range r.Components {
-			a.addUnusualCountries(part, r.Matter.Material, c.Metal, strings.Fields(c.Countries), r.ListedBy())
+			if !provenance.Cultivated(c.Kind) {
+				a.addUnusualCountries(part, r.Matter.Material, c.Metal, strings.Fields(c.Countries), r.ListedBy())
+			}
 		}
 	}
 	for _, s := range r.stages {
 		switch made := s.MadeBy.Body.(type) {
 		case *custodyv1.ItemRegister:
-			a.addRegistration(part, s.Item, made)
+			if s.restated == nil {
+				a.addRegistration(part, s.Item, made, s.MadeBy)
+			} else {
+				e := s.restated.Event
+				a.addRegistration(part, e.Named[0], e.Body.(*custodyv1.Amend).Goods, e)
+			}
 		case *custodyv1.Transform:
 			if lost := cutLoss(s.MadeBy, made); lost > cutLossMax {
 				a.add(part, Concern{Code: CutLoss, Count: lost}, s.MadeBy)
@@ -39,7 +46,9 @@ func (a *assessment) addNotes(part int, r record) {
 		}
 		s.visit(func(_ *provenance.Item, events []*provenance.Event) {
 			for _, e := range events {
-				if back, _ := e.Body.(*custodyv1.Reenter); back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
+				if back, _ := e.Body.(*custodyv1.Reenter); back.GetNeverLeft() {
+					a.add(part, Concern{Code: SaleVoided}, e)
+				} else if back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
 					a.add(part, Concern{Code: IdentityStated}, e)
 				}
 			}
@@ -65,17 +74,19 @@ func cutLoss(e *provenance.Event, body *custodyv1.Transform) uint64 {
 }
 
 // addRegistration notes mining countries that look like a slip.
-func (a *assessment) addRegistration(part int, item *provenance.Item, body *custodyv1.ItemRegister) {
+func (a *assessment) addRegistration(part int, item *provenance.Item, body *custodyv1.ItemRegister, stated *provenance.Event) {
 	for _, c := range body.Origin {
-		a.addUnusualCountries(part, body.Material, c.Metal, c.Countries, item.MadeBy)
+		if !provenance.Cultivated(c.Kind) {
+			a.addUnusualCountries(part, body.Material, c.Metal, c.Countries, stated)
+		}
 	}
 	isIndependent := func(c provenance.Component) bool {
-		return c.Countries != body.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED
+		return c.Countries != body.CustomsOrigin || c.Level > custodyv1.Evidence_EVIDENCE_STATED || provenance.Cultivated(c.Kind)
 	}
 	// The customs origin of rough is its mining country.
-	expected := body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
+	expected := item.Lot.Registered.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED || body.Stage == custodyv1.Stage_STAGE_ROUGH
 	if body.CustomsOrigin != "" && !expected && len(item.Origin) > 0 && !slices.ContainsFunc(item.Origin, isIndependent) {
-		a.add(part, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, item.MadeBy)
+		a.add(part, Concern{Code: CustomsOrigin, Found: Finding{Countries: []string{body.CustomsOrigin}}}, stated)
 	}
 }
 

@@ -73,7 +73,7 @@ func OriginOf(part rules.Matter, o provenance.Origin) Origin {
 		s.ReportedAt = o.Reported.Document.RecordedAt
 		s.Recorded = new(o.Source)
 	}
-	if o.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
+	if provenance.Reportable(o.Kind, custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN) {
 		s.Mixed = union(nil, o.Mixed(part)...)
 	}
 	s.Earlier = provenance.Mentions{

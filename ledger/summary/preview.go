@@ -33,6 +33,7 @@ func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
 		c.Document = name(document.Kind)
 		e.Concerns = e.Concerns.With(c)
 	}
+	e.Concerns = List(pastConcerns(document.Past)...)
 	var matters []rules.Matter
 	for _, p := range parts {
 		matters = append(matters, p.recorded())
@@ -59,7 +60,7 @@ func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
 	}
 	for _, o := range parts[0].Origins {
 		e.Repeats = e.Repeats || slices.Contains(o.Alternatives, said)
-		if contradicts || o.Alloying || o.Recorded == nil && !o.Unknown() {
+		if contradicts || o.Alloying || !provenance.Reportable(cmp.Or(o.Recorded, &o.Source).Kind, said.Kind) {
 			continue
 		}
 		before := o.reported()

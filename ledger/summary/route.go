@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -14,7 +15,7 @@ type Route struct {
 	ExportedFrom  []string `json:"exported_from,omitempty"` // as registered, or by a border crossing
 	ImportedTo    []string `json:"imported_to,omitempty"`
 	Businesses    []string `json:"businesses_in,omitempty"` // that made or owned the goods
-	// Replaced has the countries that corrections replaced. They still count in screening.
+	// Replaced has the countries that were corrected, withdrawn or voided. They still count in screening.
 	Replaced []string `json:"replaced,omitempty"`
 }
 
@@ -33,35 +34,74 @@ func (r Route) Countries() (all []string) {
 // Route returns the routes of all parts together.
 func (s *Summary) Route() (all Route) {
 	for _, part := range s.Parts {
-		for i, list := range all.lists() {
-			*list = union(*list, *part.Route.lists()[i]...)
-		}
+		all.join(part.Route)
 	}
 	return all
 }
 
-func routeOf(stages []stage) (r Route) {
-	for _, s := range stages {
-		s.visit(r.add)
-		for _, span := range s.spans {
-			for _, share := range span.Title {
-				if o := ownerOf(s.Graph(), share.Owner); o.Role != Consumer {
-					r.Businesses = union(r.Businesses, o.Country)
-				}
-			}
-		}
+func (r *Route) join(other Route) {
+	for i, list := range r.lists() {
+		*list = union(*list, *other.lists()[i]...)
 	}
-	return r
 }
 
-func (r *Route) add(item *provenance.Item, events []*provenance.Event) {
-	r.ProcessedIn = union(r.ProcessedIn, item.ProcessedIn)
-	r.CustomsOrigin = union(r.CustomsOrigin, item.CustomsOrigin)
-	r.ExportedFrom = union(r.ExportedFrom, item.ExportedFrom)
-	if len(item.Corrections) > 0 {
+func (r record) route() (route Route) {
+	for _, s := range r.stages {
+		s.visit(func(item *provenance.Item, events []*provenance.Event) {
+			route.addPlaces(s, item)
+			route.addEvents(item, events)
+		})
+		for _, span := range s.spans {
+			route.Businesses = union(route.Businesses, businesses(s.Graph(), span)...)
+		}
+	}
+	for _, d := range r.history.Documents {
+		if past := d.Past(); past != nil {
+			route.addPast(past, r.history.Supports(d))
+		}
+	}
+	return route
+}
+
+// businesses returns the countries of the owners that are not consumers.
+func businesses(g *provenance.Graph, span provenance.Span) (countries []string) {
+	for _, share := range span.Title {
+		if o := ownerOf(g, share.Owner); o.Role != Consumer {
+			countries = append(countries, o.Country)
+		}
+	}
+	return countries
+}
+
+// addPlaces adds the places of a stage's item, or of a piece around it.
+func (r *Route) addPlaces(s stage, item *provenance.Item) {
+	d := s.described(item)
+	stated := []string{d.ProcessedIn, d.CustomsOrigin, d.ExportedFrom}
+	if len(d.Corrections) > 0 {
 		ever := item.Places()
-		all := slices.Concat(ever.ProcessedIn, ever.CustomsOrigin, ever.ExportedFrom)
-		r.Replaced = union(r.Replaced, without(all, item.ProcessedIn, item.CustomsOrigin, item.ExportedFrom)...)
+		stated = slices.Concat(ever.ProcessedIn, ever.CustomsOrigin, ever.ExportedFrom)
+	}
+	if item == s.Item {
+		for _, a := range s.amendments() {
+			stated = append(stated, a.Before.ProcessedIn, a.Before.CustomsOrigin, a.Before.ExportedFrom)
+		}
+		if a := s.restated; a != nil && a.Event.Named[0].ID != item.ID {
+			d.ProcessedIn = cmp.Or(a.After.ProcessedIn, d.ProcessedIn)
+			d.CustomsOrigin = cmp.Or(a.After.CustomsOrigin, d.CustomsOrigin)
+			d.ExportedFrom = cmp.Or(a.After.ExportedFrom, d.ExportedFrom)
+		}
+	}
+	r.ProcessedIn = union(r.ProcessedIn, d.ProcessedIn)
+	r.CustomsOrigin = union(r.CustomsOrigin, d.CustomsOrigin)
+	r.ExportedFrom = union(r.ExportedFrom, d.ExportedFrom)
+	r.Replaced = union(r.Replaced, without(stated, d.ProcessedIn, d.CustomsOrigin, d.ExportedFrom)...)
+}
+
+func (r *Route) addEvents(item *provenance.Item, events []*provenance.Event) {
+	for _, span := range item.Voided {
+		if slices.Contains(events, span.From) {
+			r.Replaced = union(r.Replaced, businesses(item.Graph(), span)...)
+		}
 	}
 	for _, e := range events {
 		switch body := e.Body.(type) {

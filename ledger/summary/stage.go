@@ -17,6 +17,8 @@ type stage struct {
 	left   uint64            // the last entry at which matter moved on; math.MaxUint64 for the last stage
 	inputs []int             // earlier stages
 	spans  []provenance.Span // before left
+	// restated is the last amendment that all of the matter went through, here or later; nil if there is none.
+	restated *provenance.Amendment
 }
 
 func stagesOf(path []*provenance.Item) []stage {
@@ -39,7 +41,34 @@ func stagesOf(path []*provenance.Item) []stage {
 			s.spans = slices.DeleteFunc(g.Holders(s.Item), func(span provenance.Span) bool { return span.From.Index >= s.left })
 		}
 	}
+	unamended := make([]bool, len(stages)) // some of the stage's matter was not amended later
+	for i, s := range slices.Backward(stages) {
+		if unamended[i] {
+			s.restated = nil
+		}
+		if own := s.amendments(); s.restated == nil && len(own) > 0 {
+			s.restated = own[len(own)-1]
+		}
+		stages[i] = s
+		for _, in := range s.inputs {
+			stages[in].restated = s.restated
+			unamended[in] = unamended[in] || s.restated == nil
+		}
+	}
 	return stages
+}
+
+// amendments returns those of the stage's item from before the matter left it.
+func (s stage) amendments() []*provenance.Amendment {
+	return s.Amendments[:sort.Search(len(s.Amendments), func(i int) bool { return s.Amendments[i].Event.Index > s.left })]
+}
+
+// described returns the description of an item without the amendments after the stage.
+func (s stage) described(item *provenance.Item) provenance.Described {
+	if a := item.AmendedAfter(s.left); a != nil {
+		return a.Before.Described
+	}
+	return item.Described
 }
 
 // visit calls f with the stage's item and with each piece that it was set in, and their events of that time.

@@ -76,6 +76,7 @@ type record struct {
 	provenance.PartOrigin
 	history provenance.History
 	stages  []stage
+	all     []record // of the item
 }
 
 func read(item *provenance.Item) []record {
@@ -83,7 +84,7 @@ func read(item *provenance.Item) []record {
 	records := make([]record, len(parts))
 	for i, part := range parts {
 		history := part.History()
-		records[i] = record{part, history, stagesOf(history.Path)}
+		records[i] = record{part, history, stagesOf(history.Path), records}
 	}
 	return records
 }
@@ -95,18 +96,18 @@ func (r record) summarize() Part {
 		Description: r.Description(),
 		Numbers:     r.Numbers(),
 		Origins:     make([]Origin, len(r.Origins)),
-		Route:       routeOf(r.stages),
-		Chains:      chainsOf(r.stages),
+		Route:       r.route(),
+		Chains:      r.chains(),
 	}
 	for i, o := range r.Origins {
 		p.Origins[i] = OriginOf(r.Matter, o)
 	}
 	for _, a := range r.history.Documents {
-		if a.Stands() {
+		if r.history.Supports(a) {
 			p.Documents = addDocument(p.Documents, a)
 		}
 		if a.Objects() && !a.AboutSeveralStones() {
-			p.FoundTreatments = union(p.FoundTreatments, unrecorded(a.Attest, r.Matter)...)
+			p.FoundTreatments = union(p.FoundTreatments, r.found(a)...)
 		}
 	}
 	return p

@@ -59,6 +59,23 @@ func (r record) undisclosed(d *provenance.Attestation) []string {
 		return nil
 	}
 	goods := r.Matter
+	isItsStone := func(other record) bool {
+		return other.Matter.Material != custodyv1.Material_MATERIAL_METAL && slices.Contains(other.history.Documents, d)
+	}
+	if slices.Contains(r.history.Superseded, d) && !slices.ContainsFunc(r.all, isItsStone) {
+		goods.Material = d.Goods().Material // amending a stone to metal ends no finding
+	}
 	goods.Treatments = slices.Concat(goods.Treatments, d.RecordedTreatments())
 	return UndisclosedTreatments(d.Attest, goods)
+}
+
+// found returns the treatments that a document adds to the part. A superseded one may be about another part.
+func (r record) found(d *provenance.Attestation) []string {
+	if !slices.Contains(r.history.Superseded, d) {
+		return unrecorded(d.Attest, r.Matter)
+	}
+	if r.Line > 0 && d.Attest.BillLine > 0 && MaterialOf(d.Goods()) != MaterialOf(r.Matter) {
+		return nil
+	}
+	return r.undisclosed(d)
 }

@@ -60,6 +60,9 @@ func Clause(c summary.Concern) string {
 	if w, ok := wordings[c.Code]; ok {
 		text = w.clause(c)
 	}
+	if c.Past {
+		text = wording{text: "before this record, according to a supplier: {label}[ ({ground})][ ({found})]"}.clause(c)
+	}
 	if format, ok := scopeFormats[c.Scope]; ok {
 		text = fmt.Sprintf(format, text)
 	}
@@ -107,6 +110,7 @@ var wordings = map[summary.Code]wording{
 	summary.DisputeUpheld: {"dispute upheld", "associations upheld a dispute[ about its {ground}][ on {day}]", map[string]string{
 		":inherited": "associations upheld a dispute about the {ground} of goods in its record[ on {day}]",
 	}},
+	summary.OtherStop: {label: "serious concern", text: "it has a serious concern of another kind"},
 
 	summary.SupplierListed:   {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
 	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
@@ -136,6 +140,13 @@ var wordings = map[summary.Code]wording{
 	summary.OriginCorrected: {label: "origin corrected", text: "the recorded origin was corrected[ on {day}][: it was {was}][, now {found}]"},
 	summary.Downgraded:      {label: "downgraded", text: "downgraded by an owner[: {found}]"},
 	summary.Damaged:         {label: "damaged", text: "reported damaged"},
+	summary.OtherWarning:    {label: "other concern", text: "it has a concern of another kind"},
+	summary.LotAmended:      {label: "lot amended", text: "other goods of the same lot were amended, so this record may be wrong[: {changes}]"},
+	summary.Upgraded: {"upgraded", "amended to something that may be worth more[: {changes}]", map[string]string{
+		summary.AfterSale:     "amended to something that may be worth more, after a sale from its lot[: {changes}]",
+		summary.AfterDocument: "amended to something that may be worth more, after a document was filed[: {changes}]",
+		summary.AfterSplit:    "amended to something that may be worth more, after its lot was divided[: {changes}]",
+	}},
 	summary.NotChecked: {"not checked", "not checked: recalls, and whether a document on these goods, or on what they were made of, was withdrawn later", map[string]string{
 		summary.NoParts:   "not checked: holds and disputes on the parts that are set in it",
 		summary.NoRecalls: "not checked: recalls and other advisories of the associations",
@@ -143,6 +154,8 @@ var wordings = map[summary.Code]wording{
 		summary.NoRecord:  "not checked: its documents and history[ since {day}]",
 	}},
 
+	summary.Amended:         {label: "amended", text: "the business that recorded it amended the record[ on {day}][: {changes}]"},
+	summary.SaleVoided:      {label: "sale voided", text: "a sale or handover was entered by mistake and voided; the seller says that the goods never left"},
 	summary.AnswerWithdrawn: {label: "answer withdrawn", text: "a supplier's answer[ ({found})] was withdrawn as a mistake before any sale"},
 	summary.FindingCleared:  {label: "finding cleared", text: "{document} contradicted the record ({found}), and its issuer withdrew it"},
 	summary.ClaimedFirst:    {label: "number claimed first", text: "another record has the same number; the associations do not list that against this piece"},
@@ -182,6 +195,10 @@ func valueOf(c summary.Concern, name string) string {
 		return accredited(c.Issuers)
 	case name == "found":
 		return Finding(c.Found)
+	case name == "label":
+		return Label(c)
+	case name == "changes":
+		return strings.Join(Amended(c.Changes), "; ")
 	case name == "was":
 		return Finding(c.Was)
 	case name == "day" && c.At != 0:

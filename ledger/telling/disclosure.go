@@ -76,20 +76,36 @@ func RefinedBy(refiners []string) string {
 
 // Chain words the owners of a lot: earlier owners not recorded → a cutter in India → a retailer in Belgium.
 func Chain(c summary.Chain) string {
-	owners := func(list []summary.Owner) (names []string) {
-		for _, o := range list {
-			names = append(names, vocabulary.WithArticle(cmp.Or(o.Role, "member"))+" in "+inSentence(o.Country))
-		}
-		return names
-	}
 	var steps []string
 	if c.Gap {
 		steps = append(steps, "earlier owners not recorded")
+	}
+	if len(c.Earlier.Owners) > 0 {
+		steps = append(steps, EarlierOwners(c.Earlier))
 	}
 	if len(c.Pooled) > 0 {
 		steps = append(steps, "before it was mixed: "+List(owners(c.Pooled), "and"))
 	}
 	return strings.Join(append(steps, owners(c.Owners)...), " → ")
+}
+
+// EarlierOwners words the owners before the first record: a miner in Botswana, then a cutter (according to a supplier).
+func EarlierOwners(e summary.Earlier) string {
+	if e.Unordered {
+		return List(owners(e.Owners), "and") + " (according to a supplier; order not known)"
+	}
+	return strings.Join(owners(e.Owners), ", then ") + " (according to a supplier)"
+}
+
+func owners(list []summary.Owner) (names []string) {
+	for _, o := range list {
+		name := vocabulary.WithArticle(cmp.Or(o.Role, "owner"))
+		if o.Country != "" {
+			name += " in " + inSentence(o.Country)
+		}
+		names = append(names, name)
+	}
+	return names
 }
 
 // What an output says if summary.Summary.EndsAtSale is set.

@@ -6,16 +6,27 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+const neverLeft = "release voided: the goods never left"
 
 // Event says in a few words what an event did.
 func Event(e *provenance.Event) string {
 	switch body := e.Body.(type) {
 	case *custodyv1.ItemRegister:
 		return "registered: " + vocabulary.Word(body.Acquisition)
+	case *custodyv1.Amend:
+		if a := e.Amendment(); a != nil {
+			return strings.TrimSuffix("amended: "+strings.Join(Amended(summary.ChangesOf(a)), "; "), ": ")
+		}
+		return "amended"
 	case *custodyv1.Transform:
+		if body.LineRemoval != nil {
+			return "rework: " + Removed(body.LineRemoval) + " removed"
+		}
 		if lost := metalLost(body); lost > 0 {
 			return "rework: " + Weight(lost, custodyv1.Material_MATERIAL_METAL) + " of metal lost"
 		}
@@ -28,6 +39,9 @@ func Event(e *provenance.Event) string {
 	case *custodyv1.Release:
 		return "released: " + vocabulary.Word(body.Reason)
 	case *custodyv1.Reenter:
+		if body.NeverLeft {
+			return neverLeft
+		}
 		return "came back, recognised by: " + vocabulary.Word(body.Identity)
 	case *custodyv1.Reclaim:
 		return "taken back after the term"
@@ -110,6 +124,9 @@ func Movement(e *provenance.Event) string {
 	case *custodyv1.Release:
 		return "released to " + b.Country
 	case *custodyv1.Reenter:
+		if b.NeverLeft {
+			return neverLeft
+		}
 		return "came back from outside"
 	case *custodyv1.Repair:
 		return Version3Event(b)

@@ -35,6 +35,9 @@ func (n Names) kind(kind custodyv1.OriginKind) string {
 	if n.harvested && (kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
 		return "harvested"
 	}
+	if kind == custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN {
+		kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+	}
 	return vocabulary.Word(kind)
 }
 

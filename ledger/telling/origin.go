@@ -1,6 +1,7 @@
 package telling
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -89,15 +90,20 @@ func originClause(origins []summary.Origin) string {
 
 func placeClause(origins []summary.Origin) string {
 	names := Names{InWords: true, harvested: origins[0].Harvested}
-	var countries, ways []string
+	var ways []string
+	countries := map[custodyv1.OriginKind][]string{}
 	for _, o := range origins {
-		countries = addOnce(countries, strings.Fields(o.Countries)...)
 		if o.Countries == "" {
 			ways = addOnce(ways, names.kind(o.Kind))
+			continue
 		}
+		if !provenance.Cultivated(o.Kind) {
+			o.Kind = custodyv1.OriginKind_ORIGIN_KIND_MINED
+		}
+		countries[o.Kind] = addOnce(countries[o.Kind], strings.Fields(o.Countries)...)
 	}
-	if len(countries) > 0 {
-		ways = append(ways, names.Source(rules.Source{Countries: phrase(countries...)}))
+	for _, kind := range slices.Sorted(maps.Keys(countries)) {
+		ways = append(ways, names.Source(rules.Source{Kind: kind, Countries: phrase(countries[kind]...)}))
 	}
 	if len(ways) > 1 {
 		return "partly " + strings.Join(ways, " and partly ")

@@ -98,6 +98,8 @@ var words = map[protoreflect.Name]string{
 	"ACQUISITION_TRADE_IN":                "trade-in",
 	"ORIGIN_KIND_BY_PRODUCT":              "mined as a by-product",
 	"ORIGIN_KIND_LAB_GROWN":               grownInFull,
+	"ORIGIN_KIND_FARMED_IN":               "farmed",
+	"ORIGIN_KIND_GROWN_IN":                "grown",
 	"EVIDENCE_SOURCE_MATCHED":             "source-matched",
 	"STATE_OWNERSHIP_NONE":                "not owned by a state",
 	"STATE_OWNERSHIP_MINORITY":            "a state owns a minority",

@@ -59,6 +59,13 @@ func NewVersion3(t testing.TB) *World {
 	return w
 }
 
+// NewVersion4 founds a ledger and takes it to rules version 4.
+func NewVersion4(t testing.TB) *World {
+	w := New(t)
+	w.ledger.ActivateVersion4()
+	return w
+}
+
 // Accredit has both associations accredit a party for some kinds of documents, given in ascending order.
 func (w *World) Accredit(party *Party, name string, kinds ...custodyv1.DocumentKind) {
 	w.Helper()

@@ -1,0 +1,222 @@
+package provenance
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Record is all that is stated of goods at one time.
+type Record struct {
+	Matter rules.Matter
+	Described
+	Lines []*custodyv1.Description // of Matter.Bill, in its order; nil for a line without one
+}
+
+// RecordOf returns what a registration, or the goods of an amendment, state.
+func RecordOf(goods *custodyv1.ItemRegister) Record {
+	return Record{rules.Registered(ledger.ItemID{}, goods), ofRegistration(goods), descriptionsOf(goods.Bill)}
+}
+
+// Amendment is the record of an item before and after its registrant stated it anew (SPEC.md section 19.10).
+type Amendment struct {
+	Event         *Event
+	Before, After Record
+
+	replaced []Part // the parts that it changed or dropped
+}
+
+// Keeps reports whether a line of the bill, from 1, is unchanged, and so keeps its documents and dates.
+func (a *Amendment) Keeps(line int) bool {
+	before, after := a.Before.Matter, a.After.Matter
+	if line < 1 || line > min(len(before.Bill), len(after.Bill)) || before.Count != after.Count {
+		return false
+	}
+	none := &custodyv1.Description{}
+	return reflect.DeepEqual(before.Bill[line-1], after.Bill[line-1]) &&
+		proto.Equal(cmp.Or(a.Before.Lines[line-1], none), cmp.Or(a.After.Lines[line-1], none))
+}
+
+func (a *Amendment) keepsUnlisted() bool {
+	return a.Before.Matter.Incomplete && a.After.Matter.Incomplete && a.Before.Matter.Count == a.After.Matter.Count
+}
+
+// Amendment returns what the event amended, or nil if it is no amendment.
+func (e *Event) Amendment() *Amendment { return e.amendment }
+
+// AmendedAfter returns the item's first amendment after an entry, or nil.
+func (i *Item) AmendedAfter(index uint64) *Amendment {
+	for _, a := range i.Amendments {
+		if a.Event.Index > index {
+			return a
+		}
+	}
+	return nil
+}
+
+// Lot is a registered item together with all that was split off it.
+type Lot struct {
+	Registered *Item
+	Amendments []*Amendment // of any of its items, by entry
+}
+
+// lotOf returns the lot of a new item, or nil if it was neither registered nor split off.
+func lotOf(item *Item) *Lot {
+	made, _ := item.MadeBy.Body.(*custodyv1.Transform)
+	switch {
+	case item.Begins():
+		return &Lot{Registered: item}
+	case made == nil || made.Process == custodyv1.Process_PROCESS_SPLIT:
+		return item.MadeBy.Named[0].Lot
+	}
+	return nil
+}
+
+// amend replaces the description of an item whose new matter is already entered.
+func (b *Builder) amend(event *Event, body *custodyv1.Amend) {
+	item := event.Named[0]
+	before := item.current().from[0]
+	a := &Amendment{Event: event, Before: Record{before.matter, item.Described, before.descriptions}}
+	item.Amendments = append(item.Amendments, a)
+	item.Lot.Amendments = append(item.Lot.Amendments, a)
+	event.amendment = a
+	b.graph.lastSuperseding = event.Index
+
+	item.Described = ofRegistration(body.Goods)
+	item.Acquisition = a.Before.Acquisition
+	item.Corrections = a.Before.Corrections
+	for _, earlier := range item.Amendments {
+		for _, id := range earlier.Before.OutsideIDs {
+			if id.Struck != nil {
+				item.strike(id.OutsideID, id.Struck)
+			}
+		}
+	}
+	a.After = Record{item.Matter, item.Described, item.current().descriptions}
+
+	// The output of a split has no places of its own, so those that an amendment gives replace the lot's.
+	for up := item; !up.Begins(); {
+		up = up.MadeBy.Named[0]
+		for n, place := range a.Before.places() {
+			if *a.After.places()[n] != "" {
+				*place = cmp.Or(*place, *up.places()[n])
+			}
+		}
+	}
+}
+
+func (d *Described) places() [3]*string {
+	return [...]*string{&d.ProcessedIn, &d.CustomsOrigin, &d.ExportedFrom}
+}
+
+// carryAmended derives the components of an amended version. What is not kept begins anew.
+func (v *version) carryAmended(a *Amendment) {
+	before := v.from[0]
+	v.components = v.carry(0, v.matter, mixOf(nil))
+	for n, line := range v.matter.Bill {
+		v.lines = append(v.lines, v.carry(n+1, line, mixOf(before.bill(v.lineBefore(n+1)))))
+	}
+	if a.keepsUnlisted() {
+		v.unlisted = v.carry(0, unlisted, mixOf(before.unlisted))
+	} else if v.matter.Incomplete {
+		v.unlisted = v.carry(0, unlisted, mixOf(nil))
+	}
+
+	kept := func(p Part) bool { return a.Keeps(p.Line) || p.Unlisted && a.keepsUnlisted() }
+	a.replaced = slices.DeleteFunc(before.parts(), kept)
+	heirs := slices.DeleteFunc(v.parts(), kept)
+	if len(a.replaced) > 0 && (len(heirs) == 0 || heirs[0].Unlisted) { // lines were only dropped
+		heirs = v.parts()
+	}
+	past := a.badPast(before, heirs)
+	for _, heir := range heirs {
+		for n := range heir.Components {
+			c := &heir.Components[n]
+			c.support.superseded = past.support
+			c.Disputed = c.Disputed || past.Disputed
+			c.addAmendments(past.amendments.all()...)
+			for _, s := range past.alternatives.all() {
+				c.addAlternative(s)
+			}
+		}
+	}
+}
+
+// badPast returns what the replaced parts pass on, as one component.
+func (a *Amendment) badPast(before *version, heirs []Part) Component {
+	stillRecorded := map[rules.Source]bool{}
+	for _, heir := range heirs {
+		for _, c := range heir.Components {
+			stillRecorded[c.Source] = true
+		}
+	}
+	past := Component{support: &support{amendment: a}}
+	past.addAmendments(a)
+	for _, part := range a.replaced {
+		for _, old := range part.Components {
+			past.support.from = append(past.support.from, old.support)
+			past.Disputed = past.Disputed || old.Disputed
+			past.addAmendments(old.amendments.all()...)
+			for _, s := range old.alternatives.all() {
+				past.addAlternative(s)
+			}
+			if !stillRecorded[old.Said()] {
+				past.addAlternative(old.Said())
+			}
+		}
+	}
+	if len(a.replaced) == 0 && len(heirs) > 0 { // an added line was in the piece all along
+		past.support.from = before.historyOfWhole()
+	}
+	return past
+}
+
+// historyOfWhole returns the versions of goods that were at most split, with the documents that name no line.
+func (v *version) historyOfWhole() (list []*support) {
+	for ; ; v = v.from[0] {
+		s := &support{at: v, source: &rules.Source{}}
+		for _, a := range v.attestations {
+			if a.Attest.BillLine == 0 {
+				s.filed = append(s.filed, filing{a, true})
+			}
+		}
+		if list = append(list, s); len(v.from) == 0 {
+			return list
+		}
+	}
+}
+
+func (c *Component) addAmendments(list ...*Amendment) {
+	for _, a := range list {
+		if !slices.Contains(c.amendments.all(), a) {
+			c.amendments = freeze(append(c.amendments.all(), a))
+		}
+	}
+}
+
+// Former is a part as it was recorded until an amendment changed or dropped it.
+type Former struct {
+	Part
+	Amendment *Amendment
+	// Partly means that the amended goods were since mixed with others.
+	Partly bool
+}
+
+// Former returns the replaced parts in the history of the component, by entry.
+func (c Component) Former() (list []Former) {
+	c.support.walk(func(at *support) {
+		if a := at.amendment; a != nil {
+			for _, part := range a.replaced {
+				list = append(list, Former{part, a, !slices.Contains(c.amendments.all(), a)})
+			}
+		}
+	})
+	slices.SortStableFunc(list, func(a, b Former) int { return cmp.Compare(a.Amendment.Event.Index, b.Amendment.Event.Index) })
+	return list
+}

@@ -1,0 +1,117 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ownFields describe one item of a lot. Other goods neither share them nor may learn them.
+var ownFields = []Field{FieldForm, FieldCount, FieldTotalWeight, FieldNumbers}
+
+func isShared(c Change) bool { return !slices.Contains(ownFields, c.Field) }
+
+// addAmendments adds the amendments of a part, and those of the rest of its lots.
+func (a *assessment) addAmendments(part int, r record) {
+	var own []*provenance.Amendment
+	var last []stage // of each amended lot
+	for _, s := range slices.Backward(r.stages) {
+		own = append(own, s.amendments()...)
+		if s.Lot != nil && len(s.Lot.Amendments) > 0 && !slices.ContainsFunc(last, func(o stage) bool { return o.Lot == s.Lot }) {
+			last = append(last, s)
+		}
+	}
+	for _, s := range last {
+		for _, amendment := range s.Lot.Amendments {
+			switch {
+			case !slices.Contains(own, amendment):
+				a.addLotAmendment(part, r, s, amendment)
+			case r.Item.Matter.Form == custodyv1.Form_FORM_PIECE || slices.Contains(r.history.Amendments, amendment):
+				a.addAmendment(part, r, amendment)
+			}
+		}
+	}
+}
+
+// changesOf is ChangesOf, computed once for all parts.
+func (a *assessment) changesOf(amendment *provenance.Amendment) Changes {
+	if _, ok := a.changes[amendment]; !ok {
+		a.changes[amendment] = ChangesOf(amendment)
+	}
+	return a.changes[amendment]
+}
+
+func (a *assessment) addAmendment(part int, r record, amendment *provenance.Amendment) {
+	event := amendment.Event
+	changes := a.changesOf(amendment)
+	if event.Named[0].ID != r.Item.ID {
+		changes = changes.filter(isShared)
+	}
+	a.add(part, Concern{Code: Amended, At: event.RecordedAt, Changes: changes}, event)
+	ground := exposure(event)
+	if ground == "" {
+		return
+	}
+	upgrades := changes.Upgrades()
+	if slices.Contains(r.history.Amendments, amendment) {
+		upgrades = append(upgrades, r.refilled(changes).Upgrades()...)
+	}
+	if len(upgrades) > 0 {
+		a.add(part, Concern{Code: Upgraded, Ground: ground, At: event.RecordedAt, Changes: upgrades}, event)
+	}
+	for _, c := range changes {
+		if c.Field == FieldCountries && c.Was != "" && c.Now != "" && slices.Contains(r.history.Amendments, amendment) {
+			was, now := Finding{Countries: strings.Fields(c.Was)}, Finding{Countries: strings.Fields(c.Now)}
+			a.add(part, Concern{Code: OriginCorrected, At: event.RecordedAt, Was: was, Found: now}, event)
+		}
+	}
+}
+
+// refilled returns the changes that made a value unknown, with the value that the part has been given since.
+func (r record) refilled(changes Changes) (list Changes) {
+	present := r.traits()
+	for _, c := range changes {
+		if c.Now == "" && !c.Upgrade && present.has(FieldMaterial, c.Of) {
+			list = append(list, newChange(c.Of, c.Field, c.Was, present.get(c.Field)))
+		}
+	}
+	return list
+}
+
+func (r record) traits() traits {
+	if r.Line == 0 {
+		return traitsOf(r.Matter, r.Description(), 0)
+	}
+	return traitsOf(r.Matter, r.Description(), max(r.Item.Matter.Count, 1))
+}
+
+// addLotAmendment warns if a part still has values that an amendment replaced in another item of its lot.
+// The stage is the part's last in that lot.
+func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *provenance.Amendment) {
+	present := r.traits()
+	lot := s.Lot.Registered.Described
+	whole := provenance.Record{Matter: s.Matter, Described: s.described(s.Item)}
+	whole.ProcessedIn = cmp.Or(whole.ProcessedIn, lot.ProcessedIn)
+	whole.CustomsOrigin = cmp.Or(whole.CustomsOrigin, lot.CustomsOrigin)
+	whole.ExportedFrom = cmp.Or(whole.ExportedFrom, lot.ExportedFrom)
+	stale := a.changesOf(amendment).filter(func(c Change) bool {
+		switch {
+		case !isShared(c), c.Field == FieldHSCode, c.Field == FieldPartsList, c.Field == FieldWeight && r.Line == 0:
+			return false
+		case c.Field == FieldMaterial && (c.Was == "" || c.Now == ""):
+			sameBill := r.Line > 0 && len(s.Matter.Bill) == len(amendment.Before.Matter.Bill)
+			return sameBill && (c.Was == "" || present.has(FieldMaterial, c.Was))
+		case c.Was == "" && (c.Field != FieldTreatments || c.Now == untreated): // a gap says nothing false
+			return false
+		case c.Of == "":
+			return itemTraits(whole).has(c.Field, c.Was)
+		}
+		return present.has(FieldMaterial, c.Of) && present.has(c.Field, c.Was)
+	})
+	if len(stale) > 0 {
+		a.add(part, Concern{Code: LotAmended, Changes: stale}, amendment.Event)
+	}
+}

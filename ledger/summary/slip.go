@@ -1,0 +1,52 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// isSlip reports whether a correction or downgrade is the registrant's own, from before any sale or document.
+func isSlip(event *provenance.Event) bool {
+	return len(event.Changes.Items) == 1 && event.Changes.Items[0].Amendable && exposure(event) == ""
+}
+
+// exposure returns why others may have relied on a lot before its registrant's event on one of its items:
+// AfterSale, AfterDocument or AfterSplit. It returns "" if nobody can have.
+func exposure(event *provenance.Event) (ground string) {
+	soldBefore := func(s provenance.Span) bool {
+		return s.From.Index < event.Index && (len(s.Title) > 1 || !s.Title[0].Owner.Is(event.Party))
+	}
+	filedBefore := func(d *provenance.Attestation) bool {
+		retracted := isMistakenPaperwork(d) && d.Withdrawn.Index < event.Index
+		return d.Index < event.Index && !d.Unconfirmed && !retracted
+	}
+	seen := map[*provenance.Item]bool{}
+	for open := []*provenance.Item{event.Named[0].Lot.Registered}; len(open) > 0; open = open[1:] {
+		item := open[0]
+		switch {
+		case slices.ContainsFunc(item.Spans, soldBefore):
+			return AfterSale
+		case slices.ContainsFunc(item.Attestations, filedBefore):
+			ground = AfterDocument
+		case item.Partial() && item.EndedBy == nil && item.LastIndex < event.Index:
+			ground = cmp.Or(ground, AfterSplit)
+		}
+		for _, out := range item.Outputs {
+			if out.By.Index < event.Index && !seen[out.Item] {
+				seen[out.Item] = true
+				open = append(open, out.Item)
+			}
+		}
+	}
+	return ground
+}
+
+// isMistakenPaperwork reports whether a document is an invoice or a supplier's answer that was withdrawn as a mistake.
+func isMistakenPaperwork(d *provenance.Attestation) bool {
+	kind := d.Attest.Kind
+	return d.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE &&
+		(kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION || kind == custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE)
+}

@@ -1,0 +1,103 @@
+package telling
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Superseded is said of a document that is in provenance.Item.Superseded.
+const Superseded = "It does not count: it is about the goods as recorded before an amendment, or about a part that was removed."
+
+// fieldWords has the fields that do not read as their name with spaces.
+var fieldWords = map[summary.Field]string{
+	summary.FieldWeight:       "weight a piece",
+	summary.FieldStones:       "count a piece",
+	summary.FieldTreatments:   "treatment",
+	summary.FieldCountries:    "country",
+	summary.FieldNumbers:      "number",
+	summary.FieldProcessedIn:  "country of processing",
+	summary.FieldExportedFrom: "country of export",
+	summary.FieldHSCode:       "tariff code",
+}
+
+// Amended returns a clause for each change: gold fineness was 585, now 750.
+func Amended(changes summary.Changes) (list []string) {
+	for _, c := range changes {
+		name := cmp.Or(fieldWords[c.Field], strings.ReplaceAll(string(c.Field), "-", " "))
+		switch {
+		case c.Field != summary.FieldMaterial:
+			list = append(list, phrase(c.Of, name, "was", changedValue(c, c.Was)+", now", changedValue(c, c.Now)))
+		case c.Was == "":
+			list = append(list, c.Now+" added to the parts")
+		case c.Now == "":
+			list = append(list, c.Was+" dropped from the parts")
+		default:
+			list = append(list, "material was "+c.Was+", now "+c.Now)
+		}
+	}
+	return list
+}
+
+func changedValue(c summary.Change, value string) string {
+	if value == "" {
+		return "not given"
+	}
+	each := func(separator string, word func(string) string) string {
+		values := strings.Fields(value)
+		for i, v := range values {
+			values[i] = word(v)
+		}
+		return strings.Join(values, separator)
+	}
+	number := func(text string) uint64 {
+		n, _ := strconv.ParseUint(text, 10, 64)
+		return n
+	}
+	switch n := number(value); c.Field {
+	case summary.FieldWeight, summary.FieldTotalWeight:
+		if c.Of == "" || c.Of == "metal" || enumOf[custodyv1.Metal](c.Of) != 0 {
+			return TagWeight(n, custodyv1.Material_MATERIAL_METAL)
+		}
+		return TagWeight(n, custodyv1.Material_MATERIAL_GEM)
+	case summary.FieldFineness:
+		return strings.TrimSuffix(fmt.Sprintf("%d.%d", n/10, n%10), ".0")
+	case summary.FieldDepth, summary.FieldTable:
+		return fmt.Sprintf("%d.%02d %%", n/100, n%100)
+	case summary.FieldSize:
+		return each(" × ", func(side string) string { return Millimetres(uint32(number(side))) }) + " mm"
+	case summary.FieldNature:
+		return vocabulary.InFull(value)
+	case summary.FieldTreatments:
+		return TreatmentWords(strings.Fields(value))
+	case summary.FieldOrigin:
+		names := Names{harvested: c.Of == "pearl"}
+		return each(" and ", func(kind string) string {
+			if kind := enumOf[custodyv1.OriginKind](kind); !provenance.Cultivated(kind) {
+				return names.kind(kind)
+			}
+			return strings.ReplaceAll(kind, "-", " ") + " a named country"
+		})
+	case summary.FieldCountries, summary.FieldProcessedIn, summary.FieldCustomsOrigin, summary.FieldExportedFrom:
+		return Names{InWords: true}.Countries(value, "or")
+	}
+	return value
+}
+
+// Removed says what a rework takes off a bill: 2 stones of line 3.
+func Removed(r *custodyv1.LineRemoval) string {
+	what := "all"
+	switch {
+	case r.Count > 0:
+		what = Count(int(r.Count), "stone")
+	case r.Micrograms > 0:
+		what = Weight(r.Micrograms, custodyv1.Material_MATERIAL_GEM)
+	}
+	return fmt.Sprintf("%s of line %d", what, r.BillLine)
+}
