@@ -24,7 +24,8 @@ type Shared struct {
 // Alerts lists which of "disputed", "held", "lost", "recalled" and "stolen" hold now for an item,
 // the piece it is set in, or anything else set in that piece. It adds "stolen-number" if stolen goods
 // had one of their numbers first, and "claimed-first" if only later claims contest them. A dispute that associations
-// upheld after the caller's history ends, and that still counts, adds its ground: "upheld-title".
+// upheld after the caller's history ends, and that still counts, adds its ground: "upheld-title". Likewise, the
+// seller's downgrade of a sold piece adds "downgraded".
 //
 // They are for whoever may have the item proven, and all that a former owner learns of the
 // time after its sale: not who, not when. Without them a certificate would vouch for stolen goods.
@@ -64,12 +65,17 @@ func alertsOf(snapshot *store.Snapshot, item rules.Item, sight Sight) ([]string,
 	if err != nil {
 		return nil, err
 	}
+	downgraded, err := downgradedSince(snapshot, piece, sight.History)
+	if err != nil {
+		return nil, err
+	}
 	var alerts []string
 	raise := func(alert string, holds bool) {
 		if holds {
 			alerts = append(alerts, alert)
 		}
 	}
+	raise("downgraded", downgraded)
 	raise("recalled", recalled)
 	raise("stolen-number", len(stolen) > 0)
 	raise("claimed-first", first)

@@ -15,6 +15,7 @@ const downstreamMax = 64
 // Ledger is the state that standings are read from; *store.Snapshot is one.
 type Ledger interface {
 	Item(ledger.ItemID) (rules.Item, bool)
+	Matter(ledger.ItemID) (rules.Matter, bool)
 	Had(ledger.PartyID, ledger.ItemID) (store.Had, error)
 	ItemEntries(item ledger.ItemID, from uint64, use func(index uint64, entry []byte) (more bool, err error)) error
 	Event(index uint64) ([]byte, *ledger.Entry, *ledger.Event, error)
@@ -62,7 +63,11 @@ func direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error)
 	standings := present(l.Head().RecordedAt, party, piece)
 	if SoldBy(piece, party) { // nobody else can have advanced it since
 		last, _ := l.EventIndex(piece.Last)
-		standings = append(standings, Standing{Seller, piece.Owner().Outside.Since}, Standing{Reporter, last})
+		until, err := sellerHistory(l, piece, last)
+		if err != nil {
+			return nil, err
+		}
+		standings = append(standings, Standing{Seller, until}, Standing{Reporter, last})
 	}
 	if slices.ContainsFunc(standings, func(s Standing) bool { return items[s.Relation].history == all }) {
 		return standings, nil

@@ -59,7 +59,7 @@ const (
 	FormerOwner                         // lost it by the entry Until
 	FormerHolder                        // the same, without title
 	DownstreamOwner                     // owns or owned what was made of it by the entry Until
-	Seller                              // sold it by the entry Until to its present owner, who is no member
+	Seller                              // sold it to its present owner, who is no member; Until is that of sellerHistory
 	Reporter                            // the same party, which reports loss and theft for that owner; Until is its last event
 )
 

@@ -14,9 +14,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// TestRefusedWritesOfVersion3TellNothing is TestRefusedWritesTellNothing for the bodies and fields that version 3 added.
+// TestRefusedWritesOfVersion3TellNothing is TestRefusedWritesTellNothing for the bodies and fields that versions 3 and 4 added.
 func TestRefusedWritesOfVersion3TellNothing(t *testing.T) {
-	m := newMarket(t, ledgertest.OnVersion3)
+	m := newMarket(t, ledgertest.OnVersion4)
 	m.register("stone", "maker")
 	m.set("stone", "ring", "maker")
 	m.register("own stone", "rival")
@@ -29,8 +29,12 @@ func TestRefusedWritesOfVersion3TellNothing(t *testing.T) {
 	filed := m.do("maker", ledger.EventOf(invoice(&custodyv1.Attest{Item: m.named("ring").Item}))).Event
 	own, little := m.named("own ring"), &custodyv1.Portion{Micrograms: 1}
 	const grown = custodyv1.Nature_NATURE_LAB_GROWN
+	goods := apitest.Stone()
+	goods.Acquisition = 0
 	bodies := func(ref *custodyv1.ItemRef) map[string]proto.Message {
 		return map[string]proto.Message{
+			"amend":               &custodyv1.Amend{Item: ref, Goods: goods},
+			"never left":          &custodyv1.Reenter{Item: ref, Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true},
 			"specify":             &custodyv1.Specify{Item: ref, BillComplete: true},
 			"downgrade":           &custodyv1.Downgrade{Item: ref, Nature: grown},
 			"downgrade of a part": &custodyv1.Downgrade{Item: own, Part: ref, Nature: grown},
