@@ -24,6 +24,23 @@ type Step struct {
 	Changes rules.Changes
 
 	batch *pebble.Batch
+	log   Log
+}
+
+// Earlier returns the event of an earlier entry.
+func (s *Step) Earlier(index uint64) (event *ledger.Event, err error) {
+	err = s.log.Entries(index, index+1, func(_ uint64, raw []byte) error {
+		entry, err := ledger.DecodeEntry(bytes.Clone(raw))
+		if err != nil {
+			return err
+		}
+		var rejection *ledger.Rejection
+		if event, rejection = ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed); rejection != nil {
+			return rejection
+		}
+		return nil
+	})
+	return event, err
 }
 
 // Set writes a key of the table. The key must begin with a capital letter.
@@ -34,7 +51,7 @@ func (s *Step) Set(key, value []byte) error { return s.batch.Set(key, value, nil
 func (d *Derived) Follow(log Log, size uint64, use func(*Step) error) error {
 	batch := d.db.NewIndexedBatch()
 	defer batch.Close()
-	r, err := newReplay(d, batch)
+	r, err := newReplay(d, log, batch)
 	if err != nil {
 		return err
 	}
@@ -66,6 +83,7 @@ func (d *Derived) Follow(log Log, size uint64, use func(*Step) error) error {
 // documents, which only lead to refusals.
 type replay struct {
 	derived   *Derived
+	log       Log
 	batch     *pebble.Batch
 	sequencer *rules.Sequencer
 	event     ledger.EventID // that is being judged
@@ -80,8 +98,8 @@ type replay struct {
 	claims       stateTable[ledger.ItemID, []rules.OutsideID]
 }
 
-func newReplay(d *Derived, batch *pebble.Batch) (*replay, error) {
-	r := &replay{derived: d, batch: batch}
+func newReplay(d *Derived, log Log, batch *pebble.Batch) (*replay, error) {
+	r := &replay{derived: d, log: log, batch: batch}
 	r.parties.init(r, partyKey, encodeParty, decodeParty)
 	r.keys.init(r, keyKey, encodeKey, decodeKey)
 	r.items.init(r, itemKey, encodeItem, decodeItem)
@@ -125,7 +143,8 @@ func (r *replay) entry(raw []byte, use func(*Step) error) error {
 	}
 	changes := r.sequencer.Changes()
 	if entry.Kind == ledger.KindEvent {
-		if err := use(&Step{Table: table{r.batch}, Index: entry.Index, Event: event, Before: r, Changes: changes, batch: r.batch}); err != nil {
+		step := &Step{Table: table{r.batch}, Index: entry.Index, Event: event, Before: r, Changes: changes, batch: r.batch, log: r.log}
+		if err := use(step); err != nil {
 			return err
 		}
 	}

@@ -25,7 +25,7 @@ const (
 	keyStatus    = 'S' // item, entry -> fate
 	keyClaim     = 'N' // topic, entry, number -> claim
 	keyClaimed   = 'K' // topic -> the only item or spelling that claims it; empty once there are several
-	keyMention   = 'L' // topic, entry, item -> nothing, or the earlier entry from which it is affected
+	keyMention   = 'L' // topic, entry, item -> nothing, or the earlier entry from which it is affected; no item: see mentions
 	keyVerdict   = 'R' // topic, entry -> fact: a recall
 	keyDismissal = 'X' // event id, entry -> nothing
 
@@ -34,6 +34,8 @@ const (
 	keyAccredited = 'A' // party, entry -> nothing
 	keyCase       = 'Q' // kind, entry -> the item, if any
 	keySpelling   = 'I' // topic -> an issuer as some copy writes it
+	keyRevision   = 'H' // item, entry -> revision
+	keyStatement  = 'J' // item -> statement; it is overwritten, so no view reads it
 )
 
 func key(prefix byte, subject []byte, numbers ...uint64) []byte {
@@ -101,7 +103,7 @@ func (e *change) fields(c *codec) {
 type birth struct {
 	Index  uint64
 	Parcel ledger.ItemID // the first of the chain of splits and part sales that led to it; itself if none did
-	Line   uint32        // of the piece that was taken apart
+	Line   uint32        // of the piece that it was taken from
 	Left   []string      // names of producers that a sorted split gave to other outputs only
 }
 
@@ -126,7 +128,7 @@ type document struct {
 	Subjects []ledger.ItemID // its subject, then what was set in that
 	Line     uint32
 	Hash     [32]byte
-	Names    []string // of its producer and refiner
+	Names    []string // of its producer and refiner, and those of its past
 	Counts   bool     // it did not come from a stranger
 	Own      bool
 	Signed   bool // its party issued it while accredited

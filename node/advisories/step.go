@@ -31,6 +31,8 @@ func indexStep(from *store.Step) error {
 	switch body := s.Event.Body.(type) {
 	case *custodyv1.ItemRegister:
 		s.sources(s.Changes.Matters[0], 0)
+	case *custodyv1.Amend:
+		s.amend(body)
 	case *custodyv1.Specify:
 		before, _ := s.Before.Matter(s.Event.Items[0].Item)
 		s.sources(s.matter(before.Item), len(before.Bill))
@@ -188,6 +190,7 @@ func (s *step) transform(body *custodyv1.Transform) {
 		s.derive(c, false, body)
 	case custodyv1.Process_PROCESS_SPLIT:
 		s.derive(c, true, body)
+		s.inheritStatement(named[0])
 	case custodyv1.Process_PROCESS_MELT, custodyv1.Process_PROCESS_REFINE:
 		c.Melts = true
 		s.derive(c, false, body)
@@ -198,6 +201,10 @@ func (s *step) transform(body *custodyv1.Transform) {
 		c.Inputs = named[:1]
 		s.derive(c, false, body)
 	case custodyv1.Process_PROCESS_REWORK:
+		if body.LineRemoval != nil {
+			s.removeLine(body)
+			return
+		}
 		s.derive(change{Inputs: named[len(named)-len(body.Filings):]}, false, body)
 	}
 }

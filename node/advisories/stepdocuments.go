@@ -52,14 +52,17 @@ func (s *step) file(body *custodyv1.Attest) {
 		}
 	}
 	d.Findings = findings(body, goods)
+	for _, name := range d.Names {
+		s.exposes(name, d.Subjects...)
+	}
+	if slices.ContainsFunc(owners(outer), func(h rules.Holder) bool { return h.Is(party.ID) }) {
+		s.exposePast(&d, body.Past)
+	}
 	s.put(key(keyDocument, nil, s.Index), &d)
 
 	s.watch(d)
 	if len(s.verdicts(fileTopic(d.Hash[:]))) > 0 {
 		s.flag(d.Subjects...)
-	}
-	for _, name := range d.Names {
-		s.exposes(name, d.Subjects...)
 	}
 	for _, item := range d.Subjects {
 		s.mention(partyTopic(party.ID), item)
@@ -72,6 +75,22 @@ func (s *step) file(body *custodyv1.Attest) {
 		s.claimDocument(body, subject, goods[0])
 	} else if len(d.Findings) > 0 {
 		s.warnOwner(d)
+	}
+}
+
+// exposePast ties a document's goods to the names of their past. One key stands for all subjects, or a single event
+// could cost a hundred thousand.
+func (s *step) exposePast(d *document, past *custodyv1.Past) {
+	recalled := false
+	for _, name := range slices.Concat(past.GetStatedProducers(), past.GetStatedRefiners()) {
+		d.Names = append(d.Names, name)
+		for _, about := range producerTopics(name) {
+			s.fail(s.Set(key(keyMention, about[:], s.Index), nil))
+			recalled = recalled || len(s.verdicts(about)) > 0
+		}
+	}
+	if recalled {
+		s.flag(d.Subjects...)
 	}
 }
 

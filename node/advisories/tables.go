@@ -138,6 +138,12 @@ func (t *tables) stays(part ledger.ItemID) (stays []stay) {
 // the goods are affected. They differ for a review, which is about the goods as they were when the copy was filed.
 func (t *tables) mentions(about topic, use func(item ledger.ItemID, index, from uint64)) {
 	t.scan(key(keyMention, about[:]), func(index uint64, item, value []byte) bool {
+		if len(item) == 0 { // all subjects of the entry's document
+			for _, subject := range t.document(index).Subjects {
+				use(subject, index, index)
+			}
+			return true
+		}
 		if len(item) != len(ledger.ItemID{}) {
 			t.fail(errDamaged)
 			return false

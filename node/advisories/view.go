@@ -34,6 +34,8 @@ type View struct {
 	reviews        memo[uint64, reviewed]
 	discredits     memo[topic, []discredit]
 	proofs         memo[topic, []proof]
+	revisions      memo[ledger.ItemID, []revision]
+	siblingLines   memo[uint64, lineSet]
 	revocationList memo[struct{}, []revocation]
 }
 
@@ -75,14 +77,14 @@ type news struct {
 type goods struct {
 	item ledger.ItemID
 	at   uint64
-	line uint32 // only this line of its bill, without what is set in it; 0 for everything
-	late bool   // what was said of the item after that entry is about these goods too
+	selection
+	late bool // what was said of the item after that entry is about these goods too
 }
 
-// inputs are those of a change, or one bill line of them.
+// inputs are those of a change, or some bill lines of them.
 type inputs struct {
 	index uint64
-	line  uint32
+	selection
 }
 
 // Cause is the event behind an advisory.
@@ -95,7 +97,7 @@ type Cause struct {
 
 // Advisories returns what speaks against an item as it was after an entry, in the order of a signed list.
 func (v *View) Advisories(item ledger.ItemID, cutOff uint64) ([]advisory.Advisory, []Cause) {
-	return present(item, v.newsOf(goods{item: item, at: cutOff, late: true}))
+	return present(item, v.newsOf(goods{item: item, at: cutOff, selection: everything, late: true}))
 }
 
 // Unconfirmed returns the findings and withdrawals of documents that strangers filed on an item or its present parts,
@@ -143,34 +145,63 @@ func (v *View) newsOf(g goods) []news {
 	if !v.flagged(g.item) {
 		return nil
 	}
-	return v.news.get(g, func(g goods) (found []news) {
+	return v.news.get(g, func(g goods) []news {
 		v.fail(v.ctx.Err())
-		for _, n := range v.local.get(g.item, v.localNews) {
-			n.known = n.filed <= g.at
-			if (n.known || g.late || n.always) && (n.line == 0 || g.line == 0 || n.line == g.line) {
-				found = append(found, n)
-			}
-		}
+		found, first := v.selectedNews(g)
 		if b := v.birth(g.item); b.Index != 0 {
-			for _, n := range v.inputs.get(inputs{b.Index, cmp.Or(b.Line, g.line)}, v.newsOfInputs) {
+			from := selection{first, g.whole}
+			if b.Line != 0 {
+				from = selection{lines: oneLine(b.Line)}
+			}
+			for _, n := range v.inputs.get(inputs{b.Index, from}, v.newsOfInputs) {
 				if !slices.Contains(b.Left, n.recorded) {
 					found = append(found, n)
 				}
 			}
 		}
-		if g.line == 0 {
+		if g.whole {
 			for part := range v.parts(g.item, g.at) {
-				found = append(found, v.newsOf(goods{item: part, at: g.at, late: g.late})...)
+				found = append(found, v.newsOf(goods{item: part, at: g.at, selection: everything, late: g.late})...)
 			}
 		}
 		return merge(found)
 	})
 }
 
+// selectedNews returns the local news that is about the goods, and their lines as the item first numbered them.
+func (v *View) selectedNews(g goods) (found []news, first lineSet) {
+	numbered := g.at
+	if !g.whole { // that entry took the lines off
+		numbered--
+	}
+	first = v.rewind(g.item, g.lines, numbered).to(0)
+	lines := v.rewind(g.item, g.lines, numbered)
+	for _, n := range slices.Backward(v.local.get(g.item, v.localNews)) {
+		n.known = n.filed <= g.at
+		switch {
+		case !n.known && !g.late && !n.always:
+			continue
+		case n.line == 0:
+		case n.scope == advisory.Related:
+			if !g.whole && !first.overlaps(v.siblingLines.get(n.filed, v.parcelLines)) {
+				continue
+			}
+		case lines.to(n.filed).has(n.line):
+		case g.whole:
+			n.scope = advisory.Related
+		default:
+			continue
+		}
+		found = append(found, n)
+	}
+	slices.Reverse(found)
+	return found, first
+}
+
 func (v *View) newsOfInputs(in inputs) (found []news) {
 	c := v.change(in.index)
 	for _, item := range c.Inputs {
-		for _, n := range v.newsOf(goods{item: item, at: in.index, line: in.line, late: c.Ends}) {
+		for _, n := range v.newsOf(goods{item: item, at: in.index, selection: in.selection, late: c.Ends}) {
 			if c.Melts {
 				n.scope = advisory.BehindMelt
 			}
@@ -180,7 +211,7 @@ func (v *View) newsOfInputs(in inputs) (found []news) {
 	return merge(found)
 }
 
-// localNews returns what the facts of one item say against it.
+// localNews returns what the facts of one item say against it, in the order of their entries.
 func (v *View) localNews(item ledger.ItemID) (found []news) {
 	var claims []fact
 	for _, f := range all[fact](&v.tables, key(keyFact, item[:]), 0) {
@@ -200,7 +231,7 @@ func (v *View) localNews(item ledger.ItemID) (found []news) {
 			}
 		case claimed:
 			// Only the item's first claim that stands is judged, so that one ruling settles the matter.
-			if v.stands(f.Claim) && !slices.ContainsFunc(claims, func(c fact) bool { return c.Line == f.Line && repeats(c.Claim, f.Claim) }) {
+			if v.stands(f.Claim) && !v.repeatsClaim(item, f, claims) {
 				claims = append(claims, f)
 				found = append(found, v.claimNews(f.Claim)...)
 			}
