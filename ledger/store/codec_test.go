@@ -294,6 +294,9 @@ func TestCodecs(t *testing.T) {
 		roundTrip(t, p, encodeParty, func(b []byte) (rules.Party, error) { return decodeParty(p.ID, b) })
 		roundTrip(t, k, encodeKey, func(b []byte) (rules.Key, error) { return decodeKey(k.Public.ID(), b) })
 		roundTrip(t, i, encodeItem, func(b []byte) (rules.Item, error) { return decodeItem(i.ID, b) })
+		i.SetLeeway(rules.Leeway{Amendable: i.Lost, ReleasedAt: i.Born})
+		i.Amended = i.LastIndex
+		roundTrip(t, i, encodeItem4, func(b []byte) (rules.Item, error) { return decodeItem(i.ID, b) })
 		m, a, q := drawMatter(t, true), drawAttestation(t), drawPaper(t)
 		roundTrip(t, m, encodeMatter, func(b []byte) (rules.Matter, error) { return decodeMatter(m.Item, b) })
 		roundTrip(t, a, encodeAttestation, func(b []byte) (rules.Attestation, error) { return decodeAttestation(a.Event, b) })
@@ -401,10 +404,11 @@ func TestCodecsRefuse(t *testing.T) {
 	custody := bytes.Index(b, item.Custody.Party[:])
 	title := bytes.Index(b, item.Title[0].Owner.Party[:])
 	for name, change := range map[string]func([]byte){
-		"version":               func(b []byte) { b[0]++ },
+		"version":               func(b []byte) { b[0] = itemVersion4 + 1 },
+		"amendable":             func(b []byte) { b[2] |= itemAmendable },
 		"status 0":              func(b []byte) { b[1] = 0 },
 		"status 5":              func(b []byte) { b[1] = 5 },
-		"unknown flag":          func(b []byte) { b[2] |= 0x80 },
+		"released":              func(b []byte) { b[2] |= itemReleased },
 		"unknown holder":        func(b []byte) { b[custody-1] = 2 },
 		"registrant as custody": func(b []byte) { b[custody] = 0 },
 		"custody as title":      func(b []byte) { b[title] = 2 },
@@ -474,7 +478,15 @@ func FuzzKey(f *testing.F) {
 }
 
 func FuzzItem(f *testing.F) {
-	fuzzValue(f, examples(f, drawItem, encodeItem), func(b []byte) (rules.Item, error) { return decodeItem(ledger.ItemID{}, b) }, encodeItem)
+	encode := encodeItem // of the version that was decoded last
+	decode := func(b []byte) (rules.Item, error) {
+		if encode = encodeItem; len(b) > 0 && b[0] == itemVersion4 {
+			encode = encodeItem4
+		}
+		return decodeItem(ledger.ItemID{}, b)
+	}
+	seeds := append(examples(f, drawItem, encodeItem), examples(f, drawItem, encodeItem4)...)
+	fuzzValue(f, seeds, decode, func(i rules.Item) ([]byte, error) { return encode(i) })
 }
 
 func FuzzMatter(f *testing.F) {

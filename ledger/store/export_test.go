@@ -1,6 +1,10 @@
 package store
 
-import "github.com/custodyledger/custodyledger/ledger"
+import (
+	"errors"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
 
 // BeOlder makes an open store write as a program does that knows nothing of rights, up to
 // the next FillRights.
@@ -25,3 +29,14 @@ func IsCached(s *Store, id ledger.ItemID) bool {
 	size, _ := s.Head()
 	return s.items.get(id, size, new([unpackedBytesMax]byte)) != nil
 }
+
+// KeepLeewaysUpTo leaves a store as a fill that was killed at a size does, or an earlier release that wrote from there on.
+func KeepLeewaysUpTo(s *Store, size uint64) error {
+	return errors.Join(
+		s.db.DeleteRange([]byte{prefixLeeway}, []byte{prefixLeeway + 1}, nil),
+		s.fill(func(w *writer) (bool, error) { return false, w.leeways(0, size) }),
+	)
+}
+
+// FillLeewaysBy does what Open does, in smaller batches.
+func FillLeewaysBy(s *Store, step uint64) error { return s.fillLeeways(nil, step) }
