@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -193,7 +194,8 @@ func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
 		must(t, exec.Command("cp", "-a", from+"/.", to).Run()) // with the modes of the keys
 	}
 	c.start(copied)
-	defer copied.running.Close()
+	exit := sync.OnceValue(copied.running.Close)
+	defer exit()
 	c.start(original)
 	eventually(t, func() error {
 		select {
@@ -206,6 +208,8 @@ func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
 			return errors.New("the copy runs on")
 		}
 	})
+	// Its process ends here. A copy that stayed could win an election, and a leader sends nothing to its own id.
+	_ = exit()
 	c.awaitReady(original)
 	c.awaitCosigned(original, dealer)
 }
