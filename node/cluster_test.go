@@ -55,7 +55,7 @@ func found(tb testing.TB) *cluster {
 	return foundOn(tb, ledger.RulesVersion1)
 }
 
-// foundOn is found for rules version 1 or the newest.
+// foundOn is found for rules version 1 or 3.
 func foundOn(tb testing.TB, rulesVersion uint32) *cluster {
 	tb.Helper()
 	c := &cluster{tb: tb, verifier: sign.NewVerifier(64)}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -43,10 +45,10 @@ func (n *network) activation() []byte {
 	return r.Encode()
 }
 
-// adoptVersion3 has a majority carry the proposal for rules version 3, and returns the
+// adoptRules has a majority carry the proposal for a rules version, and returns the
 // activation once the handover is proven.
-func (n *network) adoptVersion3(c *client.Client) []byte {
-	motion := ledgertest.Activation(ledger.RulesVersion3)
+func (n *network) adoptRules(c *client.Client, version uint32) []byte {
+	motion := ledgertest.Activation(version)
 	proposal := n.signAs(n.Nodes()[0], &custodyv1.MembersPropose{Rules: motion.GetActivate()})
 	id := proposal.ID()
 	events := []ledger.SignedEvent{proposal}
@@ -61,7 +63,7 @@ func (n *network) adoptVersion3(c *client.Client) []byte {
 		if _, _, err := c.PolicyBundle(n.ctx); err != nil {
 			return err
 		}
-		if council := c.Members().Council; council == nil || council.NextRules.Version != ledger.RulesVersion3 {
+		if council := c.Members().Council; council == nil || council.NextRules.Version != version {
 			return errors.New("the handover of the proposal is not final")
 		}
 		return nil
@@ -93,7 +95,8 @@ func (n *network) retry(try func() error) {
 // openGovernanceKeys reads the associations' keys from the archive.
 func (r *released) openGovernanceKeys(n *network) {
 	for _, node := range n.Nodes() {
-		file, err := keyfile.Read(r.path(node.Member.Node + "/identity/governance.key"))
+		paths, _ := filepath.Glob(filepath.Join(node.Dir(), "*", "governance.key")) // a pilot has it in office
+		file, err := keyfile.Read(paths[0])
 		n.must(err)
 		key, err := file.Open([]byte(strings.TrimSpace(r.read("passphrase"))))
 		n.must(err)
@@ -101,7 +104,7 @@ func (r *released) openGovernanceKeys(n *network) {
 	}
 }
 
-// activate takes a released ledger to rules version 2, and then 3. All that was kept still holds.
+// activate takes a released ledger to rules versions 2, 3 and 4. All that was kept still holds.
 func (r *released) activate(n *network) {
 	r.openGovernanceKeys(n)
 	tradeOn := func(version uint32) {
@@ -117,8 +120,42 @@ func (r *released) activate(n *network) {
 	}
 	n.activateWhenReady(n.activation())
 	tradeOn(ledger.RulesVersion2)
-	n.activateWhenReady(n.adoptVersion3(n.client))
+	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
 	tradeOn(ledger.RulesVersion3)
+	n.amendAcrossVote()
+	tradeOn(ledger.RulesVersion4)
+}
+
+// amendAcrossVote sells from a lot under rules version 3 and activates version 4. Then it amends the rest, voids a
+// sale and trades on.
+func (n *network) amendAcrossVote() {
+	n.admit()
+	shop, buyer := n.dealers[0], n.dealers[1]
+	record := func(event ledger.SignedEvent, err error) ledger.SignedEvent {
+		n.t.Helper()
+		n.must(err)
+		_, err = n.client.Append(n.ctx, event)
+		n.must(err)
+		return event
+	}
+	bulk := func(micrograms uint64) *custodyv1.ItemRegister {
+		goods := trade.Polished(micrograms, nil)
+		goods.Form = custodyv1.Form_FORM_BULK
+		return goods
+	}
+	half := bulk(500_000)
+	output := &custodyv1.Output{Material: half.Material, Form: half.Form, Nature: half.Nature, Stage: half.Stage, Mass: half.Mass}
+	lot := client.RegisteredRef(record(shop.Register(bulk(1_000_000))))
+	split := record(shop.Transform([]ledger.ItemRef{lot},
+		&custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Outputs: []*custodyv1.Output{output, output}}))
+	sold, rest := client.OutputRef(split, 0), client.OutputRef(split, 1)
+	sold.Prev = record(shop.Release(sold, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, "US")).ID()
+
+	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion4))
+	half.Nature = custodyv1.Nature_NATURE_LAB_GROWN
+	rest.Prev = record(shop.Amend(rest, half)).ID()
+	record(shop.VoidRelease(sold))
+	record(shop.Offer(rest, client.Sale(buyer.Party())))
 }
 
 // verifyAgain demands that the release's bundles and proofs say what they said then.

@@ -103,6 +103,7 @@ func (c *cluster) prepare() {
 const (
 	releaseOfVersion1 = "652f64c"
 	releaseOfVersion2 = "4e1d08d"
+	releaseOfVersion3 = "c7ac53a6"
 )
 
 // releasedBuilds has a func() error for each commit, which builds it once for all tests.

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -264,7 +265,7 @@ func (c *cluster) longAbsence() {
 // activateAllRules goes from rules version 1 to 3, each time beside the release before.
 func (c *cluster) activateAllRules() {
 	c.activateBesideOldNodes()
-	c.activateVersion3BesideOldNode()
+	c.activateBesideOldNode(ledger.RulesVersion3, releaseOfVersion2)
 }
 
 // activateBesideOldNodes tries to activate rules version 2 beside a majority of released nodes,

@@ -9,7 +9,7 @@
 //	genesis.json
 //	<node>/identity/      keys
 //	<node>/data/          ledger and raft log
-//	<node>/recovery-sheet.txt   of a founding on rules version 3
+//	<node>/recovery-sheet.txt   of a founding on rules version 3 or later
 //	<node>/custodyd.yaml
 //	<node>/custodyd.log   output of every run
 package localnet

@@ -50,6 +50,12 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 	r.says(sold, "sales", "Customer B", shop)
 	r.custody("files", "S-1", "--save", "invoice.txt", "--out", "copy.txt", shop)
 	r.contains(r.read("copy.txt"), r.read("invoice.txt"))
+
+	// The ledger goes to rules version 4 and trades on.
+	r.openGovernanceKeys(n)
+	n.amendAcrossVote()
+	r.custody("sell", "S-2", "--wait", "final", shop)
+	r.verifyAgain()
 	r.auditFromReleasedState("--node", "unix:guild-a/data/client.sock")
 }
 

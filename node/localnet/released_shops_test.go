@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -69,10 +70,11 @@ func releasedShops(t *testing.T, commit string) {
 	r.contains(r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop), "back from its backup")
 	r.contains(r.custody("sales", shop), "7000", "Another Customer")
 
-	// The ledger goes to rules version 3 and trades on.
+	// The ledger goes to rules version 4 and trades on.
 	r.openGovernanceKeys(n)
-	n.activateWhenReady(n.adoptVersion3(n.client))
-	r.says(`{"rules_version": 3}`, "gov", "show")
+	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
+	n.amendAcrossVote()
+	r.says(`{"rules_version": 4}`, "gov", "show")
 	r.says(`{"state": "final"}`, "item", "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {
 		n.must(os.WriteFile(r.path(name+".custody"), []byte(r.fetchBundle(first, r.Names[name])), 0o600))

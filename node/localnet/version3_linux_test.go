@@ -2,17 +2,20 @@ package localnet_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
 // One of three nodes runs the release that knows rules version 2. It keeps up through that
 // version's activation and its replay, is left behind by version 3, and catches up after its upgrade.
-func TestVersion3LeavesOldNodeBehind(t *testing.T) {
+// Version 4 then does the same to the next release.
+func TestNewRulesLeaveOldNodeBehind(t *testing.T) {
 	t.Parallel()
 	program := programOf(t, releaseOfVersion2)
 	c := startCluster(t.Context(), t, setup{seed: 1, nodes: 3})
@@ -24,7 +27,9 @@ func TestVersion3LeavesOldNodeBehind(t *testing.T) {
 	c.replaceDisk(old)
 	c.settle()
 
-	c.activateVersion3BesideOldNode()
+	c.activateBesideOldNode(ledger.RulesVersion3, releaseOfVersion2)
+	c.settle()
+	c.activateBesideOldNode(ledger.RulesVersion4, releaseOfVersion3)
 	c.check()
 }
 
@@ -37,13 +42,13 @@ func (c *cluster) installAsFollower(node *localnet.Node, program string) {
 	c.settle()
 }
 
-// activateVersion3BesideOldNode votes for rules version 3 on a ledger of version 2 while the first
+// activateBesideOldNode votes for the next rules version while the first
 // node runs the release before. The cluster ends with today's build everywhere.
-func (c *cluster) activateVersion3BesideOldNode() {
-	old, program := c.Nodes()[0], programOf(c.t, releaseOfVersion2)
+func (c *cluster) activateBesideOldNode(version uint32, release string) {
+	old, program := c.Nodes()[0], programOf(c.t, release)
 	current := c.clientOf(c.Nodes()[1])
 	c.installAsFollower(old, program)
-	activation := c.adoptVersion3(current)
+	activation := c.adoptRules(current, version)
 	c.settle()
 
 	// submit tries again until the leader, which must be of today's build, answers as wanted.
@@ -59,7 +64,7 @@ func (c *cluster) activateVersion3BesideOldNode() {
 		if err == nil {
 			c.t.Fatal("the activation did not wait for a released node")
 		}
-		return errors.Is(err, client.ErrRefused) && strings.Contains(err.Error(), old.Member.Node+" knows only rules version 2")
+		return errors.Is(err, client.ErrRefused) && strings.Contains(err.Error(), fmt.Sprint(old.Member.Node, " knows only rules version ", version-1))
 	})
 	c.settle()
 	submit(true, func(err error) bool { return err == nil })
@@ -67,7 +72,7 @@ func (c *cluster) activateVersion3BesideOldNode() {
 	for range 2 { // a new leader must know as much as the one that activated
 		c.write()
 		c.awaitNamed(old)
-		if status := c.status(old); !old.Running() || status.GetRulesVersion() > 2 || status.GetSize() >= c.history.reached(0) {
+		if status := c.status(old); !old.Running() || status.GetRulesVersion() >= version || status.GetSize() >= c.history.reached(0) {
 			c.t.Errorf("the released node does not stand still: running %t, %v", old.Running(), status)
 		}
 		c.kill(c.others(old)...)

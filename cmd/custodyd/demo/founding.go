@@ -45,7 +45,7 @@ const demoWorkFactor = 10
 // founding starts the nodes.
 func (p *play) founding(ctx context.Context, act *story.Act) {
 	net := must(localnet.Run(ctx, localnet.Options{
-		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersion3, Settings: "old_metric_names: false\n",
+		Dir: p.path(nodesDir), Program: p.options.Custodyd, RulesVersion: ledger.RulesVersionNewest, Settings: "old_metric_names: false\n",
 	}))
 	p.net = net
 	p.client = must(net.NewClient(0))

@@ -25,7 +25,7 @@ PAYLOAD_TYPE = b"application/vnd.custody.event.v1+protobuf"
 DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 ITEM, PARTY = 1, 2
 WEEK_MS = 7 * 24 * 3600 * 1000
-METADATA = [("custody-rules-version", "3")]  # the newest that this program knows
+METADATA = [("custody-rules-version", "4")]  # the newest that this program knows
 
 
 def main(genesis_path, key_path, buyer, stock_number, carats):

@@ -20,7 +20,7 @@ const PAYLOAD_TYPE = "application/vnd.custody.event.v1+protobuf";
 const DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const [ITEM, PARTY] = [1, 2];
 const WEEK_MS = 7 * 24 * 3600 * 1000;
-const RULES_VERSION = "3"; // the newest that this program knows
+const RULES_VERSION = "4"; // the newest that this program knows
 
 const protos = loadSync("custody/v1/ledger.proto", {
   includeDirs: [fileURLToPath(new URL("../../../../../proto", import.meta.url))], // from generated/js

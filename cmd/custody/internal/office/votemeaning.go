@@ -63,6 +63,9 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 	}
 	if a.Rules.Version > 0 {
 		s.Add("Rules version %d may be activated without another vote. Releases before %s then stop.", a.Rules.Version, a.Rules.Name)
+		for _, change := range rulesChanges[a.Rules.Version] {
+			s.Add("%s", change)
+		}
 	}
 	if a.RecoveryKey != nil {
 		s.Add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))
@@ -137,4 +140,14 @@ func recoveryMeaning(r *custodyv1.RecoveryRecord, known client.Members) (s Sente
 	s = append(s, consequences(next)...)
 	s.Add("Sign only one record for cluster %d: two convict your association.", r.Cluster)
 	return s, nil
+}
+
+// rulesChanges tells voters what a rules version brings.
+var rulesChanges = map[uint32][]string{
+	ledger.RulesVersion4: {
+		"A business can amend goods that it registered and no other member has had, even after selling part of the lot. " +
+			"The old values stay on record.",
+		"A shop can void a sale within 7 days if the goods never left, and downgrade a piece that it sold.",
+		"Members can record a replaced stone, where goods were farmed or grown, and their past outside the ledger.",
+	},
 }

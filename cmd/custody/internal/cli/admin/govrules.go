@@ -22,8 +22,10 @@ func rulesCommand(a *cli.App) *cobra.Command {
 		Use:   "rules VERSION [RELEASE] --key GOVERNANCE_KEY",
 		Short: "Propose a rules version after 2",
 		Long: `Propose the next rules version. A ledger on version 1 first activates version 2.
+Versions come one at a time. Version 4 lets members put mistakes right: amend goods,
+void a sale, and downgrade a piece that was sold.
 
-  one association   custody gov rules 3 --key governance.key
+  one association   custody gov rules 4 --key governance.key
   each other one    custody gov approve EVENT --key governance.key
   anybody           custody gov activate
 
