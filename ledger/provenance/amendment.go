@@ -2,7 +2,6 @@ package provenance
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -39,8 +38,15 @@ func (a *Amendment) Keeps(line int) bool {
 		return false
 	}
 	none := &custodyv1.Description{}
-	return reflect.DeepEqual(before.Bill[line-1], after.Bill[line-1]) &&
+	return sameLine(before.Bill[line-1], after.Bill[line-1]) &&
 		proto.Equal(cmp.Or(a.Before.Lines[line-1], none), cmp.Or(a.After.Lines[line-1], none))
+}
+
+// sameLine compares the matter of two lines, however it was weighed or counted.
+func sameLine(a, b rules.Line) bool {
+	return a.Material == b.Material && a.Form == b.Form && a.Nature == b.Nature && a.Stage == b.Stage &&
+		a.Species == b.Species && a.Mass == b.Mass && a.Count == b.Count && a.Metal == b.Metal && a.Fineness == b.Fineness &&
+		slices.Equal(a.Composition, b.Composition) && slices.Equal(a.Treatments, b.Treatments) && slices.Equal(a.Origin, b.Origin)
 }
 
 func (a *Amendment) keepsUnlisted() bool {

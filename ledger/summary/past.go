@@ -47,7 +47,7 @@ type Earlier struct {
 // EarlierOwners returns the owners that the last supporting document of a history names for one item of its path.
 // complete means that, by this document, none is missing.
 func EarlierOwners(h provenance.History, item *provenance.Item) (e Earlier, complete bool) {
-	if len(item.Attestations) == 0 {
+	if !slices.ContainsFunc(item.Attestations, func(d *provenance.Attestation) bool { return d.Past() != nil }) {
 		return e, false
 	}
 	for _, d := range slices.Backward(h.Documents) {

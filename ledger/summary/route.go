@@ -99,7 +99,7 @@ func (r *Route) addPlaces(s stage, item *provenance.Item) {
 
 func (r *Route) addEvents(item *provenance.Item, events []*provenance.Event) {
 	for _, span := range item.Voided {
-		if slices.Contains(events, span.From) {
+		if span.Title[0].Owner.Outside != nil && slices.Contains(events, span.From) {
 			r.Replaced = union(r.Replaced, businesses(item.Graph(), span)...)
 		}
 	}

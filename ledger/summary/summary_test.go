@@ -28,7 +28,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{World: pt.NewVersion3(t)}
+	w := &world{World: pt.NewVersion4(t)}
 	w.dealer = w.Admit(custodyv1.Role_ROLE_DEALER, "BE")
 	w.shop = w.Admit(custodyv1.Role_ROLE_RETAILER, "US")
 	w.lab = w.Admit(custodyv1.Role_ROLE_LABORATORY, "CH")
@@ -219,7 +219,7 @@ func TestBundleWithoutListIsNotChecked(t *testing.T) {
 // its parts, and that it survives encoding.
 func TestRandomHistories(t *testing.T) {
 	for seed := range uint64(30) {
-		h := pt.NewHistory(t, seed)
+		h := pt.NewHistoryVersion4(t, seed)
 		h.Steps(60)
 		g := h.Graph()
 		for _, id := range h.Items {

@@ -12,13 +12,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// History is a seeded random history under rules version 3, of one dealer's goods and the documents
+// History is a seeded random history under rules version 3 or 4, of one dealer's goods and the documents
 // about them. It proposes events without regard to the rules, and keeps those that they accept.
 type History struct {
 	*World
 	Dealer, Issuer, Stranger *Party
 	Items                    []ledger.ItemID // all that were ever made
 
+	version4  bool
 	random    *rand.Rand
 	documents []filed
 	recalls   []filed
@@ -34,8 +35,10 @@ type filed struct {
 var HistoryCountries = []string{"BW", "PE", "RU"}
 
 // NewHistory starts a history. The same seed gives the same entries.
-func NewHistory(t testing.TB, seed uint64) *History {
-	h := &History{World: NewVersion3(t), random: rand.New(rand.NewPCG(seed, 3))}
+func NewHistory(t testing.TB, seed uint64) *History { return newHistory(NewVersion3(t), seed) }
+
+func newHistory(w *World, seed uint64) *History {
+	h := &History{World: w, random: rand.New(rand.NewPCG(seed, 3))}
 	h.Dealer = h.Admit(custodyv1.Role_ROLE_MINER, "BE")
 	h.Issuer = h.Admit(custodyv1.Role_ROLE_MINER, "CH")
 	h.Stranger = h.Admit(custodyv1.Role_ROLE_MINER, "US")
@@ -49,6 +52,9 @@ func (h *History) Steps(count int) {
 	steps := []func(){
 		h.register, h.register, h.file, h.file, h.file, h.file, h.specify, h.specify, h.correct, h.downgrade,
 		h.merge, h.merge, h.split, h.assemble, h.judge, h.judge, h.recall,
+	}
+	if h.version4 {
+		steps = append(steps, h.amend, h.amend, h.amend, h.removeLine, h.removeLine, h.sell, h.voidSale, h.voidSale, h.declarePast)
 	}
 	for want := len(h.Applied) + count; len(h.Applied) < want; {
 		pick(h, steps...)()
