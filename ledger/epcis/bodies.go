@@ -26,6 +26,8 @@ func (c *change) convert() {
 		c.weighed(e, c.now(c.item().ID).Material, body.Mass)
 	case *custodyv1.Correct:
 		c.correct(body)
+	case *custodyv1.Amend:
+		c.amend(body)
 	case *custodyv1.Offer:
 		c.offer(body)
 	case *custodyv1.Accept:
@@ -37,9 +39,7 @@ func (c *change) convert() {
 	case *custodyv1.Release:
 		c.release(body)
 	case *custodyv1.Reenter:
-		e := c.single("").transferred(c)
-		e.Statement = render(body, "item")
-		c.weighed(e, c.now(c.item().ID).Material, body.Mass)
+		c.reenter(body)
 	case *custodyv1.Reclaim:
 		e := c.single("").transferred(c)
 		e.Statement = render(body, "item")
@@ -136,11 +136,18 @@ func (c *change) correct(body *custodyv1.Correct) {
 	}
 	corrected := applyCorrection(old.body, body)
 	e := c.commission(item, corrected)
-	e.SourceList, e.DestinationList, e.Title = old.event.SourceList, old.event.DestinationList, old.event.Title
 	e.EPCList, e.QuantityList, e.Goods = old.event.EPCList, old.event.QuantityList, old.event.Goods
 	e.SensorElementList = old.event.SensorElementList
-	e.EventTime, e.BizLocation, e.Party = old.event.EventTime, old.event.BizLocation, old.event.Party
 	e.Statement = render(body, "item")
+	c.recommission(corrected, e)
+}
+
+// recommission declares the registration, as it stood, wrong, and makes e the corrective event.
+func (c *change) recommission(corrected *custodyv1.ItemRegister, e *Event) {
+	item := c.item()
+	old := c.x.commissioned[item.ID]
+	e.SourceList, e.DestinationList, e.Title = old.event.SourceList, old.event.DestinationList, old.event.Title
+	e.EventTime, e.BizLocation, e.Party = old.event.EventTime, old.event.BizLocation, old.event.Party
 	e.Part = 1
 	c.events = nil
 	c.declare(old.event, "incorrect_data", []string{e.identified().EventID}, nil)
@@ -303,6 +310,9 @@ func (c *change) release(body *custodyv1.Release) {
 	}
 	e := c.single(when).transferred(c)
 	e.transaction(scheme+"btt:release", eventURI(c.ID))
+	if len(c.item().Voided) > 0 {
+		c.x.released[c.item().ID] = e
+	}
 	e.Statement = render(body, "item")
 }
 
@@ -311,7 +321,9 @@ func (c *change) borderCross(body *custodyv1.BorderCross) {
 	e.ReadPoint = &Location{countryURI(body.From)}
 	e.SourceList = append(e.SourceList, Source{"location", countryURI(body.From)})
 	e.DestinationList = append(e.DestinationList, Destination{"location", countryURI(body.To)})
-	if a := c.x.attested[ledger.EventID(body.Certificate)]; len(body.Certificate) > 0 && a != nil {
+	var certificate ledger.EventID // zero for goods that need none
+	copy(certificate[:], body.Certificate)
+	if a := c.x.attested[certificate]; a != nil {
 		e.CertificationInfo = a.CertificationInfo
 		for _, uri := range a.CertificationInfo {
 			e.transaction("cert", uri)

@@ -236,6 +236,7 @@ type exporter struct {
 	// commissioned is how the registration of an item stands, corrections included.
 	commissioned map[ledger.ItemID]commissioned
 	attested     map[ledger.EventID]*Event
+	released     map[ledger.ItemID]*Event // the last release, of items that have a voided one
 }
 
 type commissioned struct {
@@ -247,6 +248,7 @@ func newExporter(g *provenance.Graph) *exporter {
 	return &exporter{
 		graph: g, items: map[ledger.ItemID]rules.Item{}, matters: map[ledger.ItemID]rules.Matter{},
 		commissioned: map[ledger.ItemID]commissioned{}, attested: map[ledger.EventID]*Event{},
+		released: map[ledger.ItemID]*Event{},
 	}
 }
 

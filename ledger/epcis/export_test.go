@@ -62,7 +62,7 @@ func TestEveryRowOccurs(t *testing.T) {
 		}
 	}
 	declared := 0
-	for _, e := range slices.AppendSeq(slices.Collect(OfRange(w.graph(), 0, w.index+1).Events), version3Document(t).Events) {
+	for _, e := range slices.AppendSeq(slices.Collect(OfRange(w.graph(), 0, w.index+1).Events), laterDocument(t).Events) {
 		s := shape{rowName(e.Body), e.Type, e.Action, e.BizStep, e.Disposition}
 		if _, ok := rows[s]; !ok {
 			t.Errorf("entry %d gives %+v, which the table does not have", e.Entry, s)
@@ -77,7 +77,7 @@ func TestEveryRowOccurs(t *testing.T) {
 			t.Errorf("row %+v does not occur in the world", s)
 		}
 	}
-	if declared != 5 {
-		t.Errorf("%d error declarations, expected 5", declared)
+	if declared != 7 {
+		t.Errorf("%d error declarations, expected 7", declared)
 	}
 }

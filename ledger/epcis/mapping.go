@@ -53,6 +53,9 @@ const (
 	whenPartsBill  = "parts without numbers become items"
 	whenEnds       = "nothing else comes out"
 	whenMade       = "the item was made of others"
+	whenDivided    = "the lot was divided"
+	whenOffLine    = "stones taken off a line become an item"
+	whenNeverLeft  = "the goods never left"
 	whenTakenIn    = "taken in"
 	whenHandedBack = "handed back"
 	whenConfirmed  = "confirmed"
@@ -91,11 +94,14 @@ var Mappings = []Mapping{
 	{"Transform DISASSEMBLE", whenEnds, objectEvent, remove, "decommissioning", "inactive"},
 	{"Transform REWORK", whenTakenOut, associationEvent, remove, "removing", "in_progress"},
 	{"Transform REWORK", whenFiled, transformationEvent, "", "removing", "active"},
+	{"Transform REWORK", whenOffLine, objectEvent, add, "commissioning", "active"},
 	{"Transform REWORK", whenSet, associationEvent, add, "installing", "in_progress"},
 	{"Transform REWORK", whenWork, objectEvent, observe, "repairing", "in_progress"},
 	{"Reweigh", "", objectEvent, observe, "inspecting", ""},
 	{"Correct", "", objectEvent, add, "commissioning", "active"}, // and the error declaration
 	{"Correct", whenMade, objectEvent, observe, "other", ""},
+	{"Amend", "", objectEvent, add, "commissioning", "active"}, // and the error declaration
+	{"Amend", whenDivided, objectEvent, observe, "other", ""},
 
 	{"Offer", whenGone, objectEvent, observe, "shipping", "in_transit"},
 	{"Offer", whenHere, transactionEvent, add, "staging_outbound", ""},
@@ -114,6 +120,7 @@ var Mappings = []Mapping{
 	{"Release", whenConsumer, objectEvent, observe, "retail_selling", "retail_sold"},
 	{"Release", whenOthers, objectEvent, observe, "shipping", "in_transit"},
 	{"Reenter", "", objectEvent, observe, "receiving", "returned"},
+	{"Reenter", whenNeverLeft, errorDeclared, "", "", ""},
 	{"Reclaim", "", objectEvent, observe, "receiving", "returned"},
 	{"Share", "", transactionEvent, observe, "accepting", ""},
 	{"BorderCross", "", objectEvent, observe, "departing", "in_transit"},

@@ -113,7 +113,9 @@ func (c *change) rework(body *custodyv1.Transform, inputs, removed, filed []*pro
 	if len(removed) > 0 {
 		c.at(c.association(whenTakenOut, piece, removed), holder)
 	}
-	if len(c.Made) > 0 {
+	if len(c.Made) > 0 && body.LineRemoval != nil {
+		c.keepRemoved()
+	} else if len(c.Made) > 0 {
 		sources := c.whole(c.then, filed...)
 		for n := range sources {
 			sources[n].amount = rules.Portion{Micrograms: body.Filings[n].Micrograms}
@@ -139,6 +141,9 @@ func (c *change) made(items ...*provenance.Item) *object {
 		if body, ok := c.Event.Body.(*custodyv1.Transform); ok {
 			if said := render(body.Outputs[item.Position]); said != nil {
 				*o = append(*o, *said...)
+			}
+			if body.LineRemoval != nil {
+				o.add("partOf", itemURI(c.item().ID))
 			}
 		} else {
 			o.add("partOf", itemURI(c.item().ID))

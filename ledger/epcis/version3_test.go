@@ -2,6 +2,8 @@ package epcis
 
 import (
 	"bytes"
+	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
@@ -10,11 +12,13 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func version3Document(t *testing.T) *Document {
-	w := pt.NewVersion3(t)
+func laterDocument(t *testing.T) *Document {
+	w := pt.NewVersion4(t)
+	w.PutRight()
 	w.EventfulRing()
 	made, shop := w.MixedRing()
 	w.Do(shop, &custodyv1.Correct{Item: w.Ref(made), Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA, ProcessedIn: "BE"})
+	w.Do(shop, &custodyv1.BorderCross{Item: w.Ref(made), From: "BE", To: "US"}) // without a certificate
 	pair := pt.Piece(pt.GoldLine(0))
 	pair.Count = 2
 	w.Make(shop, pair)
@@ -22,11 +26,11 @@ func version3Document(t *testing.T) *Document {
 	return OfRange(g, 0, g.Size)
 }
 
-func TestVersion3IsValid(t *testing.T) {
+func TestLaterRulesAreValid(t *testing.T) {
 	s := schema(t)
-	documents := []*Document{version3Document(t)}
+	documents := []*Document{laterDocument(t)}
 	for seed := range uint64(3) {
-		h := pt.NewHistory(t, seed)
+		h := pt.NewHistoryVersion4(t, seed)
 		h.Steps(120)
 		g := h.Graph()
 		documents = append(documents, OfRange(g, 0, g.Size))
@@ -51,7 +55,7 @@ func TestVersion3IsValid(t *testing.T) {
 
 func TestRepairChangesNoOwner(t *testing.T) {
 	repairs := 0
-	for e := range version3Document(t).Events {
+	for e := range laterDocument(t).Events {
 		if e.Body != "Repair" {
 			continue
 		}
@@ -67,5 +71,17 @@ func TestRepairChangesNoOwner(t *testing.T) {
 	}
 	if repairs != 2 {
 		t.Errorf("%d repair events, want 2", repairs)
+	}
+}
+
+func TestMistakesAreDeclared(t *testing.T) {
+	var got []string
+	for e := range laterDocument(t).Events {
+		if d := e.ErrorDeclaration; d != nil {
+			got = append(got, fmt.Sprint(d.Body, " ", e.Body, " ", d.Reason, " ", len(d.CorrectiveEventIDs)))
+		}
+	}
+	if want := []string{"Amend ItemRegister incorrect_data 1", "Reenter Release did_not_occur 0"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
