@@ -155,9 +155,7 @@ func (b *builder) item(i *provenance.Item, parts []provenance.Part, s *summary.S
 	for n, part := range parts {
 		r.Parts = append(r.Parts, b.part(part, s.Parts[n]))
 	}
-	for _, a := range i.Papers() {
-		r.Papers = append(r.Papers, b.paper(a))
-	}
+	r.Papers = b.papers(i, parts)
 	for _, c := range i.Claims {
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
@@ -283,6 +281,24 @@ func indexes(papers []*provenance.Attestation) []uint64 {
 	var list []uint64
 	for _, a := range papers {
 		list = append(list, a.Index)
+	}
+	return list
+}
+
+// papers lists the documents of an item, each with the number that its line has today.
+func (b *builder) papers(i *provenance.Item, parts []provenance.Part) (list []Paper) {
+	lines := map[*provenance.Attestation]uint32{}
+	for _, part := range parts {
+		for _, a := range part.Filed() {
+			if a.Attest.BillLine != 0 {
+				lines[a] = uint32(part.Line)
+			}
+		}
+	}
+	for _, a := range i.Papers() {
+		p := b.paper(a)
+		p.Line = cmp.Or(lines[a], p.Line)
+		list = append(list, p)
 	}
 	return list
 }
@@ -430,8 +446,12 @@ func (b *builder) begins() []Begin {
 	var list []Begin
 	for _, i := range b.upstream {
 		if i.Begins() {
+			what := telling.Goods(i.Created)
+			if len(i.Lot.Amendments) > 0 {
+				what += " (as first registered)"
+			}
 			list = append(list, Begin{
-				Item: i.ID.String(), What: telling.Goods(i.Created), Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt,
+				Item: i.ID.String(), What: what, Index: i.MadeBy.Index, Time: i.MadeBy.RecordedAt,
 				Party: b.name(i.MadeBy.Party), How: vocabulary.Word(i.Acquisition), EarlierItem: earlierItem(i),
 			})
 		}

@@ -77,7 +77,7 @@ func NewLineageOf(g *provenance.Graph, item *provenance.Item, s *summary.Summary
 	for n, i := range items {
 		place[i] = n
 		l.Nodes = append(l.Nodes, b.node(i))
-		if i != item && i.Piece == nil && i.Matter.Form != custodyv1.Form_FORM_PIECE { // as it was before parts were taken from it
+		if i != item && i.Piece == nil && len(i.Amendments) == 0 && i.Matter.Form != custodyv1.Form_FORM_PIECE { // as it was before parts were taken from it
 			l.Nodes[n].name = telling.PartName(provenance.Part{Item: i, Matter: i.Created})
 		}
 	}

@@ -76,7 +76,7 @@ func countries(parts []provenance.Part) []Country {
 	for _, part := range parts {
 		for _, c := range part.Components {
 			said := c.Said()
-			if said.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+			if said.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || provenance.Cultivated(said.Kind) {
 				continue
 			}
 			mined := said.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || said.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
@@ -107,7 +107,7 @@ func contraryCountries(c provenance.Component) (codes []string) {
 	for _, w := range c.Origin().Warnings {
 		if w.Advisory != nil {
 			codes = append(codes, provenance.FoundCountries(*w.Advisory)...)
-		} else if w.Code == provenance.WarningContrary {
+		} else if w.Code == provenance.WarningContrary && !provenance.Cultivated(w.Document.Attest.OriginKind) {
 			codes = append(codes, w.Document.Attest.Countries...)
 		}
 	}

@@ -27,6 +27,7 @@ func TestCheckPage(t *testing.T) {
 		"concerns":          testConcerns,
 		"dyed pearl":        testDyedPearl,
 		"version 3":         testVersion3,
+		"version 4":         testVersion4,
 		"advisories":        testAdvisories,
 		"advisory texts":    testAdvisoryTexts,
 		"who says so":       testWhoSaysSo,

@@ -86,7 +86,8 @@ func testConcerns(t *testing.T, b *browsertest.Browser) {
 		h.Steps(150)
 		add(fmt.Sprint("history ", seed), h.World, h.Items)
 	}
-	w := pt.NewVersion3(t)
+	w := pt.NewVersion4(t)
+	add("slips", w, slips(w))
 	add("documents", w, randomDocuments(w))
 	for _, c := range meltCases(w) {
 		cases = append(cases, c.Vector)

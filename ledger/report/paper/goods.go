@@ -23,7 +23,8 @@ type goods struct {
 // part is a part of an item of a form.
 type part struct {
 	summary.Part
-	about Point
+	about      Point
+	wasDiamond bool // before an amendment
 }
 
 // addGoods adds an item with its parts and concerns.
@@ -35,13 +36,20 @@ func (d *Document) addGoods(item *provenance.Item) {
 	subjects := []string{whole.Subject}
 	for i, p := range item.Parts() {
 		about := Point{Item: id, Subject: d.name(p), Concern: summary.Concern{Part: i + 1}}
-		d.parts = append(d.parts, part{s.Parts[i], about})
+		d.parts = append(d.parts, part{s.Parts[i], about, slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)})
 		subjects = append(subjects, about.Subject)
 	}
 	d.Concerns.Add(id, s.Concerns.Public())
 	for _, c := range s.Concerns.Public().Adverse() {
 		d.Points = append(d.Points, Point{id, c, subjects[c.Part], telling.Clause(c)})
 	}
+}
+
+// amendsDiamond reports whether a concern is an amendment that dropped a diamond, or made it something else.
+func amendsDiamond(c summary.Concern) bool {
+	return c.Code == summary.Amended && slices.ContainsFunc(c.Changes, func(change summary.Change) bool {
+		return change.Field == summary.FieldMaterial && change.Was == "diamond"
+	})
 }
 
 // lines lists the parts that are wanted, or all, and returns their mass; 0 if some of it is unknown.

@@ -331,9 +331,11 @@ func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Par
 // stands, or its holder produced all of it.
 func warranted(item *provenance.Item) bool {
 	produced := true
+	superseded := item.Superseded()
 	for _, at := range provenance.Upstream(item) {
 		for _, a := range at.Attestations {
-			if a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_WARRANTY && a.Stands() && aboutDiamonds(a) {
+			if a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_WARRANTY && a.Stands() &&
+				!slices.Contains(superseded, a) && aboutDiamonds(a, item) {
 				return true
 			}
 		}
@@ -344,9 +346,10 @@ func warranted(item *provenance.Item) bool {
 	return produced
 }
 
-func aboutDiamonds(a *provenance.Attestation) bool {
-	line := a.Attest.BillLine
-	return line == 0 || naturalDiamond(a.About.Lines[line-1].Matter)
+func aboutDiamonds(a *provenance.Attestation, item *provenance.Item) bool {
+	return a.Attest.BillLine == 0 || slices.ContainsFunc(item.Parts(), func(p provenance.Part) bool {
+		return naturalDiamond(p.Matter) && slices.Contains(p.History().Documents, a)
+	})
 }
 
 func (d *Document) us() {

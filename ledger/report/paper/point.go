@@ -37,6 +37,7 @@ func (p Point) String() string {
 const (
 	MinedInRussia      summary.Code = "mined-in-russia"
 	MaybeRussian       summary.Code = "may-be-mined-in-russia" // Found.Countries
+	GrownInRussia      summary.Code = "grown-in-russia"
 	OnceRussian        summary.Code = "russia-once-stated"
 	ExportedFromRussia summary.Code = "exported-from-russia"
 	ImportedToRussia   summary.Code = "imported-to-russia"
@@ -70,12 +71,13 @@ var (
 	facts = map[summary.Code]string{
 		MinedInRussia:      "the record says that it was mined in Russia",
 		MaybeRussian:       "may be mined in Russia; the record says {}",
+		GrownInRussia:      "the record names Russia as a country where it was grown",
 		OnceRussian:        "a document or an earlier record names Russia as its origin",
 		ExportedFromRussia: "the record names Russia as customs origin or country of export",
 		ImportedToRussia:   "the record says that it was taken into Russia",
 		ProcessedInRussia:  "the record says that it was worked on in Russia",
 		BusinessInRussia:   "a business in Russia made or owned it, or what it was made of",
-		RouteOnceRussian:   "before a correction, the record named Russia as customs origin, or as country of processing or export",
+		RouteOnceRussian:   "before a correction, the record named Russia on its route",
 		OtherPartRussian:   "the record names Russia as an origin of its {}",
 		OriginDisputed:     "where it was mined is disputed",
 	}

@@ -44,17 +44,20 @@ func (d *Document) checkOrigin(p part, o summary.Origin) {
 	countries := strings.Fields(o.Countries)
 	named := slices.Contains(countries, russia)
 	namedOnce := slices.Contains(o.Earlier.Countries, russia)
-	if !p.Unlisted && p.Matter.Material != custodyv1.Material_MATERIAL_DIAMOND {
+	if !p.Unlisted && !p.wasDiamond && p.Matter.Material != custodyv1.Material_MATERIAL_DIAMOND {
 		if d.Kind == USJewelry && (named || namedOnce) { // only this statement is about the whole piece
 			d.raise(OtherPartRussian, p.about.withDetail(cmp.Or(telling.Declared(o.Metal), telling.Noun(p.Matter))))
 		}
 		return
 	}
-	if namedOnce || named && !naturalDiamond(p.Matter) {
+	grown := o.Kind == custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+	if namedOnce || named && !grown && !naturalDiamond(p.Matter) {
 		d.raise(OnceRussian, p.about)
 	}
 	switch {
-	case !naturalDiamond(p.Matter):
+	case grown && named:
+		d.raise(GrownInRussia, p.about)
+	case grown || !naturalDiamond(p.Matter):
 	case named && len(countries) == 1:
 		d.raise(MinedInRussia, p.about)
 	case named:

@@ -45,24 +45,29 @@ type Account struct {
 	Added      uint64 // solder, master alloy, findings without ids
 	Gained     uint64 // scales showed more
 	Specified  uint64 // parts of pieces that were weighed or listed after they came
+	AmendedUp  uint64 // amendments state more
+	NeverLeft  uint64 // releases voided
 
-	Lost      uint64 // in changes of matter
-	Short     uint64 // scales showed less
-	HandedOn  uint64
-	Released  uint64 // to somebody outside the ledger
-	Destroyed uint64
-	TakenBack uint64 // registrations voided
+	Lost        uint64 // in changes of matter
+	Short       uint64 // scales showed less
+	HandedOn    uint64
+	Released    uint64 // to somebody outside the ledger
+	Destroyed   uint64
+	TakenBack   uint64 // registrations voided
+	AmendedDown uint64 // amendments state less
+	Removed     uint64 // taken off a bill, and not kept as an item
 
 	Closing uint64
 	Missing uint64 // of Closing: reported lost or stolen
 }
 
 func (a *Account) in() uint64 {
-	return a.Opening + a.Produced + a.Registered + a.Received + a.CameBack + a.Added + a.Gained + a.Specified
+	return a.Opening + a.Produced + a.Registered + a.Received + a.CameBack + a.Added + a.Gained + a.Specified +
+		a.AmendedUp + a.NeverLeft
 }
 
 func (a *Account) out() uint64 {
-	return a.Lost + a.Short + a.HandedOn + a.Released + a.Destroyed + a.TakenBack
+	return a.Lost + a.Short + a.HandedOn + a.Released + a.Destroyed + a.TakenBack + a.AmendedDown + a.Removed
 }
 
 // Finding is what the books do not explain.
@@ -94,14 +99,15 @@ type Book struct {
 	party  ledger.PartyID
 	period Period
 
-	held     map[ledger.ItemID]goods
-	away     map[ledger.ItemID]amounts // released by the party, as they went
-	accounts map[Substance]*Account
-	produced map[Substance]uint64 // since the genesis
-	papers   papers
-	findings []Finding
-	opened   bool
-	last     uint64
+	held      map[ledger.ItemID]goods
+	away      map[ledger.ItemID]amounts // released by the party, as they went
+	accounts  map[Substance]*Account
+	produced  map[Substance]uint64   // since the genesis
+	amendable map[ledger.ItemID]bool // the produced goods that the party may still amend
+	papers    papers
+	findings  []Finding
+	opened    bool
+	last      uint64
 }
 
 // NewBook starts at the genesis.
@@ -109,7 +115,7 @@ func NewBook(party ledger.PartyID, period Period) *Book {
 	return &Book{
 		party: party, period: period,
 		held: map[ledger.ItemID]goods{}, away: map[ledger.ItemID]amounts{}, accounts: map[Substance]*Account{},
-		produced: map[Substance]uint64{}, papers: newPapers(),
+		produced: map[Substance]uint64{}, amendable: map[ledger.ItemID]bool{}, papers: newPapers(),
 	}
 }
 
@@ -125,7 +131,22 @@ func (b *Book) Apply(a provenance.Applied, matters Matters) {
 	b.last = a.Index
 	delta, came := b.change(a, matters)
 	b.explain(a, delta)
+	b.followProduced(a)
 	b.papers.apply(b, a, matters, came)
+}
+
+// followProduced keeps track of the goods whose amendment changes what the party produced.
+func (b *Book) followProduced(a provenance.Applied) {
+	registration, _ := a.Event.Body.(*custodyv1.ItemRegister)
+	produced := a.Event.Party == b.party && registration.GetAcquisition() == custodyv1.Acquisition_ACQUISITION_PRODUCED ||
+		slices.ContainsFunc(a.Changes.Items, func(i rules.Item) bool { return b.amendable[i.ID] })
+	for _, item := range a.Changes.Items {
+		if produced && item.Amendable {
+			b.amendable[item.ID] = true
+		} else {
+			delete(b.amendable, item.ID)
+		}
+	}
 }
 
 // open begins the period: what is there is the opening.
@@ -251,6 +272,13 @@ func (b *Book) explain(a provenance.Applied, delta amounts) {
 			}
 			return &x.Registered
 		}, nil)
+	case *custodyv1.Amend:
+		if b.amendable[ledger.ItemID(body.Item.Item)] {
+			for s, m := range delta {
+				b.produced[s] = uint64(max(0, int64(b.produced[s])+m))
+			}
+		}
+		b.post(a.Index, delta, func(x *Account) *uint64 { return &x.AmendedUp }, func(x *Account) *uint64 { return &x.AmendedDown })
 	case *custodyv1.ItemVoid:
 		b.post(a.Index, delta, nil, func(x *Account) *uint64 { return &x.TakenBack })
 	case *custodyv1.Accept, *custodyv1.Reclaim:
@@ -314,6 +342,10 @@ func (b *Book) reenter(a provenance.Applied, body *custodyv1.Reenter, delta amou
 	id := ledger.ItemID(body.Item.Item)
 	gone := b.away[id]
 	delete(b.away, id)
+	if body.NeverLeft {
+		b.post(a.Index, delta, func(x *Account) *uint64 { return &x.NeverLeft }, nil)
+		return
+	}
 	if a.Event.Party != b.party {
 		gone = nil
 	}
@@ -337,6 +369,10 @@ func (b *Book) transform(a provenance.Applied, body *custodyv1.Transform, delta 
 			b.account(s).Added += uint64(m)
 		}
 		rest.add(added, -1)
+	}
+	if body.LineRemoval != nil {
+		b.post(a.Index, rest, nil, func(x *Account) *uint64 { return &x.Removed })
+		return
 	}
 	if body.LineLoss != nil { // the rules apportion it among the metals
 		b.post(a.Index, rest, nil, func(x *Account) *uint64 { return &x.Lost })

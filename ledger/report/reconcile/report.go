@@ -38,6 +38,11 @@ type ReportLine struct {
 	Closing    uint64 `json:"closing"`
 	Missing    uint64 `json:"missing"`
 	Specified  uint64 `json:"weighed_later,omitempty"`
+
+	AmendedUp   uint64 `json:"amended_up,omitempty"`
+	AmendedDown uint64 `json:"amended_down,omitempty"`
+	NeverLeft   uint64 `json:"never_left,omitempty"`
+	Removed     uint64 `json:"removed,omitempty"`
 }
 
 // ReportPaper is a PaperLine.
@@ -68,6 +73,7 @@ func (s *Statement) Report() *Report {
 			Substance: l.Substance.String(), Opening: l.Opening, Produced: l.Produced, Registered: l.Registered, Received: l.Received, CameBack: l.CameBack,
 			Added: l.Added, Gained: l.Gained, Lost: l.Lost, Short: l.Short, HandedOn: l.HandedOn, Released: l.Released, Destroyed: l.Destroyed,
 			TakenBack: l.TakenBack, Closing: l.Closing, Missing: l.Missing, Specified: l.Specified,
+			AmendedUp: l.AmendedUp, AmendedDown: l.AmendedDown, NeverLeft: l.NeverLeft, Removed: l.Removed,
 		})
 	}
 	for _, p := range s.Papers {

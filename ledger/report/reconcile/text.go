@@ -33,6 +33,8 @@ func (s *Statement) Text(w io.Writer) {
 			{"+", "produced", l.Produced, false}, {"+", "registered, from outside", l.Registered, false}, {"+", "received", l.Received, false},
 			{"+", "came back from outside", l.CameBack, false}, {"+", "added without ids", l.Added, false}, {"+", "scales showed more", l.Gained, false},
 			{"+", "weighed or listed later", l.Specified, false},
+			{"+", "releases voided", l.NeverLeft, false}, {"+", "amended upwards", l.AmendedUp, false},
+			{"-", "amended downwards", l.AmendedDown, false}, {"-", "taken out of pieces, not kept", l.Removed, false},
 			{"-", "lost in work", l.Lost, false}, {"-", "scales showed less", l.Short, false}, {"-", "handed on", l.HandedOn, false},
 			{"-", "released to outside", l.Released, false}, {"-", "destroyed", l.Destroyed, false}, {"-", "registrations taken back", l.TakenBack, false},
 			{"=", "held at the end", l.Closing, true}, {" ", "of it reported lost or stolen", l.Missing, false},

@@ -12,6 +12,7 @@
 // again should publish whole years.
 //
 // A part of a piece counts once its mass is known, in the year of the piece's registration.
+// Amended goods count as amended, in that year too.
 //
 // A finding is printed whatever the size of its cells: it says that more was registered
 // than was mined, and neither how much nor by whom.
@@ -54,7 +55,7 @@ type Cell struct {
 
 type sum struct {
 	mass    uint64
-	parties map[ledger.PartyID]bool // at most PartiesMin
+	parties map[ledger.PartyID]uint64 // what each contributed
 }
 
 // registered is what one item added, in case it is taken back.
@@ -71,17 +72,21 @@ type registration struct {
 }
 
 // Counter counts registrations. It keeps the cells, and the registrations that may
-// still be voided: those that were not offered yet. Not safe for concurrent use.
+// still be voided or amended. Not safe for concurrent use.
 type Counter struct {
 	cells map[Cell]*sum
 	open  map[ledger.ItemID]registered
 	// unweighed has the registered pieces whose parts may still be weighed or listed.
 	unweighed map[ledger.ItemID]registration
+	amendable map[ledger.ItemID]share
 }
 
 // NewCounter starts empty.
 func NewCounter() *Counter {
-	return &Counter{cells: map[Cell]*sum{}, open: map[ledger.ItemID]registered{}, unweighed: map[ledger.ItemID]registration{}}
+	return &Counter{
+		cells: map[Cell]*sum{}, open: map[ledger.ItemID]registered{}, unweighed: map[ledger.ItemID]registration{},
+		amendable: map[ledger.ItemID]share{},
+	}
 }
 
 // Apply takes the next event.
@@ -91,11 +96,15 @@ func (c *Counter) Apply(a provenance.Applied) {
 		year := time.UnixMilli(int64(a.Event.OccurredAt)).UTC().Year()
 		by := registration{a.Event.Party, year, body.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED}
 		for _, m := range a.Changes.Matters {
-			c.register(m.Item, by, append([]rules.Matter{m}, m.Bill...))
-			c.follow(m, by)
+			c.begin(m, by)
 		}
 		return
+	case *custodyv1.Amend:
+		c.amend(a.Changes.Matters[0])
+	case *custodyv1.Transform, *custodyv1.Accept:
+		c.divide(a)
 	case *custodyv1.ItemVoid:
+		delete(c.amendable, ledger.ItemID(body.Item.Item))
 		delete(c.open, ledger.ItemID(body.Item.Item))
 		delete(c.unweighed, ledger.ItemID(body.Item.Item))
 		return
@@ -111,6 +120,9 @@ func (c *Counter) Apply(a provenance.Applied) {
 	}
 	for _, item := range a.Changes.Items {
 		c.settle(item.ID, item.Offered || item.Status != rules.Live || item.Set())
+		if !item.Amendable || item.Status != rules.Live {
+			delete(c.amendable, item.ID)
+		}
 		if item.Status != rules.Live {
 			delete(c.unweighed, item.ID)
 		}
@@ -146,6 +158,17 @@ func (c *Counter) register(id ledger.ItemID, by registration, parts []rules.Matt
 	if !open {
 		r = registered{by.party, map[Cell]uint64{}}
 	}
+	for cell, mass := range cellsOf(by, parts) {
+		r.cells[cell] += mass
+		if s, ok := c.amendable[id]; ok {
+			s.cells[cell] += mass
+		}
+	}
+	c.open[id] = r
+}
+
+func cellsOf(by registration, parts []rules.Matter) map[Cell]uint64 {
+	cells := map[Cell]uint64{}
 	for _, part := range parts {
 		for _, o := range part.Origin {
 			if o.Micrograms == 0 {
@@ -159,10 +182,10 @@ func (c *Counter) register(id ledger.ItemID, by registration, parts []rules.Matt
 			default:
 				continue // not out of a mine
 			}
-			r.cells[cell] += o.Micrograms
+			cells[cell] += o.Micrograms
 		}
 	}
-	c.open[id] = r
+	return cells
 }
 
 // settle counts a registration that can no longer be taken back.
@@ -179,13 +202,11 @@ func (c *Counter) count(r registered) {
 	for cell, mass := range r.cells {
 		s := c.cells[cell]
 		if s == nil {
-			s = &sum{parties: map[ledger.PartyID]bool{}}
+			s = &sum{parties: map[ledger.PartyID]uint64{}}
 			c.cells[cell] = s
 		}
 		s.mass += mass
-		if len(s.parties) < PartiesMin {
-			s.parties[r.party] = true
-		}
+		s.parties[r.party] += mass
 	}
 }
 

@@ -4,12 +4,14 @@ import { partsOf, upstreamChecked } from './goods.js';
 import { findsOtherNature, objects, statedSource } from './papers.js';
 import { soldWith, stagesOf } from './route.js';
 import { schema } from './schema.js';
+import { isSlip } from './slip.js';
 import { ISSUER, countriesOf, pastsOf, sourceKey } from './sources.js';
 import { confirmersOf, namesOther } from './standing.js';
 import { papersOfPart, undisclosedTreatments } from './treatments.js';
 import { concernText, noun } from './words.js';
 /** @import { Traveler } from './route.js' */
 /** @import { Advisory, Component, Goods, Issuer, Item, LedgerEvent, Paper, Source, Version, Warning } from './sources.js' */
+/** @import { LotEvent } from './slip.js' */
 /** @import { Upheld } from './upheld.js' */
 
 /**
@@ -28,6 +30,7 @@ import { concernText, noun } from './words.js';
  * @property {number} [count]
  * @property {number} [time]
  * @property {boolean} [later]
+ * @property {boolean} [slip] it was put right before any sale, and is only a note
  * @typedef {Concern & {rank: string, order: number, text: string}} WordedConcern
  *
  * @typedef {object} ItemState
@@ -48,7 +51,7 @@ import { concernText, noun } from './words.js';
  * @typedef {Component & {history: () => {warnings: Warning[], notices: Warning[]}}} TracedComponent
  * @typedef {Omit<Goods, 'origin'> & {item: Traveler, origin: TracedComponent[]}} TracedPart
  *
- * @typedef {Warning & {paper: Paper, event: {issuer: Issuer, before: Goods, after: Goods}}} EntryWarning
+ * @typedef {Warning & {paper: Paper, event: LotEvent & {issuer: Issuer, before: Goods, after: Goods}}} EntryWarning
  *   Its code decides which of these fields are set.
  */
 
@@ -67,16 +70,32 @@ export function concernsOf(item, since) {
   const all = [...recorded, ...(since ?? []).filter(Boolean).map(laterConcern).filter(isNews)];
   if (!listedItem(item)) all.push({ code: 'not-checked', ground: upstreamChecked(item) ? 'recalls' : 'advisories' });
   else if (!since && hasPartialPart(item)) all.push({ code: 'not-checked', ground: 'parts' });
+  return wordedConcerns(all);
+}
+
+/**
+ * Returns the stops that are plain without the goods' history.
+ * @type {(item: TrackedItem, since?: string[]) => WordedConcern[]}
+ */
+export function plainStops(item, since = []) {
+  const states = [item.stolen && 'stolen', item.lost && 'lost', item.holds.size > 0 && 'held', item.upheld.length > 0 && 'dispute-upheld'];
+  const advised = (item.list?.advisories ?? []).filter(isRed).map(advisoryConcern);
+  const stated = [...states, ...since].flatMap(name => name ? laterConcern(name) : []);
+  return wordedConcerns([...stated, ...advised]).filter(({ rank }) => rank === 'stop');
+}
+
+/** @type {(all: Concern[]) => WordedConcern[]} */
+function wordedConcerns(all) {
   const worded = all.map(concern => {
     const { rank = 'warning', order = 0 } = schema.concerns.codes[concern.code] ?? {};
     const text = /** @type {(concern: Concern) => string} */ (concernText)(concern);
-    return { ...concern, order, rank: concern.scope ? 'note' : rank, text };
+    return { ...concern, order, rank: concern.scope || concern.slip ? 'note' : rank, text };
   });
   return orderedConcerns(worded);
 }
 
 /** @type {(concerns: WordedConcern[]) => WordedConcern[]} Orders concerns that have their text, and drops repeats. */
-export const orderedConcerns = concerns => [...new Map(concerns.map(concern => [concern.text, concern])).values()]
+export const orderedConcerns = concerns => [...new Map(concerns.map(concern => [concern.rank + concern.text, concern])).values()]
   .sort((a, b) => ranks.indexOf(a.rank) - ranks.indexOf(b.rank) || a.order - b.order);
 
 /** @type {(item: TrackedItem) => TrackedItem[]} The item, what is set in it and what it is set in. */
@@ -107,6 +126,7 @@ function stateConcerns(part, item, since) {
     ...bodies(part.disputes).map(({ ground }) => ({ code: 'dispute-open', ground })),
     ...part.upheld.map(({ item: id, ground, time }) =>
       ({ code: 'dispute-upheld', ground, time, detail: id === item.id || id === part.id ? '' : 'inherited' })),
+    part.events.some(({ voided }) => voided) && { code: 'sale-voided' },
     part.contested && numberConcern(part, since),
     part.version.examined.differ && !part.version.papers.some(explains) && { code: 'documents-differ', ground: 'treatment' },
   ].filter(concern => !!concern);
@@ -183,8 +203,9 @@ function weighWithdrawal(concern, part) {
     const byIssuer = paper.withdrawn?.party === paper.party && body.own && paper.basis === ISSUER;
     return { ...concern, code: byIssuer ? 'finding-cleared' : 'finding-withdrawn', found: { ...contradicted && statedSource(paper), nature, treatments } };
   }
-  const harmless = body.kind === 'supplier_declaration' && ground === 'mistake' && !soldWith(stagesOf(part), paper);
-  return harmless ? { ...concern, code: 'answer-withdrawn', found: statedSource(paper) } : concern;
+  if (ground !== 'mistake' || soldWith(stagesOf(part), paper)) return concern;
+  if (body.kind === 'invoice') return { ...concern, slip: true };
+  return body.kind === 'supplier_declaration' ? { ...concern, code: 'answer-withdrawn', found: statedSource(paper) } : concern;
 }
 
 /**
@@ -211,7 +232,8 @@ function advisoryConcern(advisory) {
 }
 
 /** @type {(warning: EntryWarning) => Concern} */
-function entryConcern({ code, paper, event: { body, issuer, time, before, after } }) {
+function entryConcern({ code, paper, event }) {
+  const { body, issuer, time, before, after } = event;
   switch (code) {
     case 'contrary_finding':
       if (findsOtherNature(paper)) return { code: 'nature-found', found: { nature: body.found_nature }, count: body.found_count };
@@ -220,8 +242,9 @@ function entryConcern({ code, paper, event: { body, issuer, time, before, after 
     case 'denied': return namesOther(paper, [issuer]) && !paper.advised ? { code: 'denied-by-other', issuers: [issuer] } : { code: 'document-denied' };
     case 'issuer_revoked': return { code: 'issuer-revoked' };
     case 'recalled': return { code, ground: body.ground, detail: body.document_sha256 ? 'document' : body.producer ?? 'item' };
-    case 'corrected': return { code: 'origin-corrected', time, was: changedPlaces(before, after), found: changedPlaces(after, before) };
-    default: return { code, found: { nature: body.nature, treatments: body.treatments?.codes } };
+    case 'corrected':
+      return { code: 'origin-corrected', slip: isSlip(event), time, was: changedPlaces(before, after), found: changedPlaces(after, before) };
+    default: return { code, slip: isSlip(event), found: { nature: body.nature, treatments: body.treatments?.codes } };
   }
 }
 

@@ -28,6 +28,7 @@ export function applyToItems(state, event) {
     return item;
   });
   itemEffects[event.type]?.(event.named[0], event, state);
+  event.amendable = event.named[0]?.amendable;
   for (const item of event.made) state.items.set(item.id, item);
   for (const item of [...event.named, ...event.made]) addSpan(item, event);
   followDisputes(state, event);
@@ -41,9 +42,16 @@ function addSpan({ spans, holder, owners, within }, { index }) {
   spans.push({ from: index, to: Infinity, holder, owners, within });
 }
 
-function makeItem(event, { holder, owners, damaged }) {
+/** Drops the time outside the ledger, and marks the release as `voided`. */
+function voidRelease({ spans, events }) {
+  while (spans.length > 1 && spans.at(-1).holder.startsWith('outside')) spans.pop();
+  spans.at(-1).to = Infinity;
+  events.findLast(({ type }) => type === 'release').voided = true;
+}
+
+function makeItem(event, { holder, owners, damaged, amendable }) {
   const item = {
-    id: itemId(event, event.made.length), status: 'live', holder, owners, damaged, last: event.id, events: [event],
+    id: itemId(event, event.made.length), status: 'live', holder, owners, damaged, amendable, last: event.id, events: [event],
     offers: new Map(), disputes: new Set(), holds: new Set(), upheld: [], spans: [],
   };
   event.made.push(item);
@@ -79,7 +87,7 @@ function issuerFor(state, party, kind) {
 }
 
 const itemEffects = {
-  item_register: (_, event) => makeItem(event, { holder: event.party, owners: [event.party] }),
+  item_register: (_, event) => makeItem(event, { holder: event.party, owners: [event.party], amendable: true }),
   item_void(item, { party }) {
     demandOwner(item, party);
     item.status = 'voided';
@@ -91,7 +99,8 @@ const itemEffects = {
       demandFree(item, true);
     }
     const damaged = ['split', 'merge'].includes(process) && used.some(item => item.damaged);
-    outputs.forEach(() => makeItem(event, { ...first, damaged }));
+    outputs.forEach(() => makeItem(event, { ...first, damaged, amendable: first.amendable && process === 'split' }));
+    for (const item of event.named) item.amendable = false;
     if (process === 'assemble') {
       for (const item of used) item.within = event.made[0];
     } else if (process === 'rework') {
@@ -120,6 +129,8 @@ const itemEffects = {
     const carved = body.received && makeItem(event, item);
     event.accepted = offer;
     event.moved = offer.part ? carved : item;
+    event.moved.amendable = false;
+    if (carved) carved.amendable = false;
     if (movesCustody(offer)) event.moved.holder = party;
     if (movesTitle(offer)) event.moved.owners = [party];
   },
@@ -132,10 +143,11 @@ const itemEffects = {
     item.holder = outsider(party, index);
     if (sellsOutside(body)) item.owners = [item.holder];
   },
-  reenter(item, { party }) {
+  reenter(item, { party, body }) {
     demand(releasedBy(item.holder, party), 'rules', 'its signer had not released the item');
     if (item.owners[0] === item.holder) item.owners = [party];
     item.holder = party;
+    if (body.never_left) voidRelease(item);
   },
   reclaim(item, { party }) {
     demandOwner(item, party);
@@ -145,6 +157,7 @@ const itemEffects = {
     const owners = body.owners.map(owner => owner.party);
     demand(item.owners.every(owner => owners.includes(owner) || body.leaving.includes(owner)), 'rules', 'an owner did not agree');
     item.owners = owners;
+    item.amendable = false;
   },
   incident(item, { party, body: { kind } }, { council }) {
     const forBuyer = council && releasedBy(item.owners[0], party) && ['lost', 'stolen', 'recovered'].includes(kind);
@@ -155,7 +168,8 @@ const itemEffects = {
     else if (['lost', 'stolen', 'damaged'].includes(kind)) item[kind] = true;
   },
   specify: (item, { party }) => demandOwner(item, party),
-  downgrade: (item, { party }) => demandOwner(item, party),
+  amend: (item, { party }) => demandOwner(item, party),
+  downgrade: (item, { party }, { council }) => council.version >= 4 && releasedBy(item.owners[0], party) || demandOwner(item, party),
   repair(item, { party, body }) {
     demand(releasedBy(item.owners[0], party), 'rules', 'its signer had not sold the item');
     if (body.hand_back) demandHolder(item, party);

@@ -6,7 +6,7 @@ import { demandSound, demandVoter, enact, endProposals, majority, nextPolicy } f
 import { consistent } from './merkle.js';
 import { addKey, demandSigners, keysOfNode, setRecoveryKey, signedEvent } from './parties.js';
 
-export const NEWEST_RULES = 3;
+export const NEWEST_RULES = 4;
 
 /** What an entry of governance links to under version 2, so that none can be left out. */
 export const governanceLinks = ({ council, since }) => [council?.last ?? 0, since];

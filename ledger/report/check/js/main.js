@@ -7,8 +7,9 @@ import { traceGoods, upstreamOf } from './goods.js';
 import { verifyLink } from './link.js';
 import { fileView, pieceView } from './piece.js';
 import { sha256 } from './sha2.js';
-import { refusalView, verdictView } from './verdict.js';
+import { refusalView, summaryNeededView, verdictView } from './verdict.js';
 import { verifyBundle, verifyLists } from './verify.js';
+import { needsSummary } from './version4.js';
 
 const result = document.getElementById('result');
 const chooser = document.getElementById('bundle');
@@ -41,8 +42,9 @@ async function recordView(file, lists, token) {
   const state = await verifyBundle(await contentOf(file), await chosenTrust());
   const useLists = async bytes => demand(await verifyLists(bytes, state), 'missing', 'it is for other goods');
   const refused = lists?.size && await contentOf(lists).then(useLists).then(() => null, error => error);
-  traceGoods(state);
   const link = token && await verifyLink(token, state), since = link && result.dataset.alerts.split(' ');
+  if ([...state.events.values()].some(needsSummary)) return { elements: [summaryNeededView(link ? [link.item] : state.subjects, since)] };
+  traceGoods(state);
   const items = link ? [link.item] : shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');
   const problem = refused ? [el('p.under.problem', el('strong.bad', 'The advisory list was left out: '), `${refused.message}.`)] : [];

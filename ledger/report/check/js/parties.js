@@ -12,7 +12,7 @@ const dealerScopes = {
   key_add: ADMINISTER, key_revoke: ADMINISTER, item_register: REGISTER, item_void: REGISTER, correct: REGISTER,
   transform: TRANSFORM, reweigh: TRANSFORM, accept: RECEIVE, decline: RECEIVE, reclaim: RECEIVE, reenter: REGISTER | RECEIVE,
   share: PASS_TITLE, border_cross: HAND_OVER, incident: HAND_OVER, attest: ATTEST, attest_withdraw: ATTEST, dispute: ATTEST, ruling: ATTEST,
-  specify: REGISTER, downgrade: REGISTER, attest_review: ATTEST, accredit_revoke: ADMINISTER,
+  amend: REGISTER, specify: REGISTER, downgrade: REGISTER, attest_review: ATTEST, accredit_revoke: ADMINISTER,
 };
 const associationEvents = [
   'party_admit', 'party_sponsor', 'party_suspend', 'policy_propose', 'policy_approve', 'hold', 'hold_release',

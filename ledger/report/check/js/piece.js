@@ -58,7 +58,7 @@ function firstFacts(item, record) {
   const { state, since } = record, concerns = concernsOf(item, since), status = statusOf(item, concerns);
   let outer = item;
   while (outer.within) outer = outer.within;
-  const events = [...outer.events].reverse(), asOf = day(confirmedAt(item) ?? events[0].time);
+  const events = outer.events.filter(({ voided }) => !voided).reverse(), asOf = day(confirmedAt(item) ?? events[0].time);
   const sale = events.find(e => e.type === 'release' ? sellsOutside(e.body) : e.moved === outer && movesTitle(e.accepted));
   const holder = state.parties.has(outer.holder) ? partyName(outer.holder, record) : outsiderName(events.find(e => e.type === 'release').body);
   const inRepair = state.parties.has(outer.holder) && !state.parties.has(outer.owners[0]);
@@ -106,7 +106,7 @@ function wayOf(item, record) {
   }
   const registered = upstreamOf(item).filter(({ events }) => events[0].type === 'item_register').sort((a, b) => a.events[0].index - b.events[0].index);
   about.set(registered[0].events[0], registered[0]);
-  return [...about].sort(([a], [b]) => a.index - b.index).map(([event, at]) => {
+  return [...about].filter(([{ voided, body }]) => !voided && !body.never_left).sort(([a], [b]) => a.index - b.index).map(([event, at]) => {
     if (event.type === 'item_register') return beginning(at, event, record, registered.length > 1);
     const heading = stepOf(event, partyName(event.party, record)) + reviewFate(event, record.state), which = followed.length > 2 && at !== item && `: ${nameOf(at.whole)}`;
     const changes = event.type === 'correct' ? changesOf(event).join('; ') : lossOf(event);

@@ -38,7 +38,8 @@ export function routeOf(stages, parties) {
   const items = stages.map(stage => stage.item), events = stages.flatMap(stage => stage.events);
   const [changes, crossings, releases] = ['transform', 'border_cross', 'release'].map(type => events.filter(event => event.type === type));
   const members = [...stages.flatMap(stage => stage.spans).flatMap(span => span.owners), ...changes.map(({ party }) => party)];
-  const buyers = releases.filter(({ body }) => body.reason === 'sold').map(({ body }) => body.country);
+  const sales = releases.filter(({ body }) => body.reason === 'sold');
+  const [buyers, voided] = [undefined, true].map(state => sales.filter(sale => sale.voided === state).map(({ body }) => body.country));
   return Object.entries({
     'processed in': sortedSet([...items.map(({ goods }) => goods.processed_in), ...changes.map(({ body }) => body.country)]),
     'customs origin': sortedSet(items.map(({ goods }) => goods.customs_origin)),
@@ -46,6 +47,6 @@ export function routeOf(stages, parties) {
     'imported to': sortedSet(crossings.map(({ body }) => body.to)),
     'made or owned by businesses in': sortedSet([...members.map(id => parties.get(id)?.country), ...buyers]),
     'before a correction, the route named': sortedSet(items.flatMap(({ goods, events: [making], corrections = [] }) =>
-      corrections.flatMap(({ before }) => placesOf(before)).filter(code => code !== making.body.country && !placesOf(goods).includes(code)))),
+      corrections.flatMap(({ before }) => placesOf(before)).filter(code => code !== making.body.country && !placesOf(goods).includes(code))).concat(voided)),
   }).filter(([, countries]) => countries.length);
 }

@@ -27,7 +27,7 @@
  * @property {boolean} [bill_incomplete]
  *
  * @typedef {{id: string, version: Version, events: LedgerEvent[], within?: Item, list?: {advisories: Advisory[]}, news?: Warning[]}} Item
- * @typedef {{id: string, index: number, time: number, party: string, type: string, body: any}} LedgerEvent
+ * @typedef {{id: string, index: number, time: number, party: string, type: string, body: any, voided?: boolean}} LedgerEvent
  * @typedef {{party: string, name: string, associations: string[]}} Issuer
  * @typedef {{code: string, event: LedgerEvent, paper?: Paper, advisory?: Advisory}} Warning
  * @typedef {{scope: string, kind: string, finding: string, detail: string, document: string, handle: string, key: string}} Advisory

@@ -1,7 +1,7 @@
 // The band on top of the page. Green means that all is well, not merely that the signatures hold.
 import { listedItem } from './advice.js';
 import { unique } from './bytes.js';
-import { concernsOf, isAdverse, orderedConcerns, togetherWith } from './concerns.js';
+import { concernsOf, isAdverse, orderedConcerns, plainStops, togetherWith } from './concerns.js';
 import { sellsOutside } from './custody.js';
 import { drawing, el, section } from './dom.js';
 import { partsOf } from './goods.js';
@@ -96,6 +96,15 @@ export function verdictView(items, { state, since, refused }) {
   const unchecked = items.some(item => !confirmedAt(item) && stonesOf(item.goods).length);
   const caveats = unchecked ? ['Laboratory findings on treatments after the sale are not checked.'] : [];
   return band('yes', 'yes', 'Verified record', `This record is genuine, ${since ? 'with no warning' : 'and complete'} up to ${upTo}. ${origin}`, ...caveats);
+}
+
+/** For a verified record with entries that the page does not interpret. It must not hide a theft or a recall. */
+export function summaryNeededView(items, since) {
+  const stops = orderedConcerns(items.flatMap(item => plainStops(item, since)));
+  const text = "The signatures hold, but this page needs the associations' summary to describe these goods and their warnings. " +
+    'Ask the seller for it.';
+  if (!stops.length) return band('open', 'alert', 'Not checked', text);
+  return band('no', 'alert', capital(headingOf(stops[0])), ...stops.map(stop => concernView('strong', stop)), text);
 }
 
 /** Nothing that a refused file claims is shown. */

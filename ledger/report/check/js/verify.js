@@ -10,6 +10,7 @@ import { included } from './merkle.js';
 import { demandSigners, foundingState, partiesOf, partyEffects, signedEvent } from './parties.js';
 import { policyEffects } from './policy.js';
 import { sha256 } from './sha2.js';
+import { needsSummary } from './version4.js';
 
 const ascending = values => values.every((value, i) => i === 0 || values[i - 1] < value);
 
@@ -91,6 +92,8 @@ async function replay(state, entry) {
   demand(governs === (entry.kind === GOVERNANCE) && type !== 'vote', 'form', 'it is of the wrong kind');
   const isNew = governs && !(type in policyEffects) || type === 'party_recover' || type === 'party_object';
   demand(council || !isNew, 'missing', 'it needs rules that are not in force');
+  const isVersion4 = needsSummary(event) || event.body.never_left;
+  demand(council?.version >= 4 || !isVersion4, 'missing', 'it needs rules that are not in force');
   const links = [
     ...partiesOf(event).map(id => state.parties.get(id)?.lastIndex),
     ...itemsOf(event).map(({ item }) => state.items.get(item)?.events.at(-1).index),
@@ -131,12 +134,13 @@ async function leadsOn({ handovers }, file) {
   return false;
 }
 
-function demandLineage({ subjects, needed }, entries) {
+function demandLineage({ subjects, needed, items }, entries) {
   demand(subjects.every(Boolean), 'missing', 'no entry makes the item that the file is about');
   for (const item of subjects) {
     item.isSubject = true;
     needed.add(item.events.at(-1).index);
   }
+  for (const item of items.values()) item.isPartial = !item.isSubject;
   for (const entry of [...entries].reverse()) {
     demand(needed.has(entry.index), 'form', `entry ${entry.index} has nothing to do with the items`);
     for (const link of entry.links) needed.add(link);

@@ -1,0 +1,40 @@
+// Whether a correction or downgrade came before anybody could rely on the record, as ledger/summary has it.
+
+/**
+ * @typedef {object} LotEvent
+ * @property {number} index
+ * @property {string} party
+ * @property {{kind?: string, reason?: string}} body
+ * @property {LotItem[]} named
+ * @property {LotItem[]} made
+ * @property {boolean} [amendable] whether its first item was, after the event
+ * @property {LotItem} [about] of a document
+ * @property {boolean} [unconfirmed]
+ * @property {LotEvent} [withdrawn]
+ *
+ * @typedef {object} LotItem
+ * @property {string} status
+ * @property {LotEvent[]} events
+ * @property {LotItem[]} inputs
+ * @property {{from: number, owners: string[], within?: LotItem}[]} spans
+ * @property {boolean} [isPartial] a bundle may lack its later entries
+ */
+
+/** @type {(event: LotEvent) => boolean} */
+export function isSlip({ amendable, index, party, named: [first] }) {
+  if (!amendable) return false;
+  while (first.events[0].named.length) [first] = first.events[0].named;
+  const lot = new Set([first]);
+  /** @type {(paper: LotEvent) => boolean} */
+  const isRetracted = ({ body, withdrawn }) =>
+    withdrawn?.body.reason === 'mistake' && withdrawn.index < index && (body.kind === 'invoice' || body.kind === 'supplier_declaration');
+  for (const item of lot) {
+    const spans = item.spans.filter(span => span.from < index), events = item.events.filter(event => event.index < index);
+    if (spans.some(({ owners }) => owners.length > 1 || owners[0] !== party)) return false;
+    if (events.some(paper => paper.about && lot.has(paper.about) && !paper.unconfirmed && !isRetracted(paper))) return false;
+    if (item.isPartial && item.status === 'live' && events.length === item.events.length) return false;
+    for (const made of events.flatMap(event => event.made)) if (made.inputs.includes(item)) lot.add(made);
+    for (const { within } of spans) if (within) lot.add(within);
+  }
+  return true;
+}
