@@ -67,7 +67,9 @@ func (g *goods) play(move step) {
 	}
 }
 
-func register(g *goods) {
+func register(g *goods) { g.subject = g.registrant.make(g.registration()) }
+
+func (g *goods) registration() *custodyv1.ItemRegister {
 	r := g.record
 	if g.placement == billLine {
 		g.line = 2
@@ -79,7 +81,7 @@ func register(g *goods) {
 		r.CustomsOrigin = g.record.CustomsOrigin
 		r.ExportedFrom = g.record.ExportedFrom
 	}
-	g.subject = g.registrant.make(r)
+	return r
 }
 
 func place(g *goods) {

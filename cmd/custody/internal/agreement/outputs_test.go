@@ -313,9 +313,9 @@ func webShop(t *testing.T, b *company, all []*goods) {
 	}
 }
 
-func (b *company) stockPages(count int) (pages string) {
+func (b *company) stockPages(query string, count int) (pages string) {
 	for from := 0; from < count; from += 100 {
-		pages += b.page(fmt.Sprint("stock?from=", from))
+		pages += b.page(fmt.Sprint("stock?from=", from, query))
 	}
 	return pages
 }
@@ -326,8 +326,8 @@ func pages(t *testing.T, b *company, all []*goods) {
 		first := b.page("") // its sections are short, but it must not list anything as clean
 		check(t, "first page", private|partial, inHTML(first, "li"), all...)
 		check(t, "first page", private|partial, inHTML(first, "tr"), all...)
-		check(t, "goods to check", private|newsOnly, inHTML(b.page("stock?state=contested"), "tr"), all...)
-		check(t, "stock page", private, inHTML(b.stockPages(len(all)), "tr"), all...)
+		check(t, "goods to check", private|newsOnly, inHTML(b.stockPages("&state=contested", len(all)), "tr"), all...)
+		check(t, "stock page", private, inHTML(b.stockPages("", len(all)), "tr"), all...)
 		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), all...)
 		check(t, "screening page", 0, inGroupedHTML(b.page("screening?stock=1")), filter(all, func(g *goods) bool { return !g.private })...)
 		each(t, all, func(g *goods, id string) {
@@ -401,6 +401,10 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 		browser := browsertest.New(t)
 		for _, g := range filter(all, func(g *goods) bool { return g.quick }) {
 			browser.Open(decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link)
+			if g.needsSummary {
+				browser.Shows("associations' summary")
+				continue
+			}
 			browser.Shows("Status")
 			verdict := browsertest.Eval[string](browser, `() => {
 				const band = document.querySelector('.verdict');
@@ -427,7 +431,7 @@ func memos(t *testing.T, b *company, all []*goods) {
 	check(t, "list JSON", unchecked, inJSON(b.json("list")), all...)
 	checkScreening(t, b, all, "--stock", unchecked)
 	othersGoods(t, b, all, unchecked, unchecked)
-	check(t, "stock page", unchecked, inHTML(b.stockPages(len(all)), "tr"), all...)
+	check(t, "stock page", unchecked, inHTML(b.stockPages("", len(all)), "tr"), all...)
 }
 
 func othersGoods(t *testing.T, b *company, all []*goods, inList, alone duty) {

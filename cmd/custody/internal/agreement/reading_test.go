@@ -58,6 +58,9 @@ type jsonIndex struct {
 }
 
 func (x jsonIndex) add(value any, key, item string) {
+	if key == "past" { // the body of an event in EPCIS
+		return
+	}
 	if key == "route" || strings.HasPrefix(key, "treatments") {
 		x.texts[item] += fmt.Sprintln(value)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -39,6 +41,11 @@ func pearl(g *goods) {
 	g.record.Stage = 0
 }
 
+func farmed(g *goods) {
+	g.record.Nature = custodyv1.Nature_NATURE_CULTURED
+	g.record.Origin[0].Kind = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
+}
+
 func gold(g *goods) {
 	g.record = pt.Metal(custodyv1.Form_FORM_PART, pt.Of(custodyv1.Metal_METAL_GOLD, pt.Recycled(pt.Gram)))
 }
@@ -62,6 +69,15 @@ func declared(country string) step {
 	return func(g *goods) {
 		g.file(g.registrant, custodyv1.Claim_CLAIM_ORIGIN, &custodyv1.Attest{
 			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Issuer: "Example Supplies", Countries: []string{country},
+		})
+	}
+}
+
+func hadElsewhere(code string) step {
+	return func(g *goods) {
+		g.file(g.registrant, custodyv1.Claim_CLAIM_ORIGIN, &custodyv1.Attest{
+			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Issuer: "Example Supplies", Countries: []string{"BW"},
+			Past: &custodyv1.Past{Owners: []*custodyv1.PastOwner{{Country: "IN"}}, Concerns: []*custodyv1.PastConcern{{Code: code}}},
 		})
 	}
 }
@@ -164,6 +180,20 @@ func corrected(g *goods) {
 
 func downgraded(g *goods) {
 	g.registrant.do(&custodyv1.Downgrade{Item: g.ref(g.subject), BillLine: g.line, Treatments: treatment("F")})
+}
+
+func heavier(g *goods) { g.record = pt.Diamond(natural, pt.Mined(3*pt.Carat, "BW")) }
+
+// amended states the subject as the record is by now.
+func amended(g *goods) {
+	stated := proto.CloneOf(g.registration())
+	stated.Acquisition = 0
+	g.registrant.do(&custodyv1.Amend{Item: g.ref(g.subject), Goods: stated})
+}
+
+func saleVoided(g *goods) {
+	g.registrant.do(&custodyv1.Release{Item: g.ref(g.subject), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: "BE"})
+	g.registrant.do(&custodyv1.Reenter{Item: g.ref(g.subject), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true})
 }
 
 func shipped(g *goods) {

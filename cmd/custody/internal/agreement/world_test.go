@@ -45,7 +45,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// world is a ledger of one node, on rules version 3 and with closed reads.
+// world is a ledger of one node, on rules version 4 and with closed reads.
 type world struct {
 	t      *testing.T
 	net    *localnet.Net
@@ -70,7 +70,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{t: t, heads: map[ledger.ItemID]ledger.EventID{}}
 	w.net = must(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-		ClosedReads: true, RulesVersion: ledger.RulesVersion3,
+		ClosedReads: true, RulesVersion: ledger.RulesVersion4,
 	}))
 	t.Cleanup(w.net.Close)
 	w.client = must(w.net.NewClient(0))

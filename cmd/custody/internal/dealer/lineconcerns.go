@@ -58,6 +58,9 @@ func (l *Line) NewsKey() string {
 
 // keyOf identifies a concern of these goods. A second theft, hold or dispute has another key than the first.
 func (l *Line) keyOf(c summary.Concern) string {
+	if c.Past {
+		return digest(l.ID, c.Code, book.JSONText(c.Found))
+	}
 	switch c.Code {
 	case summary.Stolen, summary.Lost, summary.Damaged:
 		return digest(l.ID, c.Code, l.View.GetPrev())

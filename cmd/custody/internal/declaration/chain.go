@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -28,7 +29,7 @@ func beginnings(path []*provenance.Item) (lots []*provenance.Item, onPath map[*p
 }
 
 // addChains follows each lot in which a path begins to the path's end.
-func (m *Material) addChains(names telling.Names, path []*provenance.Item) {
+func (m *Material) addChains(names telling.Names, history provenance.History, path []*provenance.Item) {
 	lots, onPath := beginnings(path)
 	for _, item := range lots {
 		first := firstStep(item)
@@ -37,8 +38,19 @@ func (m *Material) addChains(names telling.Names, path []*provenance.Item) {
 			m.MoreLots++
 			continue
 		}
+		first.Earlier = earlierOwners(history, item)
 		m.Chains = append(m.Chains, append([]Step{first}, owners(names, spansFrom(names.Graph, item, onPath))...))
 	}
+}
+
+// earlierOwners returns the owners that a supplier names for a lot or for what was made of it, or nil.
+func earlierOwners(history provenance.History, lot *provenance.Item) *summary.Earlier {
+	for _, item := range slices.Backward(history.Path) {
+		if e, _ := summary.EarlierOwners(history, item); len(e.Owners) > 0 && slices.Contains(provenance.Upstream(item), lot) {
+			return &e
+		}
+	}
+	return nil
 }
 
 // firstStep says what was before the record of a lot.
@@ -49,7 +61,8 @@ func firstStep(lot *provenance.Item) Step {
 	s := Step{Who: "earlier owners not recorded", Gap: true, lot: lot.ID.String(), registrant: lot.MadeBy.Party.String()}
 	switch lot.Acquisition {
 	case custodyv1.Acquisition_ACQUISITION_PRODUCED:
-		if lot.Matter.Form == custodyv1.Form_FORM_PIECE { // its maker did not produce the materials
+		if lot.Matter.Form == custodyv1.Form_FORM_PIECE || lot.Created.Form == custodyv1.Form_FORM_PIECE {
+			// its maker did not produce the materials
 			s.Who = "owners before its maker not recorded"
 		} else {
 			s.Who, s.Gap = "produced by its first owner, who says so", false

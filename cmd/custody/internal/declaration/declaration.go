@@ -166,6 +166,8 @@ type Step struct {
 	Since string `json:"since,omitempty"`
 	Entry uint64 `json:"entry,omitempty"`
 	Gap   bool   `json:"gap,omitempty"` // the ledger does not show who owned the goods
+	// Earlier has the owners that a supplier names for the gap before a registration.
+	Earlier *summary.Earlier `json:"supplier_word,omitempty"`
 	// Own has what the declarant says of this step.
 	Own OwnStep `json:"own_word,omitzero"`
 

@@ -110,6 +110,7 @@ type issuerFacts struct {
 
 type stepFacts struct {
 	Party, Since string
+	Earlier      *summary.Earlier `json:"supplier_word,omitempty"`
 	Entry        uint64
 	Gap          bool
 	Own          struct{ Invoice, Day string } `json:"own_word"`

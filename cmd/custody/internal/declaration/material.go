@@ -17,13 +17,14 @@ import (
 // addMaterials adds a line for each origin of each part. The graph supplies only what a summary lacks: ids and entries.
 func (item *Item) addMaterials(names telling.Names, i *provenance.Item, s *summary.Summary) {
 	for n, part := range provenance.Origins(i) {
+		history := part.History()
 		blank := newMaterial(i, part.Part)
 		blank.Treatments = s.Parts[n].Treatments()
 		if part.Matter.NatureUnknown() {
 			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
 		}
 		if len(part.Origins) == 0 || part.Unlisted {
-			blank.addChains(names, []*provenance.Item{part.Item})
+			blank.addChains(names, history, []*provenance.Item{part.Item})
 			item.Materials = append(item.Materials, blank)
 			continue
 		}
@@ -35,7 +36,7 @@ func (item *Item) addMaterials(names telling.Names, i *provenance.Item, s *summa
 				m.Code += "/plating"
 			}
 			m.addBasis(part.Part, &part.Origins[k])
-			m.addChains(names, part.Origins[k].Path())
+			m.addChains(names, history, part.Origins[k].Path())
 			item.Materials = append(item.Materials, &m)
 		}
 	}

@@ -119,11 +119,15 @@ func (m *Material) Owners() (lines []string) {
 
 // String writes the step for a chain.
 func (s Step) String() string {
-	text := s.Who
+	text, earlier := s.Who, "earlier owners not recorded"
+	if s.Earlier != nil {
+		earlier = "outside the ledger: " + telling.EarlierOwners(*s.Earlier)
+		text = earlier
+	}
 	switch own := words.Join(", ", s.Own.Name, words.After("invoice ", s.Own.Invoice), s.Own.Day); {
 	case own == "":
 	case s.Entry == 0:
-		return "[earlier owners not recorded] → [" + own + ownMark + ", outside the ledger]"
+		return "[" + earlier + "] → [" + own + ownMark + ", outside the ledger]"
 	default:
 		text = own + ownMark + ", " + s.Who
 	}

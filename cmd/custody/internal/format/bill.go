@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -119,7 +120,8 @@ func lineText(l *custodyv1.BillLine) string {
 	for _, code := range l.Treatments.GetCodes() {
 		parts = append(parts, parse.TreatmentWords(code))
 	}
-	if l.Nature != custodyv1.Nature_NATURE_LAB_GROWN && l.Material != custodyv1.Material_MATERIAL_OTHER {
+	hasCountries := slices.ContainsFunc(l.Origin, func(c *custodyv1.OriginComponent) bool { return len(c.Countries) > 0 })
+	if (l.Nature != custodyv1.Nature_NATURE_LAB_GROWN || hasCountries) && l.Material != custodyv1.Material_MATERIAL_OTHER {
 		parts = append(parts, sourceText(l.Material, l.Origin))
 	}
 	return words.Join(", ", parts...)
@@ -133,7 +135,9 @@ func sourceText(material custodyv1.Material, components []*custodyv1.OriginCompo
 			countries = append(countries, telling.Country(code))
 		}
 		text := words.InFull(c.Kind)
-		if countries != nil && material == custodyv1.Material_MATERIAL_PEARL {
+		if provenance.Cultivated(c.Kind) {
+			text = vocabulary.Word(c.Kind) + " in " + strings.Join(countries, " or ")
+		} else if countries != nil && material == custodyv1.Material_MATERIAL_PEARL {
 			text = "from " + strings.Join(countries, " or ")
 		} else if countries != nil {
 			text = "mined in " + strings.Join(countries, " or ")

@@ -48,7 +48,7 @@ func Alerts(list summary.Concerns) []string { return addTexts(nil, list, telling
 func addTexts(texts []string, list summary.Concerns, word func(summary.Concern) string) []string {
 	for _, c := range list {
 		text := word(c)
-		if c.Scope == "" {
+		if c.Scope == "" && !c.Past {
 			text = cmp.Or(fixedTexts[c.Code], text)
 		}
 		if !slices.Contains(texts, text) {
@@ -59,4 +59,4 @@ func addTexts(texts []string, list summary.Concerns, word func(summary.Concern) 
 }
 
 // hasNoField reports whether the JSON of an item has a concern among its "warnings".
-func hasNoField(c summary.Concern) bool { return c.Code != summary.NumberContested }
+func hasNoField(c summary.Concern) bool { return c.Code != summary.NumberContested || c.Past }

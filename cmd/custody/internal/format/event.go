@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -28,7 +29,7 @@ type Line struct {
 	Text       string   `json:"-"` // What, for people
 	LeafHash   string   `json:"leaf_hash"`
 	Entry      string   `json:"entry"`                     // as it was hashed, hexadecimal
-	Changes    string   `json:"changes,omitempty"`         // of a correction: old and new values
+	Changes    string   `json:"changes,omitempty"`         // of a correction or amendment: old and new values
 	Document   string   `json:"document_sha256,omitempty"` // of the file that it attests
 }
 
@@ -95,6 +96,9 @@ func (word wording) event(body any) string {
 		if loss := b.LineLoss; loss != nil {
 			return fmt.Sprintf("recorded a loss of %s of the metal of line %d", vocabulary.Format(loss.Micrograms, custodyv1.Unit_UNIT_GRAM), loss.BillLine)
 		}
+		if b.LineRemoval != nil {
+			return removal(b)
+		}
 		return word.transform(b)
 	case *custodyv1.Reweigh:
 		return "weighed it anew: " + vocabulary.Format(b.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)
@@ -114,6 +118,9 @@ func (word wording) event(body any) string {
 	case *custodyv1.Release:
 		return "released it (" + word(b.Reason) + ") to somebody outside the ledger, in " + b.Country
 	case *custodyv1.Reenter:
+		if b.NeverLeft {
+			return "voided the release: the goods never left"
+		}
 		return "has it back from outside, recognised by: " + word(b.Identity)
 	case *custodyv1.Reclaim:
 		return "took custody back from " + Party(b.From) + " after the term, with the countersignature of " + Party(b.Association)
@@ -186,12 +193,14 @@ func (word wording) attest(b *custodyv1.Attest) string {
 	}
 	text += words.After(" about ", subject(b.Part, b.BillLine))
 	text += ": " + ClaimsText(b.Claims) + words.After(", from ", telling.List(b.Countries, "or"))
-	if b.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED || len(b.Countries) == 0 { // the goods may be pearls
+	if provenance.Cultivated(b.OriginKind) {
+		text += ", " + vocabulary.Word(b.OriginKind) + " there"
+	} else if b.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_MINED || len(b.Countries) == 0 { // the goods may be pearls
 		text += words.After(", ", words.InFull(b.OriginKind))
 	}
 	text += refiner(b.Refiner, b.RefinerId)
 	if b.FoundCount > 0 {
 		text += fmt.Sprintf(", found %d %s", b.FoundCount, words.InFull(b.FoundNature))
 	}
-	return text
+	return text + words.After("; before this record: ", pastText(b.Past))
 }

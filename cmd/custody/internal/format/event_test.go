@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -21,6 +22,19 @@ func TestEveryBodyHasWords(t *testing.T) {
 		}
 		if text := EventText(body.Interface()); text == "" || strings.Contains(text, "no words") {
 			t.Errorf("%s: %q", body.Descriptor().Name(), text)
+		}
+	}
+}
+
+func TestHistoryShowsOldValues(t *testing.T) {
+	w := provenancetest.NewVersion4(t)
+	ring, _ := w.PutRight()
+	g := w.Graph()
+	lines := []Line{{Event: g.Item(ring).Amendments[0].Event.ID.String()}}
+	AddChanges(lines, g)
+	for _, value := range []string{"Russia", "Botswana", "1.00 ct", "2.00 ct"} {
+		if !strings.Contains(lines[0].Changes, value) {
+			t.Errorf("%q lacks %s", lines[0].Changes, value)
 		}
 	}
 }

@@ -2,7 +2,9 @@ package format
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -63,16 +65,19 @@ func (r *ItemReport) AddEvidence(item *provenance.Item) {
 	r.UpstreamChecked = new(item.UpstreamChecked())
 }
 
-// AddChanges adds the old and new values to the lines of corrections.
+// AddChanges adds the old and new values to the lines of corrections and amendments.
 func AddChanges(lines []Line, g *provenance.Graph) {
 	for n, l := range lines {
 		id, _ := ledger.ParseEventID(l.Event)
-		if event := g.Event(id); event != nil {
-			if c, ok := event.Correction(); ok {
-				if lines[n].Changes = (telling.Names{}).Changes(c); lines[n].Changes != "" {
-					lines[n].Text += ": " + lines[n].Changes
-				}
-			}
+		event := g.Event(id)
+		if event == nil {
+			continue
 		}
+		if c, ok := event.Correction(); ok {
+			lines[n].Changes = telling.Names{}.Changes(c)
+		} else if a := event.Amendment(); a != nil {
+			lines[n].Changes = strings.Join(telling.Amended(summary.ChangesOf(a)), "; ")
+		}
+		lines[n].Text += words.After(": ", lines[n].Changes)
 	}
 }

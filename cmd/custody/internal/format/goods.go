@@ -140,7 +140,7 @@ func originText(o summary.Origin) string {
 		return text + " (" + telling.Level(max(level, stated)) + ")"
 	}
 	place := words.Join(" ", words.Of(o.Metal), words.InFull(o.Kind), words.After("in ", telling.List(strings.Fields(o.Countries), "or")))
-	if o.Harvested {
+	if o.Harvested || provenance.Cultivated(o.Kind) {
 		place = telling.Names{}.Place(o)
 	}
 	mine := words.After(", mine ", o.Mine)

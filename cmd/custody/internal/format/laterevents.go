@@ -3,17 +3,21 @@ package format
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// later words the events that rules version 3 added.
+// later words the events that rules versions 3 and 4 added.
 func (word wording) later(body any) string {
 	switch b := body.(type) {
+	case *custodyv1.Amend:
+		return "amended it to " + Goods(b.Goods) + words.After("; origin ", origins(b.Goods.GetMaterial(), b.Goods.GetOrigin()))
 	case *custodyv1.Specify:
 		return "filled in " + Specified(b)
 	case *custodyv1.Downgrade:
@@ -42,6 +46,36 @@ func (word wording) later(body any) string {
 		return fmt.Sprintf("lifted the recall or warning of event %x", b.Event)
 	}
 	return word.members(body)
+}
+
+func removal(b *custodyv1.Transform) string {
+	text := "removed " + telling.Removed(b.LineRemoval)
+	for _, o := range b.Outputs {
+		text += "; kept as " + Goods(o)
+	}
+	return text
+}
+
+// pastText words a past outside the ledger, which may be nil.
+func pastText(past *custodyv1.Past) string {
+	var owners, concerns []string
+	for _, o := range past.GetOwners() {
+		role := cmp.Or(words.Of(o.Role), "owner")
+		if o.Consumer {
+			role = summary.Consumer
+		}
+		owners = append(owners, vocabulary.WithArticle(role)+words.After(" in ", o.Country))
+	}
+	for _, c := range past.GetConcerns() {
+		concerns = append(concerns, telling.Label(summary.Concern{Code: summary.Code(c.Code)}))
+	}
+	route := summary.Route{
+		ProcessedIn: past.GetProcessedIn(), CustomsOrigin: past.GetCustomsOrigin(),
+		ExportedFrom: past.GetExportedFrom(), ImportedTo: past.GetImportedTo(),
+	}
+	stated := slices.Concat(past.GetStatedCountries(), past.GetStatedProducers(), past.GetStatedRefiners())
+	return words.Join("; ", telling.List(concerns, "and"), words.After("owned by ", telling.List(owners, "and")),
+		telling.Route(route), words.After("once stated: ", telling.List(stated, "and")))
 }
 
 // Specified lists the values that an event fills in.

@@ -31,7 +31,7 @@ type filedDocument struct {
 	Counts   bool   `json:"counts"`
 	Text     string `json:"text"`
 
-	stranger bool
+	neutral bool // it says nothing against other filings of the file
 }
 
 // checkedFiles are the files of --document.
@@ -61,17 +61,24 @@ func (files checkedFiles) search(item *provenance.Item) {
 	if len(files) == 0 {
 		return
 	}
-	for _, a := range item.Papers() {
+	superseded := item.Superseded()
+	for _, a := range slices.Concat(superseded, item.Papers()) {
 		for _, f := range files {
 			if !bytes.Equal(a.Attest.DocumentSha256, f.hash) || slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return d.Event == a.ID.String() }) {
 				continue
 			}
 			d := filedDocument{
 				Event: a.ID.String(), Item: item.ID.String(), Document: telling.DocumentTitle(a), Basis: a.Basis.String(),
-				Counts: a.Stands(), Text: telling.Names{InWords: true}.Standing(a), stranger: a.Unconfirmed,
+				Counts: a.Stands(), Text: telling.Names{InWords: true}.Standing(a), neutral: a.Unconfirmed,
+			}
+			if d.Counts && slices.Contains(superseded, a) {
+				d.Counts = false
+				d.Text = telling.Superseded
+				d.neutral = true
 			}
 			for _, w := range item.Warnings() {
 				if w.Code == provenance.WarningRecalled && w.Document == a {
+					d.neutral = a.Unconfirmed
 					d.Counts, d.Text = false, "It does not count. "+telling.Names{InWords: true}.Warning(w)
 				}
 			}
@@ -80,7 +87,7 @@ func (files checkedFiles) search(item *provenance.Item) {
 			}
 			f.OnRecord, f.Filings = true, append(f.Filings, d)
 			f.Counts = slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return d.Counts }) &&
-				!slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return !d.Counts && !d.stranger })
+				!slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return !d.Counts && !d.neutral })
 		}
 	}
 }

@@ -45,7 +45,8 @@ After a sale to a customer you also see your own reports. The last line says wha
 				}
 				_, reported = entry.Event.Body.(*custodyv1.Incident)
 				_, corrects := entry.Event.Body.(*custodyv1.Correct)
-				corrected = corrected || corrects
+				_, amends := entry.Event.Body.(*custodyv1.Amend)
+				corrected = corrected || corrects || amends
 				h.Entries = append(h.Entries, format.NewLine(entry))
 				bodies = append(bodies, entry.Event.Body)
 			}
