@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -19,9 +21,11 @@ var crossingOutcomes = map[string]string{
 	"Specify":        "recorded UNKNOWN_EVENT_TYPE NOT_OWNER FORM_INVALID ALREADY_KNOWN MASS_MISMATCH COUNT_INVALID NOT_PART NATURE_MISMATCH FINENESS_INVALID NON_CANONICAL",
 	"Downgrade":      "recorded NOT_OWNER NOT_PART MATERIAL_MISMATCH CORRECTION_INVALID NATURE_MISMATCH TREATMENT_INVALID SET_IN_PIECE",
 	"Repair":         "recorded NOT_IN_REPAIR ITEM_NOT_OUTSIDE NOT_HOLDER OFFER_OPEN",
-	"Transform":      "recorded UNWEIGHED MASS_MISMATCH CONSERVATION_VIOLATED",
+	"Transform":      "recorded UNWEIGHED MASS_MISMATCH CONSERVATION_VIOLATED PORTION_INVALID LOSS_TOO_LARGE NOT_PART",
+	"Amend":          "recorded UNKNOWN_EVENT_TYPE BUILT_ON NOT_OWNER ITEM_OUTSIDE OFFER_OPEN SET_IN_PIECE ITEM_STOLEN ITEM_HELD ITEM_DISPUTED",
+	"Reenter":        "recorded UNKNOWN_FIELD INVALID_FIELD GOODS_HAD_LEFT NOT_RELEASER",
 	"Reweigh":        "recorded UNWEIGHED DIFFERENCE_TOO_LARGE",
-	"Attest":         "recorded INVALID_FIELD PAPER_MISMATCH NOT_PART NOT_HOLDER SET_IN_PIECE UNWEIGHED NOT_ISSUER CLAIM_TOO_STRONG PAPER_INVALID COUNTRY_INVALID",
+	"Attest":         "recorded TOO_LARGE INVALID_FIELD PAPER_MISMATCH NOT_PART NOT_HOLDER SET_IN_PIECE UNWEIGHED NOT_ISSUER CLAIM_TOO_STRONG PAPER_INVALID COUNTRY_INVALID",
 	"AttestReview":   "recorded UNKNOWN_ATTESTATION NOT_ACCREDITED NOT_CONCERNED ATTESTATION_WITHDRAWN",
 	"Accredit":       "recorded TWO_BODIES_REQUIRED PARTY_SUSPENDED NON_CANONICAL NOT_ISSUER",
 	"AccreditRevoke": "recorded NOT_ACCREDITED NOT_ASSOCIATION NOT_CONCERNED",
@@ -31,23 +35,29 @@ var crossingOutcomes = map[string]string{
 }
 
 // The rules and the naive model agree on histories that begin under version 1, and trade on under
-// versions 2 and 3. Events of version 3 are tried from the start.
+// versions 2, 3 and 4. Events of all versions are tried from the start.
 func TestCrossingHistories(t *testing.T) {
 	count := *crossingHistories
 	if !suitetest.Long() {
 		count = min(count, 100)
 	}
-	search(t, count, play.Version3, (*mixed).cross, crossingOutcomes)
+	search(t, count, play.Version4, (*mixed).cross, crossingOutcomes)
 }
 
 func (h *mixed) cross() {
-	for _, next := range []func(){h.reachVersion2, h.reachVersion3} {
+	for _, next := range []func(){h.reachVersion2, func() { h.reachVersion(3) }} {
 		for range h.IntN(8) {
 			h.trade()
 		}
 		next()
 	}
-	for range 40 + h.IntN(40) {
+	steps := 40 + h.IntN(40)
+	underVersion3 := h.IntN(40)
+	for step := range steps {
+		if step == underVersion3 {
+			h.reachVersion(4)
+			h.seen[fmt.Sprint("histories that reach version ", h.twin.version)]++
+		}
 		if h.err != nil {
 			return
 		}
@@ -62,17 +72,18 @@ func (h *mixed) cross() {
 	}
 }
 
-func (h *mixed) reachVersion3() {
-	for h.twin.version < 3 && h.err == nil {
+// reachVersion votes for a version. It gives up after a while, since random proposals can block the vote.
+func (h *mixed) reachVersion(version uint32) {
+	for tries := 0; h.twin.version < version && h.err == nil && tries < 40; tries++ {
 		switch {
-		case h.twin.nextRules != nil:
+		case proto.Equal(h.twin.nextRules, ledgertest.Activation(version).GetActivate()):
 			h.activate()
 		case h.twin.adopted != nil:
 			h.handOver()
 		case len(h.twin.proposals) > 0:
 			h.carry()
 		default:
-			h.send(h.association(), &custodyv1.MembersPropose{Rules: ledgertest.Activation(3).GetActivate()})
+			h.send(h.association(), &custodyv1.MembersPropose{Rules: ledgertest.Activation(version).GetActivate()})
 		}
 	}
 }

@@ -180,6 +180,7 @@ func describe(i rules.Item, m rules.Matter) string {
 	for _, x := range i.Terms {
 		fmt.Fprintf(&s, " term %d %s %d %v", x.Mode, x.From, x.Until, x.MayMemoOn)
 	}
+	fmt.Fprintf(&s, " amendable %v voidable %d", i.Amendable, i.NeverLeftUntil())
 	s.WriteString(describeMatter(m))
 	return s.String()
 }
@@ -238,6 +239,7 @@ func (i *twinItem) describe(t *twin) string {
 	for _, x := range i.terms {
 		fmt.Fprintf(&s, " term %d %s %d %v", x.mode, x.from, x.until, x.mayMemoOn)
 	}
+	fmt.Fprintf(&s, " amendable %v voidable %d", i.amendable, i.voidableUntil)
 	s.WriteString(i.m.describe())
 	return s.String()
 }

@@ -103,6 +103,9 @@ type twinItem struct {
 	claims     []twinClaim
 	m          *twinMatter
 	parents    []ledger.ItemID
+
+	amendable     bool
+	voidableUntil uint64
 }
 
 type twinDispute struct {
@@ -137,6 +140,7 @@ type twinAttest struct {
 	mg, count uint64
 	expires   uint64
 	withdrawn bool
+	outdated  bool // by an amendment
 }
 
 func newTwin(c *play.Cast, state *play.Ledger) *twin {
@@ -415,6 +419,8 @@ func (t *twin) effect() ledger.Reason {
 		return t.holdRelease(b)
 	case *custodyv1.Incident:
 		return t.incident(b)
+	case *custodyv1.Amend:
+		return t.amend(b)
 	case *custodyv1.Specify:
 		return t.specify(b)
 	case *custodyv1.Downgrade:
@@ -824,6 +830,7 @@ func (t *twin) accept(b *custodyv1.Accept) ledger.Reason {
 
 // pass moves the registers by an accepted offer.
 func (t *twin) pass(i *twinItem, o *twinOffer) {
+	i.amendable = false
 	if o.takesGoods {
 		i.holder = twinHolder{party: o.to}
 	}
@@ -979,6 +986,10 @@ func (t *twin) release(b *custodyv1.Release) ledger.Reason {
 	if reason := i.blocked(wants...); reason != "" {
 		return reason
 	}
+	i.voidableUntil = t.now + 7*days
+	if soldOutThere || t.version >= 4 && sold && len(i.title) > 1 {
+		i.voidableUntil = 0
+	}
 	i.holder, i.releasedBy = twinHolder{release: t.e.ID}, me
 	if sold {
 		i.title = []twinShare{{i.holder, 1}}
@@ -999,7 +1010,7 @@ func (t *twin) reenter(b *custodyv1.Reenter) ledger.Reason {
 	case i.releasedBy != t.who.id:
 		return ledger.NotReleaser
 	}
-	if reason := i.blocked("reenter"); reason != "" {
+	if reason := cmp.Or(i.blocked("reenter"), t.neverLeft(i, b)); reason != "" {
 		return reason
 	}
 	if b.Mass != nil || b.Count != 0 {
@@ -1010,6 +1021,7 @@ func (t *twin) reenter(b *custodyv1.Reenter) ledger.Reason {
 		i.m = m
 	}
 	i.holder = twinHolder{party: t.who.id}
+	i.voidableUntil = 0
 	if i.title[0].owner.outside() {
 		i.title = []twinShare{{i.holder, 1}}
 	}
@@ -1142,6 +1154,7 @@ func (t *twin) share(b *custodyv1.Share) ledger.Reason {
 		return reason
 	}
 	i.title = nil
+	i.amendable = false
 	for _, o := range b.Owners {
 		i.title = append(i.title, twinShare{twinHolder{party: ledger.PartyID(o.Party)}, uint64(o.Parts)})
 	}
@@ -1185,6 +1198,8 @@ func (t *twin) cross(b *custodyv1.BorderCross) ledger.Reason {
 		return ledger.CertificateRequired
 	case a.withdrawn:
 		return ledger.AttestationWithdrawn
+	case a.outdated:
+		return ledger.PaperMismatch
 	case a.expires < t.now:
 		return ledger.PaperExpired
 	}
@@ -1277,6 +1292,8 @@ func (t *twin) attest(b *custodyv1.Attest) ledger.Reason {
 		return ledger.MissingField
 	case b.FoundCount != 0 && !row.Finds:
 		return ledger.PaperInvalid
+	case checkPast(b) != "":
+		return checkPast(b)
 	}
 	i, reason := t.subject(b.Item)
 	if reason != "" {

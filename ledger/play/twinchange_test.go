@@ -91,11 +91,13 @@ func (t *twin) transform(b *custodyv1.Transform) ledger.Reason {
 		return ledger.CountryInvalid
 	case n < row.in || n > row.most || m < row.out || m > row.outMost, len(b.Additions) > 0 && !row.adds,
 		b.Process != reworking && len(b.Removed)+len(b.Filings) > 0, (b.Treatments != nil) != (b.Process == treating),
+		b.LineRemoval != nil && (b.Process != reworking || n > 1 || m > 1 || b.LineLoss != nil),
+		b.LineRemoval != nil && len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 0,
 		b.LineLoss != nil && (b.Process != reworking || n > 1 || m+len(b.Balances)+len(b.Additions)+len(b.Removed)+len(b.Filings) > 0):
 		return ledger.ProcessInvalid
 	}
 	for _, o := range b.Outputs {
-		if (o.BillLine > 0) != (b.Process == disassembling) {
+		if (o.BillLine > 0) != (b.Process == disassembling || b.LineRemoval != nil) {
 			return ledger.ProcessInvalid
 		}
 		if len(o.Allocation) > 0 && b.Process != splitting {
@@ -241,7 +243,11 @@ func (c *twinChange) conserve(in, added, out sums) ledger.Reason {
 		if left.Cmp(add(fed, c.gain.of(x))) != 0 {
 			return ledger.ConservationViolated
 		}
-		if c.loss.of(x).Cmp(permille(fed, c.lossMax)) > 0 {
+		most := permille(fed, c.lossMax)
+		if c.refinedAway(x) {
+			most = fed
+		}
+		if c.loss.of(x).Cmp(most) > 0 {
 			return ledger.LossTooLarge
 		}
 		off := add(c.gain.of(x), c.shortfall.of(x))
@@ -258,7 +264,7 @@ func (c *twinChange) lose(material custodyv1.Material, pool []twinSource, out su
 	book.origin(material, pool)
 	for _, x := range keysOf(book, out) {
 		lost := c.loss.of(x)
-		if lost.Cmp(book.of(x)) > 0 {
+		if lost.Cmp(book.of(x)) > 0 || c.refinedAway(x) && out.of(x).Sign() == 0 {
 			lost = book.of(x)
 		}
 		left := sub(book.of(x), lost)
@@ -338,6 +344,7 @@ func (c *twinChange) done(ends bool) ledger.Reason {
 			i.status = "consumed"
 		}
 		i.touched = true
+		i.amendable = false
 		c.forget(i)
 		c.moved(i)
 	}
@@ -345,6 +352,7 @@ func (c *twinChange) done(ends bool) ledger.Reason {
 		made := &twinItem{
 			id: ledger.NewItemID(c.e.ID, uint32(n)), status: "live", registrant: c.who.id, last: c.e.ID, times: []uint64{c.e.OccurredAt}, holder: first.holder, releasedBy: first.releasedBy,
 			title: first.title, terms: first.terms, touched: true, damaged: damaged, m: m, parents: parents,
+			amendable: first.amendable && c.b.Process == splitting,
 		}
 		for _, id := range c.b.Outputs[n].OutsideIds {
 			made.claims = append(made.claims, twinClaim{id.Kind, id.Issuer, id.Number})
@@ -753,7 +761,7 @@ func (c *twinChange) disassemble() ledger.Reason {
 		if line.living() && line.nature == 0 {
 			return ledger.NatureMismatch
 		}
-		if kindred(line, said) != "" || line.form != said.form || line.stage != said.stage || line.mass.Cmp(said.mass) != 0 || line.count != said.count || line.estimated != said.estimated || line.equal != said.equal || !sameAlloy(line, said) {
+		if !describes(said, line) {
 			return ledger.NotPart
 		}
 		out.matter(line)
@@ -774,6 +782,11 @@ func (c *twinChange) disassemble() ledger.Reason {
 		c.takeOut(i)
 	}
 	return ""
+}
+
+func describes(said, line *twinMatter) bool {
+	return kindred(line, said) == "" && line.form == said.form && line.stage == said.stage && line.mass.Cmp(said.mass) == 0 &&
+		line.count == said.count && line.estimated == said.estimated && line.equal == said.equal && sameAlloy(line, said)
 }
 
 func sameAlloy(a, b *twinMatter) bool {
@@ -800,6 +813,8 @@ func (c *twinChange) rework() ledger.Reason {
 	switch {
 	case piece.m.count > 1:
 		return ledger.CountInvalid
+	case b.LineRemoval != nil:
+		return c.removeFromLine()
 	case b.LineLoss != nil:
 		return c.loseOfLine()
 	case inputs == 1 && removed+len(b.Filings)+len(b.Additions) == 0, len(b.Filings) == 0 && len(b.Outputs)+len(b.Balances) > 0:

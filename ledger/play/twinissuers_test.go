@@ -22,41 +22,44 @@ var onceRequired = map[protoreflect.Name]protoreflect.FieldNumber{"ItemRegister"
 
 // newFields returns the reason for which an earlier version's table refuses the event.
 func (t *twin) newFields() ledger.Reason {
-	if t.version >= 3 {
+	if t.version >= 4 {
 		return ""
 	}
-	if slices.ContainsFunc(t.e.Commitments, func(c ledger.Commitment) bool { return c.Field > 8 }) {
+	if t.version < 3 && slices.ContainsFunc(t.e.Commitments, func(c ledger.Commitment) bool { return c.Field > 8 }) {
 		return ledger.InvalidField
 	}
+	var reason ledger.Reason
 	switch b := t.e.Body.(type) {
+	case *custodyv1.Amend:
+		reason = ledger.UnknownEventType
 	case *custodyv1.Specify, *custodyv1.Downgrade, *custodyv1.Repair, *custodyv1.AttestReview, *custodyv1.Accredit,
 		*custodyv1.AccreditRevoke, *custodyv1.Recall, *custodyv1.Dismiss:
-		return ledger.UnknownEventType
+		reason = when(t.version < 3, ledger.UnknownEventType)
 	case *custodyv1.Attest:
-		if b.Kind > 16 {
-			return ledger.InvalidField
-		}
+		reason = cmp.Or(when(t.version < 3 && b.Kind > 16, ledger.InvalidField), when(len(b.Number) > 32, ledger.TooLarge))
 	}
-	return newFieldsOf(t.e.Body.(proto.Message).ProtoReflect())
+	return cmp.Or(reason, t.newFieldsOf(t.e.Body.(proto.Message).ProtoReflect()))
 }
 
-func newFieldsOf(m protoreflect.Message) (reason ledger.Reason) {
+func (t *twin) newFieldsOf(m protoreflect.Message) (reason ledger.Reason) {
 	name, fields := m.Descriptor().Name(), m.Descriptor().Fields()
 	for n := range protoreflect.FieldNumber(32) {
 		switch f := fields.ByNumber(n); {
 		case f == nil || !m.Has(f):
-		case n > cmp.Or(lastOldField[name], n):
+		case t.version < 3 && n > cmp.Or(lastOldField[name], n), contains("line_removal never_left past", string(f.Name())):
 			reason = cmp.Or(reason, ledger.UnknownField)
+		case f.Enum() != nil && f.Enum().Name() == "OriginKind":
+			reason = cmp.Or(reason, when(m.Get(f).Enum() > 6, ledger.InvalidField))
 		case f.Message() != nil && f.IsList():
 			for at := range m.Get(f).List().Len() {
-				reason = cmp.Or(reason, newFieldsOf(m.Get(f).List().Get(at).Message()))
+				reason = cmp.Or(reason, t.newFieldsOf(m.Get(f).List().Get(at).Message()))
 			}
 		case f.Message() != nil:
-			reason = cmp.Or(reason, newFieldsOf(m.Get(f).Message()))
+			reason = cmp.Or(reason, t.newFieldsOf(m.Get(f).Message()))
 		}
 	}
 	n, once := onceRequired[name]
-	return cmp.Or(reason, when(once && !m.Has(fields.ByNumber(n)), ledger.MissingField))
+	return cmp.Or(reason, when(t.version < 3 && once && !m.Has(fields.ByNumber(n)), ledger.MissingField))
 }
 
 var rmiID = regexp.MustCompile(`^(CID[0-9]{6})?$`)
@@ -71,8 +74,9 @@ func checkRefiner(name, id string, m *twinMatter) ledger.Reason {
 func checkReported(b *custodyv1.Attest, aboutOrigin bool, m *twinMatter) ledger.Reason {
 	kind, countries := b.OriginKind, len(b.Countries) > 0
 	return cmp.Or(when(!aboutOrigin && (kind != 0 || b.Refiner+b.RefinerId != ""), ledger.PaperInvalid),
-		when((kind == 1 || kind == 2) && !countries || (kind == 3 || kind == 4 || kind == 6) && countries, ledger.CountryInvalid),
-		when(kind == 4 && m.material != 1 && m.material != 2, ledger.PaperMismatch), checkRefiner(b.Refiner, b.RefinerId, m))
+		when((kind == 1 || kind == 2 || kind >= 7) && !countries || (kind == 3 || kind == 4 || kind == 6) && countries, ledger.CountryInvalid),
+		when((kind == 4 || kind == 8) && m.material != 1 && m.material != 2 || kind == 7 && m.material != 3, ledger.PaperMismatch),
+		checkRefiner(b.Refiner, b.RefinerId, m))
 }
 
 type twinAccreditation struct {

@@ -198,6 +198,9 @@ func (m *twinMatter) mayBe() bool {
 
 func (t *twin) downgrade(b *custodyv1.Downgrade) ledger.Reason {
 	i, reason := t.ownersItem()
+	if t.version >= 4 && reason == ledger.ItemOutside && i.releasedBy == t.who.id {
+		reason = i.blocked("change")
+	}
 	if reason != "" {
 		return reason
 	}
@@ -259,6 +262,7 @@ func (t *twin) repair(b *custodyv1.Repair) ledger.Reason {
 	if reason != "" {
 		return reason
 	}
+	i.voidableUntil = 0
 	i.holder, i.terms = twinHolder{party: me}, []twinTerm{{mode: custodyv1.Mode_MODE_SERVICE, from: me}}
 	if b.HandBack {
 		i.holder, i.terms = customer, nil

@@ -328,7 +328,8 @@ func checkSources(g says, origin []*custodyv1.OriginComponent) ledger.Reason {
 			return ledger.MissingField
 		}
 		mined := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || c.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
-		grown := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+		grown := c.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || c.Kind == 8
+		placed := mined || c.Kind >= 7
 		for _, code := range c.Countries {
 			if !ledger.IsCountry(code) {
 				return ledger.CountryInvalid
@@ -338,9 +339,10 @@ func checkSources(g says, origin []*custodyv1.OriginComponent) ledger.Reason {
 		labGrown := m.nature == custodyv1.Nature_NATURE_LAB_GROWN
 		switch {
 		case grown && !labGrown && !composite, labGrown && !grown && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN,
+			c.Kind == 7 && m.nature != custodyv1.Nature_NATURE_CULTURED,
 			mined && (m.nature != 0 || m.living()) && m.nature != custodyv1.Nature_NATURE_NATURAL && !composite:
 			return ledger.NatureMismatch
-		case mined && len(c.Countries) == 0, !mined && len(c.Countries) > 0 && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
+		case placed && len(c.Countries) == 0, !placed && len(c.Countries) > 0 && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED:
 			return ledger.CountryInvalid
 		}
 		if reason := checkRefiner(c.Refiner, c.RefinerId, m); reason != "" || whole {
@@ -387,36 +389,45 @@ func (m *twinMatter) addLines(lines []*custodyv1.BillLine) ledger.Reason {
 	return ""
 }
 
-func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
+// stated checks the goods of a registration or an amendment, and returns their matter.
+func (t *twin) stated(b *custodyv1.ItemRegister) (*twinMatter, ledger.Reason) {
 	if reason := check(b); reason != "" {
-		return reason
+		return nil, reason
 	}
 	for _, code := range []string{b.ProcessedIn, b.CustomsOrigin, b.ExportedFrom} {
 		if code != "" && !ledger.IsCountry(code) {
-			return ledger.CountryInvalid
+			return nil, ledger.CountryInvalid
 		}
 	}
 	if len(b.EarlierItem) > 0 && b.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN {
-		return ledger.InvalidField
+		return nil, ledger.InvalidField
 	}
 	m := matterOf(b)
 	if b.Form == custodyv1.Form_FORM_PIECE {
 		if m.incomplete = b.BillIncomplete; len(b.Bill) == 0 && !m.incomplete {
-			return ledger.MissingField
+			return nil, ledger.MissingField
 		}
 		if reason := cmp.Or(m.addLines(b.Bill), t.gross(m, ledger.MassMismatch)); reason != "" {
-			return reason
+			return nil, reason
 		}
 	} else {
 		if len(b.Origin) == 0 {
-			return ledger.MissingField
+			return nil, ledger.MissingField
 		}
 		if reason := checkSources(b, b.Origin); reason != "" {
-			return reason
+			return nil, reason
 		}
 		if b.HsCode != "" && vocabulary.CheckHS(b.HsCode, vocabulary.HSGoods{Material: b.Material, Form: b.Form, Nature: b.Nature, Stage: b.Stage, Species: m.species, Composition: b.Composition}) != nil {
-			return ledger.HSCodeInvalid
+			return nil, ledger.HSCodeInvalid
 		}
+	}
+	return m, ""
+}
+
+func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
+	m, reason := t.stated(b)
+	if reason != "" {
+		return reason
 	}
 	ref := twinReference{party: t.who.id}
 	if len(b.Reference) > 0 {
@@ -433,6 +444,7 @@ func (t *twin) register(b *custodyv1.ItemRegister) ledger.Reason {
 	for _, id := range b.OutsideIds {
 		i.claims = append(i.claims, twinClaim{id.Kind, id.Issuer, id.Number})
 	}
+	i.amendable = true
 	t.items[i.id] = i
 	if len(b.Reference) > 0 {
 		t.taken[ref] = i.id

@@ -162,7 +162,7 @@ func wrongs() []action {
 			if !w.trusted(by) {
 				return nil, nil
 			}
-			return by, &custodyv1.Reweigh{Item: w.ref(t.ID), Mass: mass(t.m.Mass)}
+			return by, &custodyv1.Reweigh{Item: w.ref(t.ID), Mass: mass(max(t.m.Mass, 1))}
 		}),
 		onItem("weighed at twice the mass", ledger.DifferenceTooLarge, func(w *World, t thing) (*Actor, proto.Message) {
 			if t.m.Form == custodyv1.Form_FORM_PIECE || t.m.Count > 0 || t.m.Mass < 10_000 {

@@ -55,7 +55,8 @@ func (j *judge) checkNeverLeft(item Item, body *custodyv1.Reenter) *ledger.Rejec
 	case body.Identity != custodyv1.Identity_IDENTITY_STATED || body.Mass != nil || body.Count != 0:
 		return ledger.RejectField(ledger.InvalidField, field, "goods that never left have the identity stated, and no new mass or count")
 	case item.ReleasedAt == 0:
-		return ledger.RejectField(ledger.GoodsHadLeft, field, "the record shows that item %s left; record its return", item.ID)
+		return ledger.RejectField(ledger.GoodsHadLeft, field,
+			"the record shows that item %s left, or that several owners sold it; record its return", item.ID)
 	case j.now > item.NeverLeftUntil():
 		return ledger.RejectField(ledger.GoodsHadLeft, field,
 			"the release of item %s could be voided until %s; record its return", item.ID, date(item.NeverLeftUntil()))

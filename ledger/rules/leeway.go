@@ -27,7 +27,8 @@ type Leeways interface {
 	OffersPart(offer ledger.EventID) bool
 }
 
-// ReplayLeeway changes leeways as the rules did when they accepted an event. It must get all events in order.
+// ReplayLeeway changes leeways as rules versions 1 to 3 did when they accepted an event.
+// It must get all events in order.
 func ReplayLeeway(state Leeways, event *ledger.Event, recordedAt uint64) {
 	endAmending := func(item ledger.ItemID) {
 		if l := state.Get(item); l.Amendable {

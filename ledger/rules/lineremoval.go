@@ -66,7 +66,7 @@ func RemoveFromBill(whole Matter, removal *custodyv1.LineRemoval) (taken Line, b
 	case portion != Portion{}:
 		taken, bill[at], rejection = takeStones(line, portion)
 		return taken, bill, rejection
-	case len(bill)+len(whole.Children) == 1:
+	case len(bill)+len(whole.Children) == 1 && !whole.Incomplete:
 		return taken, nil, ledger.RejectField(ledger.ProcessInvalid, lineRemoval, "nothing is left of the piece; take it apart instead")
 	}
 	return line, slices.Delete(bill, at, at+1), nil

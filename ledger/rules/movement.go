@@ -560,7 +560,9 @@ func (j *judge) release(body *custodyv1.Release) *ledger.Rejection {
 	}
 	outside := Holder{Outside: &Outside{Reason: body.Reason, Country: body.Country, Since: j.index, ReleasedBy: j.party.ID}}
 	item.ReleasedAt = 0
-	if item.Custody.Outside == nil {
+	// A reentry gives the seller the whole title, so voiding a partnership's sale would drop the partners unseen.
+	byPartners := j.version >= ledger.RulesVersion4 && sold(body.Reason) && len(item.Title) > 1
+	if item.Custody.Outside == nil && !byPartners {
 		item.ReleasedAt = j.now
 	}
 	item.Custody = outside

@@ -134,8 +134,8 @@ type Item struct {
 	Amendable bool `json:",omitempty"`
 	// Amended is the index of the item's last amendment; 0 if it has none.
 	Amended uint64 `json:",omitempty"`
-	// ReleasedAt is the ledger time of the release that took the goods outside. It is 0 while they are inside, and
-	// once a second release or a repair has shown that they left.
+	// ReleasedAt is the ledger time of the release that took the goods outside. It is 0 while they are inside, after
+	// a sale by several owners under version 4, and once a second release or a repair has shown that they left.
 	ReleasedAt uint64 `json:",omitempty"`
 }
 

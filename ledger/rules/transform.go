@@ -273,16 +273,25 @@ func (w *work) settle(inputs []Matter, additions []Line, asBefore bool) ([]Compo
 		return nil, rejection
 	}
 	pool := pooled(origins...)
+	// Scrap may weigh less than its book. Base metal that is refined away takes that difference along.
+	pool = slices.DeleteFunc(pool, func(c Component) bool {
+		return w.refinesAway(metalSlot(c.Metal)) && out[metalSlot(c.Metal)] == 0
+	})
 	if rejection := withoutLoss(inputs[0].Material, pool, &w.balance, &out, asBefore && len(w.body.Balances) == 0); rejection != nil {
 		return nil, rejection
 	}
 	return pool, nil
 }
 
+// refinesAway reports whether the slot is of a base metal that a refining may lose in full.
+func (w *work) refinesAway(slot int) bool {
+	isBase := slot > metalSlot(custodyv1.Metal_METAL_RUTHENIUM)
+	return isBase && w.body.Process == custodyv1.Process_PROCESS_REFINE && w.version >= ledger.RulesVersion4
+}
+
 // lossMax returns the thousandths that the process may lose of the substance in a slot.
 func (w *work) lossMax(slot int) uint64 {
-	isBase := slot > metalSlot(custodyv1.Metal_METAL_RUTHENIUM)
-	if isBase && w.body.Process == custodyv1.Process_PROCESS_REFINE && w.version >= ledger.RulesVersion4 {
+	if w.refinesAway(slot) {
 		return 1000
 	}
 	return w.row.lossMax
