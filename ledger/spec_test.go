@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	flags "flag"
 	"fmt"
 	"os"
 	"slices"
@@ -26,8 +27,13 @@ func TestSpecTables(t *testing.T) {
 	if !found || !closed {
 		t.Fatal("the marks are missing")
 	}
-	if want := specTables(); got != want {
-		t.Errorf("the tables of %s are not those of this program; they should be:\n%s", specFile, want)
+	want := specTables()
+	if flags.Lookup("update").Value.String() == "true" {
+		if err := os.WriteFile(specFile, []byte(strings.Replace(spec, got, want, 1)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if got != want {
+		t.Errorf("the tables of %s are not those of this program; run with -update, and review the changes", specFile)
 	}
 }
 
@@ -167,6 +173,9 @@ func specType(f *field) string {
 	case shapeMessage:
 		if name, ok := specWithoutMass[f.message.name]; ok && !f.message.fields[0].required {
 			return name
+		}
+		if f.name == "goods" { // an ItemRegister without some fields
+			return "Goods"
 		}
 		return f.message.name
 	case shapeBytes:

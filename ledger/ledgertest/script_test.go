@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -29,6 +28,7 @@ import (
 //	let NAME TEXT
 //	wait TIME
 //	[Nx ]SENTENCE | SIGNERS | [NAMES = ]EVENT[ | REASON]
+//	SENTENCE | SIGNERS | group EVENT[; EVENT]...[ | REASON]
 //	SENTENCE | VOTERS | motion MOTION[; FIELDS OF EACH VOTE][ | REASON]
 //	SENTENCE | NODES | handover[ | REASON]
 //
@@ -47,13 +47,13 @@ type script struct {
 	page    strings.Builder
 }
 
-func runScript(t *testing.T, name string) *script {
-	s := &script{Ledger: ledgertest.New(t, 3), t: t, macros: map[string]string{}, keys: map[string]sign.PrivateKey{}, ids: map[string][]byte{}, names: map[[20]byte]string{}}
+func runScript(t *testing.T, text string, edits ...func(*ledger.Genesis)) *script {
+	s := &script{Ledger: ledgertest.New(t, 3, edits...), t: t, macros: map[string]string{}, keys: map[string]sign.PrivateKey{}, ids: map[string][]byte{}, names: map[[20]byte]string{}}
 	for _, a := range s.Founders {
 		s.keys[a.Name[:1]] = a.Key
 	}
 	s.vectors = []vector{{Genesis: string(s.File)}}
-	for _, line := range strings.Split(string(must(os.ReadFile("testdata/"+name+".txt"))), "\n") {
+	for _, line := range strings.Split(text, "\n") {
 		word, rest, _ := strings.Cut(line, " ")
 		times, _ := strconv.Atoi(strings.TrimSuffix(word, "x"))
 		switch {
@@ -169,7 +169,7 @@ func (s *script) signEvent(e *custodyv1.Event, text string, signers []string) le
 	party, key, _ := strings.Cut(signers[0], "/")
 	e.LedgerId, e.Party, e.Nonce, e.OccurredAtMs, e.NotAfterMs = s.ID[:], s.value(party), s.Unique(16), s.Now, s.Now
 	s.merge(e, text)
-	if e.GetPartyAdmit() != nil {
+	if e.GetPartyAdmit() != nil && e.Commitments == nil {
 		s.merge(e, "commitments{field:LEGAL_NAME hash:$name.hash}")
 	}
 	keys := []sign.PrivateKey{s.key(cmp.Or(key, party))}
@@ -188,6 +188,12 @@ func (s *script) step(line string) {
 	switch word, rest, _ := strings.Cut(cells[2], " "); word {
 	case "handover":
 		got = s.handover(&v, signers)
+	case "group":
+		for text := range strings.SplitSeq(rest, ";") {
+			signed := s.signEvent(&custodyv1.Event{}, text, signers)
+			v.Group = append(v.Group, vector{Event: signed.Event, Signatures: signed.Signatures})
+		}
+		got = v.appendGroup(s.Ledger.Ledger)
 	case "motion":
 		got = s.motion(&v, rest, signers)
 	default:

@@ -5,9 +5,12 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -23,6 +26,7 @@ type vector struct {
 	At         uint64        `json:"at_ms,omitempty"`
 	Event      []byte        `json:"event,omitempty"`
 	Signatures [][]byte      `json:"signatures,omitempty"`
+	Group      []vector      `json:"group,omitempty"`
 	Handover   string        `json:"handover,omitempty"`
 	Resolution []byte        `json:"resolution,omitempty"`
 	Order      []byte        `json:"order,omitempty"`
@@ -58,9 +62,15 @@ func golden(t *testing.T, path string, content []byte) {
 }
 
 func TestVectors(t *testing.T) {
-	for _, name := range []string{"rules", "goods", "members", "version3"} {
+	foundings := map[string][]func(*ledger.Genesis){"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4}}
+	scripts := map[string]string{"stops": stopsScript(t)}
+	for _, name := range []string{"rules", "goods", "members", "version3", "version4", "checks"} {
+		scripts[name] = string(must(os.ReadFile("testdata/" + name + ".txt")))
+	}
+	for name, text := range scripts {
 		t.Run(name, func(t *testing.T) {
-			s := runScript(t, name)
+			t.Parallel()
+			s := runScript(t, text, foundings[name]...)
 			var file []byte
 			for _, v := range s.vectors {
 				file = append(append(file, must(json.Marshal(v))...), '\n')
@@ -71,6 +81,26 @@ func TestVectors(t *testing.T) {
 			}
 			replay(t, file)
 		})
+	}
+}
+
+func TestEveryReasonHasAVector(t *testing.T) {
+	notOfTheRules := map[ledger.Reason]string{
+		ledger.OpeningMismatch: "openings travel beside the event",
+		ledger.GroupTooLarge:   "it is a node's limit",
+		ledger.TooManyOrigins:  "a bounded pool has at most 55 components",
+	}
+	given := map[ledger.Reason]bool{}
+	pattern := regexp.MustCompile(`"reason": ?"(\w+)"`)
+	for _, path := range must(filepath.Glob("../testdata/vectors/*.json*")) {
+		for _, match := range pattern.FindAllSubmatch(must(os.ReadFile(path)), -1) {
+			given[ledger.Reason(match[1])] = true
+		}
+	}
+	for _, reason := range ledger.Reasons {
+		if why, exempt := notOfTheRules[reason]; given[reason] == exempt {
+			t.Errorf("%s: has a vector: %v; exemption: %q", reason, given[reason], why)
+		}
 	}
 }
 
@@ -86,12 +116,8 @@ func replay(t *testing.T, file []byte) {
 	}
 	genesis := must(ledger.DecodeGenesis([]byte(vectors[0].Genesis)))
 	l := must(play.NewLedger(genesis))
-	var tree merkle.Frontier
 	for _, v := range vectors[1:] {
-		if tree.Size() < l.Head.Size {
-			tree.Append(l.Head.LastLeaf, func(uint8, uint64, merkle.Hash) {})
-		}
-		got := v.apply(l, genesis, tree.Root())
+		got := v.apply(l, genesis, l.Root())
 		if reasonOf(got) != v.Reason || v.Leaf != "" && v.Leaf != l.Head.LastLeaf.String() || v.Policy != "" && v.Policy != l.Policy().InForce.ID().String() {
 			t.Fatalf("%s: got %v with leaf %s, want %q with leaf %s", v.Name, got, l.Head.LastLeaf, v.Reason, v.Leaf)
 		}
@@ -99,6 +125,7 @@ func replay(t *testing.T, file []byte) {
 }
 
 func (v vector) apply(l *play.Ledger, genesis *ledger.Genesis, root merkle.Hash) (rejection *ledger.Rejection) {
+	var appended rules.Sequenced
 	s := rules.NewSequencer(l.ID, genesis.RulesVersion, l, l.Head)
 	switch {
 	case v.Event != nil:
@@ -107,14 +134,34 @@ func (v vector) apply(l *play.Ledger, genesis *ledger.Genesis, root merkle.Hash)
 			return rejection
 		}
 		return l.Append(submission, v.At)
+	case v.Group != nil:
+		return v.appendGroup(l)
 	case v.Order != nil:
 		_, rejection = rules.CheckSetAside(l, l.ID, v.Order, v.At)
 	case v.Resolution != nil:
-		_, rejection = s.Resolve(genesis, v.Resolution, root, v.At)
+		appended, rejection = s.Resolve(genesis, v.Resolution, root, v.At)
 	default:
-		_, rejection = s.Handover([]byte(v.Handover), nil, root, v.At)
+		appended, rejection = s.Handover([]byte(v.Handover), nil, root, v.At)
 	}
-	l.Write(s.Changes())
-	l.Head = s.Head()
+	if appended.Entry != nil {
+		l.Commit(s, appended)
+	}
 	return rejection
+}
+
+func (v vector) appendGroup(l *play.Ledger) *ledger.Rejection {
+	var submission ledger.Submission
+	var events []*ledger.Event
+	for _, member := range v.Group {
+		one, rejection := play.Decode(ledger.SignedEvent{Event: member.Event, Signatures: member.Signatures})
+		if rejection != nil {
+			return rejection
+		}
+		submission = append(submission, one...)
+		events = append(events, one[0].Event)
+	}
+	if _, rejection := ledger.CheckGroup(events); rejection != nil {
+		return rejection
+	}
+	return l.Append(submission, v.At)
 }

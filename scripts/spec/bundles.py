@@ -39,11 +39,11 @@ class Bundle:
             except Refused as refused:
                 raise Refused(f"entry {entry.index}: {refused}") from None
         self.check_changes()
-        demanded = self.check_final(policy_file)
+        self.demanded = self.check_final(policy_file)
         self.check_lineage()
         for subject, (payload, signatures) in zip(self.subjects, self.statements):
             self.check_statement(self.state.items[subject], payload)
-            self.check_stated_by(payload, signatures, demanded)
+            self.check_signed(b"application/vnd.custody.statement.v1", payload, signatures)
 
     def read(self, file):  # 1
         r = Reader(file)
@@ -138,13 +138,13 @@ class Bundle:
         need(any(payload == self.state.id + stated(item, contested) + head for contested in (False, True)),
              "a statement differs from what the entries give")
 
-    def check_stated_by(self, payload, signatures, file):  # 10
-        policy, places = self.state.policy, [place for place, _ in signatures]
+    def check_signed(self, payload_type, payload, signatures):  # 10
+        policy, file, places = self.state.policy, self.demanded, [place for place, _ in signatures]
         need(ascending(places) and places[-1] < len(policy.nodes) and len(places) >= policy.quorum, "a statement lacks its quorum")
-        message = dsse(b"application/vnd.custody.statement.v1", payload)
+        message = dsse(payload_type, payload)
         need(all(holds(policy.nodes[place].keys[2], message, signature) for place, signature in signatures),
              "a signature of a statement does not hold")
-        need(not file or filled(file.quorum, {policy.cosigner(policy.nodes[place]) for place in places}),
+        need(not file or filled(file.without_demand, {policy.cosigner(policy.nodes[place]) for place in places}),
              "a statement lacks the quorum of the policy file")
 
 

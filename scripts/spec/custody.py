@@ -8,7 +8,7 @@ from items import reweighed
 from matter import carve, check_portion, rest_of, tolerance
 from state import (BEFALLS, CHANGES, COMES_BACK, CROSSES, DESTROYED, DESTROYS, GIVES_BACK, MOVES_CUSTODY, MOVES_TITLE,
                    Outside, Term)
-from tables import DocumentKind, IncidentKind, Material, Mode, Nature, OutsideReason, Stage, ascending, need
+from tables import DAY, DocumentKind, Identity, IncidentKind, Material, Mode, Nature, OutsideReason, Stage, ascending, need
 
 
 @dataclasses.dataclass
@@ -46,7 +46,7 @@ class Offer:
         if self.mode == Mode.MEMO_TO_SALE and to != item.custody:
             return "RECEIVER_NOT_HOLDER"
         if self.mode == Mode.TITLE and (item.outside or item.custody in (to, self.giver)):
-            return "RECEIVER_IS_HOLDER"
+            return "ITEM_OUTSIDE" if item.outside else "RECEIVER_IS_HOLDER" if item.custody == to else "OWN_GOODS"
         if self.mode == Mode.TITLE and on_memo(item) and to not in givers:
             return "ON_MEMO"
         if self.lends and (self.giver != item.owner and not givers or to in [item.owner] + givers):
@@ -63,7 +63,7 @@ class Offer:
             item.permits(CHANGES)
 
     def move(self, item):
-        to = self.body.to
+        to, item.amendable = self.body.to, False
         if self.moves_custody:
             item.custody = to
         if self.mode == Mode.RETURN:
@@ -103,7 +103,8 @@ def offer(s, e, item):
     need(not body.may_memo_on or o.mode == Mode.MEMO, "MEMO_TERM_INVALID")
     need(not body.goods_left or o.moves_custody, "GOODS_LEFT_INVALID")
     need(not body.agent or s.dealer(body.agent).id not in (e.party, body.to), "SELF_TRANSFER")
-    need(not o.moves_custody or item.custody == e.party, "NOT_HOLDER")
+    if o.moves_custody:
+        item.check_holder(e.party)
     check_right_to_offer(o, item)
     o.check(item)
     if body.part:
@@ -119,10 +120,10 @@ def check_right_to_offer(o, item):
     if o.mode == Mode.RETURN:
         need(item.owner != o.giver, "OWN_GOODS")
     elif not o.lends:
-        need(item.owner == o.giver, "NOT_OWNER")
+        item.check_owner(o.giver)
         need(o.moves_custody or item.custody != o.giver, "OWN_GOODS")
     elif item.owner != o.giver:
-        need(1 <= len(item.terms) <= 7, "MAY_NOT_LEND")
+        need(1 <= len(item.terms) <= 7, "MAY_NOT_LEND" if item.terms else "NOT_OWNER")
         last = item.terms[-1]
         need(last.mode == o.mode != Mode.LOAN and (last.mode != Mode.MEMO or last.may_memo_on), "MAY_NOT_LEND")
         need(not last.until or 0 < o.body.until_ms <= last.until, "MEMO_TERM_INVALID")
@@ -153,7 +154,8 @@ def accept(s, e, item):
     if received:
         check_portion(item.matter, received)
     if offered:
-        need(received and received.micrograms <= offered.micrograms and received.count <= offered.count, "PORTION_INVALID")
+        need(received, "MISSING_FIELD")
+        need(received.micrograms <= offered.micrograms and received.count <= offered.count, "PORTION_INVALID")
         need(o.mode != Mode.MEMO_TO_SALE or received == offered, "PORTION_INVALID")
         portion, item.matter = carve(item.matter, received)
         moved = carved = s.add_item(e, 0, portion, like=item)
@@ -183,10 +185,12 @@ def release(s, e, item):
     body, sold = e.body, e.body.reason in (OutsideReason.SOLD, OutsideReason.CONSUMER)
     check_places(body.country)
     need(body.reason == OutsideReason.CONSUMER or 4 in e.committed, "MISSING_FIELD")
-    need(item.owner == e.party, "NOT_OWNER")
-    need(item.custody == e.party or sold and item.outside and item.custody.by == e.party, "NOT_HOLDER")
-    item.permits(MOVES_CUSTODY)
+    if not (sold and item.outside and item.custody.by == e.party == item.owner):
+        item.check_holder(e.party)
+    item.check_owner(e.party)
     item.check_no_offer(s.now)
+    item.permits(MOVES_CUSTODY)
+    item.voidable_until = 0 if item.outside or s.version >= 4 and sold and len(item.title) > 1 else s.now + 7 * DAY
     item.custody, item.offered = Outside(body.reason, body.country, s.index, e.party), True
     if sold:
         item.permits(MOVES_TITLE)
@@ -197,6 +201,9 @@ def reenter(s, e, item):
     need(item.outside, "ITEM_NOT_OUTSIDE")
     need(item.custody.by == e.party, "NOT_RELEASER")
     item.permits(COMES_BACK)
+    if e.body.never_left:
+        need(e.body.identity == Identity.STATED and not e.body.mass and not e.body.count, "INVALID_FIELD")
+        need(s.now <= item.voidable_until, "GOODS_HAD_LEFT")
     item.matter, item.custody = reweighed(item.matter, e.body.mass, e.body.count), e.party
     if isinstance(item.owner, Outside):
         item.title = ((e.party, 1),)
@@ -205,7 +212,7 @@ def reenter(s, e, item):
 def repair(s, e, item):
     need(isinstance(item.owner, Outside) and item.owner.by == e.party, "NOT_IN_REPAIR")
     if e.body.hand_back:
-        need(item.custody == e.party, "NOT_HOLDER")
+        need(item.custody == e.party, "NOT_IN_REPAIR" if item.outside else "NOT_HOLDER")
         item.check_no_offer(s.now)
         item.permits(GIVES_BACK)
         item.custody, item.terms = item.owner, ()
@@ -213,6 +220,7 @@ def repair(s, e, item):
         need(item.outside, "ITEM_NOT_OUTSIDE")
         item.permits(COMES_BACK)
         item.custody, item.terms = e.party, (Term(Mode.SERVICE, e.party),)
+        item.voidable_until = 0
 
 
 def incident(s, e, item):
@@ -239,8 +247,10 @@ def incident(s, e, item):
 
 def reclaim(s, e, item):
     holder = getattr(e.body, "from")
-    need(item.owner == e.party, "NOT_OWNER")
-    need(item.custody == holder != e.party and item.terms, "NOT_LENT")
+    item.check_owner(e.party)
+    need(item.custody != e.party, "OWN_GOODS")
+    item.check_holder(holder)
+    need(item.terms, "NOT_LENT")
     need(0 < (item.terms[0].until or item.terms[-1].until) < s.now, "NOT_OVERDUE")
     need(s.answers(e.body.association, s.parties[holder], vouches=True), "COUNTERSIGNER_INVALID")
     item.permits(GIVES_BACK)
@@ -256,8 +266,10 @@ def fractions(title):
 def share(s, e, item):
     title, leaving = tuple((o.party, o.parts) for o in e.body.owners), e.body.leaving
     old, new = fractions(item.title), fractions(title)
-    need(len(new) == len(title) and ascending(leaving) and set(leaving) == old.keys() - new.keys(), "SHARES_INVALID")
-    need(e.party in old, "NOT_OWNER")
+    need(len(new) == len(title), "SHARES_INVALID")
+    need(ascending(leaving), "NON_CANONICAL")
+    need(e.party in old, "ITEM_OUTSIDE" if isinstance(item.owner, Outside) else "NOT_OWNER")
+    need(set(leaving) == old.keys() - new.keys(), "SHARES_INVALID")
     need(old != new or item.owner != title[0][0], "SHARES_INVALID")
     for party in {*old, *new}:
         need(party in old or s.dealer(party).takes_goods(), "TAKES_NO_GOODS")
@@ -266,22 +278,25 @@ def share(s, e, item):
     item.drop_lapsed(s.now)
     need(not any(o.moves_title for o in item.offers), "OFFER_OPEN")
     item.permits(MOVES_TITLE)
+    item.amendable = False
     pass_title(item, title)
     drop_misfits(item)
 
 
 def border_cross(s, e, item):
     body, m = e.body, item.matter
-    need(item.custody == e.party, "NOT_HOLDER")
+    item.check_holder(e.party)
     check_places(getattr(body, "from"), body.to)
     need(getattr(body, "from") != body.to, "COUNTRY_INVALID")
     item.permits(CROSSES)
     check_code(body.hs_code, m)
     rough = (m.material, m.nature, m.stage) == (Material.DIAMOND, Nature.NATURAL, Stage.ROUGH)
-    need(bool(body.certificate) == rough, "CERTIFICATE_REQUIRED")
+    need(bool(body.certificate) == rough, "CERTIFICATE_REQUIRED" if rough else "PAPER_MISMATCH")
     if rough:
         a = s.attestations.get(body.certificate)
-        need(a and a.body.item == item.id and a.body.kind == DocumentKind.KIMBERLEY_CERTIFICATE, "UNKNOWN_ATTESTATION")
+        need(a and a.body.item == item.id, "UNKNOWN_ATTESTATION")
+        need(a.body.kind == DocumentKind.KIMBERLEY_CERTIFICATE, "CERTIFICATE_REQUIRED")
         need(not a.withdrawn, "ATTESTATION_WITHDRAWN")
+        need(a.index > item.amended, "PAPER_MISMATCH")
         need(a.body.expires_ms >= s.now, "PAPER_EXPIRED")
         need(a.body.drawn.micrograms >= m.mass - tolerance(m.mass), "PAPER_SPENT")

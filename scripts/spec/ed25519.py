@@ -19,13 +19,19 @@ def add(a, b):
     return i * j % P, k * m % P, j * k % P, i * m % P
 
 
+@functools.lru_cache(maxsize=64)
+def doublings(point):
+    """Returns the list in which times keeps the point's multiples by 1, 2, 4 and so on."""
+    return [point]
+
+
 def times(n, point):
-    result = IDENTITY
-    while n:
-        if n & 1:
-            result = add(result, point)
-        point = add(point, point)
-        n >>= 1
+    result, doubled = IDENTITY, doublings(point)
+    for bit in range(n.bit_length()):
+        if bit == len(doubled):
+            doubled.append(add(doubled[-1], doubled[-1]))
+        if n >> bit & 1:
+            result = add(result, doubled[bit])
     return result
 
 
@@ -33,6 +39,7 @@ def same(a, b):
     return (a[0] * b[2] - b[0] * a[2]) % P == 0 and (a[1] * b[2] - b[1] * a[2]) % P == 0
 
 
+@functools.lru_cache(maxsize=64)
 def decode_point(encoded):
     """Returns the point, or None; y of p or more is reduced."""
     number = int.from_bytes(encoded, "little")

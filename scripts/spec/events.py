@@ -176,4 +176,5 @@ def read_text(body, field, version, here):
     words = text.split(" ")
     need(set(text) <= ALPHABETS[field.kind] and "" not in words, "INVALID_FIELD", here)
     need(field.kind != "term" or set(words) <= WORDS[version][field.name], "INVALID_FIELD", here)
+    need(field.name != "code" or len(words) == 1, "INVALID_FIELD", here)
     return text

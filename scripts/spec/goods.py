@@ -2,7 +2,7 @@
 import re
 from fractions import Fraction
 
-from matter import GROUPS, MINED, STONES, Matter, Source, pool, weigh
+from matter import GROUPS, GROWN, MINED, STONES, WITH_COUNTRIES, Matter, Source, pool, weigh
 from tables import (CLOCK_SKEW, COUNTRIES, CountBasis, Form, Material, Metal, Nature, OriginKind, OutsideIdKind,
                     ascending, need, rows)
 
@@ -16,18 +16,20 @@ def read_goods(g, line=False):
     m = Matter(g.material, g.form, g.nature, g.stage, g.description.species if g.description else "", read_mass(g.mass, g.material),
                g.count, g.count_basis or g.count and CountBasis.COUNTED, bool(getattr(g, "equal_pieces", 0)),
                {c.metal: c.micrograms for c in g.composition})
-    need(bool(m.material) != m.piece, "FORM_INVALID")
+    need(bool(m.material) != m.piece, "FORM_INVALID" if m.piece else "MISSING_FIELD")
     need(m.form != Form.PART or m.material in (Material.METAL, Material.OTHER), "FORM_INVALID")
     need(m.mass or m.piece or line, "MISSING_FIELD")
-    need(bool(m.nature) + (line and g.nature_unknown) == (m.material in STONES), "NATURE_MISMATCH")
+    natures = bool(m.nature) + (line and g.nature_unknown)
+    need(natures == (m.material in STONES), "NATURE_MISMATCH" if natures else "MISSING_FIELD")
     check_nature(m)
     check_count(m)
     check_description(m, g.description)
     if line and (g.metal or not m.mass):
-        need(bool(g.metal) == (m.material == Material.METAL) and not g.composition, "COMPOSITION_INVALID")
+        need(bool(g.metal) == (m.material == Material.METAL) and not g.composition,
+             "MISSING_FIELD" if m.material == Material.METAL and not g.metal else "COMPOSITION_INVALID")
         m = m._replace(unweighed=True, metal=g.metal, fineness=g.fineness_permyriad)
     else:
-        need(not line or not g.fineness_permyriad, "FINENESS_INVALID")
+        need(not line or not g.fineness_permyriad, "MISSING_FIELD" if m.material == Material.METAL else "FINENESS_INVALID")
         check_composition(m, g)
     treatments = getattr(g, "treatments", None)
     return m._replace(treatments=read_treatments(m, treatments)) if treatments else m
@@ -86,7 +88,7 @@ def read_treatments(m, treatments):
 def check_codes(m, codes):
     need("N" not in codes or len(codes) == 1, "TREATMENT_INVALID")
     for code in codes:
-        materials, natures = TREATMENTS[code]
+        materials, natures = TREATMENTS.get(code, ([], []))
         need(str(int(m.material)) in materials and (natures == ["any"] or str(int(m.nature)) in natures), "TREATMENT_INVALID")
     need("FH" not in codes or m.group == "corundum", "TREATMENT_INVALID")
     need("F" not in codes or m.group != "corundum" or m.nature in (Nature.IMITATION, Nature.COMPOSITE), "TREATMENT_INVALID")
@@ -109,22 +111,23 @@ def check_places(*countries):
 
 def check_refiner(name, refiner_id, of_metal):
     need(not name or of_metal, "MATERIAL_MISMATCH")
-    need(not refiner_id or name and re.fullmatch(r"CID\d{6}", refiner_id), "INVALID_FIELD")
+    need(not refiner_id or name and re.fullmatch(r"CID\d{6}", refiner_id), "INVALID_FIELD" if name else "MISSING_FIELD")
 
 
 def check_kind(m, kind):
     """Checks a kind of origin against the nature of the goods."""
-    if kind == OriginKind.LAB_GROWN:
+    if kind in GROWN:
         need(m.nature in (Nature.LAB_GROWN, Nature.COMPOSITE), "NATURE_MISMATCH")
-    need(m.nature != Nature.LAB_GROWN or kind in (OriginKind.LAB_GROWN, OriginKind.UNKNOWN), "NATURE_MISMATCH")
+    need(m.nature != Nature.LAB_GROWN or kind in (*GROWN, OriginKind.UNKNOWN), "NATURE_MISMATCH")
+    need(kind != OriginKind.FARMED_IN or m.nature == Nature.CULTURED, "NATURE_MISMATCH")
     need(kind not in MINED or m.material not in STONES or m.nature in (Nature.NATURAL, Nature.COMPOSITE), "NATURE_MISMATCH")
 
 
 def read_source(m, c, now):
-    need(bool(c.metal) == (m.material == Material.METAL), "COMPOSITION_INVALID")
+    need(bool(c.metal) == (m.material == Material.METAL), "COMPOSITION_INVALID" if c.metal else "MISSING_FIELD")
     check_kind(m, c.kind)
     check_countries(c.countries)
-    need(c.kind == OriginKind.GRANDFATHERED or bool(c.countries) == (c.kind in MINED), "COUNTRY_INVALID")
+    need(c.kind == OriginKind.GRANDFATHERED or bool(c.countries) == (c.kind in WITH_COUNTRIES), "COUNTRY_INVALID")
     need(not c.mine or c.kind in MINED, "NATURE_MISMATCH")
     need(bool(c.state_ownership) == bool(c.ownership_as_of_ms) and (c.producer or not c.state_ownership), "MISSING_FIELD")
     need(c.ownership_as_of_ms <= now + CLOCK_SKEW, "OCCURRED_AHEAD")
@@ -137,7 +140,8 @@ def with_origin(m, components, now):
     origin = pool((read_source(m, c, now), c.micrograms) for c in components)
     need(len(origin) == len(components), "REPEATED_FIELD")
     if m.unweighed:
-        need([(source.metal, amount) for source, amount in origin.items()] == [(m.metal, 0)], "MASS_MISMATCH")
+        need(list(origin.values()) == [0], "UNWEIGHED")
+        need(components[0].metal == m.metal, "COMPOSITION_INVALID")
     else:
         need(origin and all(origin.values()), "MISSING_FIELD")
         need(pool((source.metal, amount) for source, amount in origin.items()) == (m.composition or {0: m.mass}), "MASS_MISMATCH")
@@ -147,7 +151,6 @@ def with_origin(m, components, now):
 def read_line(line, now, pieces=0):
     """Returns a line of the bill of so many equal pieces, or an addition."""
     m = read_goods(line, line=True)
-    need(not m.piece, "FORM_INVALID")
     check_divides(m, pieces)
     if line.origin:
         return weigh(with_origin(m, line.origin, now))

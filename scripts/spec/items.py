@@ -2,16 +2,31 @@
 import goods
 from customs import check_code
 from matter import STONES, Source, pool, take, tolerance, weigh
-from state import CHANGES, VOIDED
+from state import CHANGES, VOIDED, Outside
 from tables import Acquisition, CountBasis, Form, Nature, OriginKind, ascending, need
 
 
 def item_register(s, e):
-    body = e.body
+    body, m = e.body, stated(s, e, e.body)
+    need(not body.earlier_item or body.acquisition == Acquisition.TRADE_IN, "INVALID_FIELD")
+    s.add_item(e, 0, m, reference=body.reference).outside_ids = goods.read_outside_ids(m, body.outside_ids)
+
+
+def amend(s, e, item):
+    item.matter, item.amended = stated(s, e, e.body.goods), s.index
+    item.outside_ids = goods.read_outside_ids(item.matter, e.body.goods.outside_ids)
+    item.check_owner(e.party)
+    item.permits(CHANGES)
+    need(item.amendable, "BUILT_ON")
+    item.check_holder(e.party)
+    item.check_no_offer(s.now)
+
+
+def stated(s, e, body):
+    """Returns the matter that a registration or an amendment states."""
     need(s.parties[e.party].takes_goods(), "TAKES_NO_GOODS")
     m = goods.read_goods(body)
     goods.check_places(body.processed_in, body.customs_origin, body.exported_from)
-    need(not body.earlier_item or body.acquisition == Acquisition.TRADE_IN, "INVALID_FIELD")
     if m.piece:
         need(not body.origin, "FORM_INVALID")
         need(body.bill or body.bill_incomplete, "MISSING_FIELD")
@@ -22,7 +37,7 @@ def item_register(s, e):
         need(not body.bill and not body.bill_incomplete, "FORM_INVALID")
         m = goods.with_origin(m, body.origin, s.now)
     check_code(body.hs_code, m)
-    s.add_item(e, 0, m, reference=body.reference).outside_ids = goods.read_outside_ids(m, body.outside_ids)
+    return m
 
 
 def item_void(s, e, item):
@@ -34,7 +49,7 @@ def item_void(s, e, item):
 
 
 def reweigh(s, e, item):
-    need(item.custody == e.party, "NOT_HOLDER")
+    item.check_holder(e.party)
     item.permits(CHANGES)
     item.matter, item.offered = reweighed(item.matter, e.body.mass, e.body.count), True
 
@@ -63,7 +78,6 @@ def correct(s, e, item):
     body, m = e.body, item.matter
     need(item.registrant == e.party, "NOT_REGISTRANT")
     item.permits(CHANGES)
-    need(not item.outside, "ITEM_OUTSIDE")
     need(body.holder == (item.custody if item.custody != e.party else None), "COUNTERSIGNER_INVALID" if body.holder else "BUILT_ON")
     places = body.processed_in, body.customs_origin, body.exported_from
     other_ids = any(o not in item.outside_ids for o in body.outside_ids) or 0 < len(body.outside_ids) < len(item.outside_ids)
@@ -89,7 +103,7 @@ def correct(s, e, item):
 
 def specify(s, e, item):
     body, m = e.body, item.matter
-    need(item.owner == e.party, "NOT_OWNER")
+    item.check_owner(e.party)
     item.permits(CHANGES)
     need(m.piece, "FORM_INVALID")
     need(body.mass or body.lines or body.added or body.bill_complete, "MISSING_FIELD")
@@ -115,9 +129,9 @@ def specify(s, e, item):
 def filled_in(line, details, pieces):
     need(details.mass or details.count or details.fineness_permyriad or details.nature, "MISSING_FIELD")
     need(not (details.mass and line.mass) and not (details.nature and line.nature), "ALREADY_KNOWN")
-    need(not details.fineness_permyriad or not (line.fineness or line.composition), "ALREADY_KNOWN")
+    need(not details.fineness_permyriad or line.metal and not line.fineness, "ALREADY_KNOWN")
     need(not details.count or line.form == Form.BULK and not line.count, "ALREADY_KNOWN")
-    need(not details.nature or line.material in STONES, "NATURE_MISMATCH")
+    need(not details.nature or line.material in STONES, "ALREADY_KNOWN")
     line = line._replace(mass=line.mass or goods.read_mass(details.mass, line.material), nature=line.nature or details.nature,
                          fineness=line.fineness or details.fineness_permyriad)
     if details.count == 1:
@@ -126,7 +140,6 @@ def filled_in(line, details, pieces):
         line = line._replace(form=Form.COUNTED_PARCEL, count=details.count, count_basis=CountBasis.COUNTED)
     if details.nature:
         goods.check_nature(line)
-        goods.check_codes(line, line.treatments)
         for source in line.origin:
             goods.check_kind(line, source.kind)
     goods.check_count(line)
@@ -136,7 +149,8 @@ def filled_in(line, details, pieces):
 
 def downgrade(s, e, item, part=None):
     body = e.body
-    need(item.owner == e.party, "NOT_OWNER")
+    if not (s.version >= 4 and isinstance(item.owner, Outside) and item.owner.by == e.party):
+        item.check_owner(e.party)
     item.permits(CHANGES)
     if part:
         need(part.within is item, "NOT_PART")
@@ -152,7 +166,8 @@ def downgrade(s, e, item, part=None):
 
 
 def downgraded(m, body):
-    need(m.material in STONES and (body.nature or body.treatments), "CORRECTION_INVALID")
+    need(m.material in STONES, "MATERIAL_MISMATCH")
+    need(body.nature or body.treatments, "CORRECTION_INVALID")
     if body.nature:
         need(m.nature == Nature.NATURAL != body.nature, "CORRECTION_INVALID")
         m = m._replace(nature=body.nature, treatments=m.treatments if body.nature == Nature.CULTURED else m.treatments - {"N"})

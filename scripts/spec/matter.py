@@ -11,6 +11,8 @@ from tables import CountBasis, Form, Material, Metal, OriginKind, need, rows
 MASS_MAX = 9 * 10**15
 STONES = (Material.DIAMOND, Material.GEM, Material.PEARL)
 MINED = (OriginKind.MINED, OriginKind.BY_PRODUCT)
+GROWN = (OriginKind.LAB_GROWN, OriginKind.GROWN_IN)
+WITH_COUNTRIES = (*MINED, OriginKind.FARMED_IN, OriginKind.GROWN_IN)
 GROUPS = {word: group for group, words in rows("| group | species |") for word in words.split(", ")}
 
 

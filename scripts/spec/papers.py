@@ -2,9 +2,9 @@
 import dataclasses
 from typing import NamedTuple
 
-from goods import check_countries, check_refiner, read_treatments
-from matter import MINED
-from state import LIVE, VOIDED
+from goods import check_countries, check_places, check_refiner, read_treatments
+from matter import GROWN, WITH_COUNTRIES
+from state import VOIDED
 from tables import (CLOCK_SKEW, COUNTRIES, Claim, DocumentKind, Material, OriginKind, OutsideIdKind, ReviewOutcome, Role,
                     RulingOutcome, ascending, need, rows)
 
@@ -39,6 +39,7 @@ KINDS = {int(row[0].split()[0]): Kind(*row[1:]) for row in rows("| kind | issued
 class Attestation:
     party: bytes
     body: object  # the Attest message
+    index: int
     withdrawn: bool = False
 
     def document(self):
@@ -53,15 +54,18 @@ def attest(s, e, item):
     need(not body.own or kind.issued_by in ("any party", f"role {party.role}") or party.accredited(body.kind), "NOT_ISSUER")
     check_details(s, e, kind)
     check_claims(e, kind)
+    if body.past:
+        check_past(body.past, body.kind)
     need(kind.is_about(m), "PAPER_MISMATCH")
     check_against(s, body, m)
-    s.attestations[e.id] = Attestation(e.party, body)
+    s.attestations[e.id] = Attestation(e.party, body, s.index)
     if body.quantity:
         if s.version >= 3:
             need(not item.within, "SET_IN_PIECE")
             need(item.custody == e.party or item.owned_by(e.party), "NOT_HOLDER")
             need(m.weighed, "UNWEIGHED")
         need(body.drawn.micrograms <= m.mass and body.drawn.count <= (m.count or m.things), "PAPER_MISMATCH")
+        need(body.quantity.count or not body.drawn.count, "PAPER_MISMATCH")
         draw(s, s.attestations[e.id])
 
 
@@ -79,16 +83,22 @@ def subject(s, item, body):
 def check_details(s, e, kind):
     body = e.body
     hidden_issuer, hidden_number = ISSUER_COMMITMENT in e.committed, NUMBER_COMMITMENT in e.committed
-    need(body.own + bool(body.issuer) + hidden_issuer == 1 and not (body.number and hidden_number), "PAPER_INVALID")
+    need(body.own or body.issuer or hidden_issuer, "MISSING_FIELD")
+    need(body.own + bool(body.issuer) + hidden_issuer <= 1 and not (body.number and hidden_number), "PAPER_INVALID")
+    need(not body.quantity or not (hidden_issuer or hidden_number), "PAPER_INVALID")
     given = body.number or hidden_number, body.country, body.quantity, body.issued_ms, body.expires_ms
-    need(all(rule != ("no" if value else "must") for rule, value in zip(kind[1:6], given)), "PAPER_INVALID")
-    need(bool(body.quantity) == bool(body.drawn) and (not body.quantity or body.number and not hidden_issuer), "PAPER_INVALID")
+    for rule, value in zip(kind[1:6], given):
+        need(rule != "must" or value, "MISSING_FIELD")
+        need(rule != "no" or not value, "PAPER_INVALID")
+    need(not body.quantity or body.number and body.drawn, "MISSING_FIELD")
+    need(body.quantity or not body.drawn, "PAPER_INVALID")
     kimberley = body.kind == DocumentKind.KIMBERLEY_CERTIFICATE
     need(body.country in COUNTRIES | {"EU" if kimberley else ""}, "COUNTRY_INVALID")
     need(not kimberley or body.number.startswith(body.country), "PAPER_INVALID")
     need(body.issued_ms <= s.now + CLOCK_SKEW and (not body.expires_ms or body.issued_ms < body.expires_ms), "PAPER_INVALID")
     need(not body.expires_ms or body.expires_ms >= s.now, "PAPER_EXPIRED")
-    need(bool(body.found_count) == bool(body.found_nature) and (kind.finds == "yes" or not body.found_count), "PAPER_INVALID")
+    need(bool(body.found_count) == bool(body.found_nature), "MISSING_FIELD")
+    need(kind.finds == "yes" or not body.found_count, "PAPER_INVALID")
 
 
 def check_claims(e, kind):
@@ -98,11 +108,26 @@ def check_claims(e, kind):
     need(ascending(claims), "NON_CANONICAL")
     need(all(c.level <= min(kind.level(c.claim), most) for c in body.claims), "CLAIM_TOO_STRONG")
     check_countries(body.countries)
-    of_origin = body.countries or body.origin_kind or body.refiner or body.kind == DocumentKind.KIMBERLEY_CERTIFICATE
-    need(Claim.ORIGIN in claims or not of_origin, "PAPER_INVALID")
-    need(bool(body.producer) == (Claim.PRODUCER in claims) and bool(body.treatments) == (Claim.TREATMENT in claims), "PAPER_INVALID")
+    need(Claim.ORIGIN in claims or not (body.countries or body.origin_kind or body.refiner), "PAPER_INVALID")
+    for value, claim in (body.producer, Claim.PRODUCER), (body.treatments, Claim.TREATMENT):
+        need(bool(value) == (claim in claims), "PAPER_INVALID" if value else "MISSING_FIELD")
+    need(Claim.ORIGIN in claims or body.kind != DocumentKind.KIMBERLEY_CERTIFICATE, "MISSING_FIELD")
     if body.origin_kind not in (0, OriginKind.GRANDFATHERED):
-        need(bool(body.countries) == (body.origin_kind in MINED), "COUNTRY_INVALID")
+        need(bool(body.countries) == (body.origin_kind in WITH_COUNTRIES), "COUNTRY_INVALID")
+
+
+def check_past(past, kind):
+    need(kind == DocumentKind.SUPPLIER_DECLARATION, "PAPER_INVALID")
+    need(past.owners or not (past.owners_unordered or past.from_source), "MISSING_FIELD")
+    for owner in past.owners:
+        need(not (owner.consumer and owner.role), "PAPER_INVALID")
+        check_places(owner.country)
+    for countries in past.processed_in, past.customs_origin, past.exported_from, past.imported_to, past.stated_countries:
+        check_countries(countries)
+    need(ascending(past.stated_producers) and ascending(past.stated_refiners), "NON_CANONICAL")
+    for concern in past.concerns:
+        check_countries(concern.countries)
+        need(not concern.treatments or ascending(concern.treatments.codes), "NON_CANONICAL")
 
 
 def check_against(s, body, m):
@@ -118,7 +143,8 @@ def check_against(s, body, m):
         need(body.found_nature != m.nature and (m.piece or not m.things or body.found_count <= m.things), "PAPER_MISMATCH")
     if body.treatments and not m.piece:
         read_treatments(m, body.treatments)
-    need(body.origin_kind != OriginKind.LAB_GROWN or m.material in (Material.DIAMOND, Material.GEM), "PAPER_MISMATCH")
+    need(body.origin_kind != OriginKind.FARMED_IN or m.material == Material.PEARL, "PAPER_MISMATCH")
+    need(body.origin_kind not in GROWN or m.material in (Material.DIAMOND, Material.GEM), "PAPER_MISMATCH")
     check_refiner(body.refiner, body.refiner_id, m.material == Material.METAL)
 
 
@@ -161,7 +187,7 @@ def attest_review(s, e, _):
 
 
 def dispute(s, e, item):
-    need(item.status == LIVE, "ITEM_CONSUMED")
+    item.check_live()
     concerned = [item.registrant, item.custody, *(term.giver for term in item.terms)]
     concerned += [party for o in item.offers if not o.lapsed(s.now) for party in (o.giver, o.body.to)]
     need(s.parties[e.party].association or e.party in concerned or item.owned_by(e.party), "NOT_CONCERNED")
@@ -171,7 +197,7 @@ def dispute(s, e, item):
 
 def ruling(s, e, item):
     body, party = e.body, s.parties[e.party]
-    need(bool(body.dispute) != bool(body.outside_id), "INVALID_FIELD")
+    need(bool(body.dispute) != bool(body.outside_id), "INVALID_FIELD" if body.dispute else "MISSING_FIELD")
     if body.dispute:
         need(body.dispute in item.disputes, "UNKNOWN_DISPUTE")
         opener = item.disputes.pop(body.dispute)
@@ -187,14 +213,14 @@ def ruling(s, e, item):
     else:
         need(body.outside_id.kind in (OutsideIdKind.LABORATORY_REPORT, OutsideIdKind.INSCRIPTION), "NOT_ASSOCIATION")
         accredited = party.accredited(DocumentKind.GRADING_REPORT) or party.accredited(DocumentKind.ORIGIN_REPORT)
-        need(accredited if s.version >= 3 else party.role == Role.LABORATORY, "NOT_ACCREDITED")
+        need(accredited if s.version >= 3 else party.role == Role.LABORATORY, "NOT_ACCREDITED" if s.version >= 3 else "NOT_ASSOCIATION")
         need(not s.suspended(e.party), "PARTY_SUSPENDED")
     if body.outcome == RulingOutcome.UPHELD:
         item.outside_ids.remove(body.outside_id)
 
 
 def hold(s, e, item):
-    need(item.status == LIVE, "ITEM_CONSUMED")
+    item.check_live()
     s.two_bodies(e)
     need(len(item.holds) < 16, "TOO_MANY_OPEN")
     item.holds.add(e.id)
@@ -208,7 +234,8 @@ def hold_release(s, e, item):
 
 def recall(s, e, *_):
     s.two_bodies(e)
-    need(sum(map(bool, (e.body.item, e.body.document_sha256, e.body.producer))) == 1, "INVALID_FIELD")
+    named = sum(map(bool, (e.body.item, e.body.document_sha256, e.body.producer)))
+    need(named == 1, "INVALID_FIELD" if named else "MISSING_FIELD")
 
 
 def dismiss(s, e, *_):

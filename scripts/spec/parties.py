@@ -23,7 +23,7 @@ def changed(s, dealer_id):
 
 
 def party_admit(s, e):
-    need(e.body.scopes & ADMINISTER, "MISSING_SCOPE")
+    need(e.body.scopes & ADMINISTER, "INVALID_FIELD")
     need(e.body.country in COUNTRIES, "COUNTRY_INVALID")
     need(1 in e.committed, "MISSING_LEGAL_NAME")
     dealer = s.add_party(party_id(key_id(e.body.key)), association=False)
@@ -108,5 +108,6 @@ def accredit_revoke(s, e):
     a = dealer.accreditation
     need(a and (not a.revoked or for_cause and not a.for_cause), "NOT_ACCREDITED")
     orphaned = all(s.parties[party].left for party in a.by)
-    need(e.party == dealer.id and not for_cause or e.party in a.by or orphaned and s.policy.node_of(e.party), "NOT_CONCERNED")
+    need(e.party != dealer.id or not for_cause, "NOT_ASSOCIATION")
+    need(e.party == dealer.id or e.party in a.by or orphaned and s.policy.node_of(e.party), "NOT_CONCERNED")
     a.revoked, a.for_cause = True, for_cause

@@ -12,11 +12,9 @@ import parties
 import resolutions
 import signers
 import transforms
-from state import CONSUMED, DESTROYED, VOIDED
 from tables import CLOCK_SKEW, DAY, need
 
 MODULES = custody, governance, items, papers, parties, transforms
-ENDED = {VOIDED: "ITEM_VOIDED", CONSUMED: "ITEM_CONSUMED", DESTROYED: "ITEM_DESTROYED"}
 
 
 def begin(s, index, time):
@@ -62,7 +60,7 @@ def named_items(s, e):
     need(all(item in s.items for item in e.named()), "UNKNOWN_ITEM")
     named, latest = [s.items[item] for item in e.named()], e.envelope.occurred_at_ms + CLOCK_SKEW
     for item, ref in zip(named, e.advanced()):
-        need(item.status not in ENDED, ENDED.get(item.status))
+        item.check_live()
         need(ref.prev == item.last_event, "STALE_PREV")
         need(latest >= item.occurred, "OCCURRED_BEHIND")
     need(all(latest >= item.born for item in named), "OCCURRED_BEHIND")

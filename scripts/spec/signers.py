@@ -10,6 +10,7 @@ DEALER_SCOPES = {
     "specify": REGISTER, "downgrade": REGISTER, "transform": TRANSFORM, "reweigh": TRANSFORM, "offer": None, "withdraw": None,
     "accept": RECEIVE, "decline": RECEIVE, "reclaim": RECEIVE, "release": None, "repair": None, "reenter": REGISTER | RECEIVE,
     "share": PASS_TITLE, "border_cross": HAND_OVER, "incident": HAND_OVER, "attest": ATTEST, "attest_review": ATTEST,
+    "amend": REGISTER,
 }
 EITHER_SCOPES = {"attest_withdraw": ATTEST, "dispute": ATTEST, "ruling": ATTEST, "accredit_revoke": ADMINISTER, "party_object": 0}
 # The rule of accept asks about suspension itself, since that depends on the offer.
@@ -37,7 +38,7 @@ def check(s, e):
     need(len({signer for signer, _, _ in wanted}) == len(wanted), "WRONG_SIGNERS")
     for signer, association, scopes in wanted:
         need(signer in by_party, "FOREIGN_KEY")
-        need(s.parties[signer].association == association, "COUNTERSIGNER_INVALID")
+        need(s.parties[signer].association == association, "NOT_ASSOCIATION" if association else "ASSOCIATION_EXCLUDED")
         key = s.keys[by_party[signer]]
         need(not key.revoked, "KEY_REVOKED")
         need(key.scopes & scopes == scopes, "MISSING_SCOPE")

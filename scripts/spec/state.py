@@ -82,6 +82,9 @@ class Item:
     last_event: bytes = b""
     last_index: int = 0
     occurred: int = 0
+    amendable: bool = False
+    amended: int = 0
+    voidable_until: int = 0
 
     @property
     def owner(self):
@@ -93,6 +96,15 @@ class Item:
 
     def owned_by(self, party):
         return any(owner == party for owner, _ in self.title)
+
+    def check_holder(self, party):
+        need(self.custody == party, "ITEM_OUTSIDE" if self.outside else "NOT_HOLDER")
+
+    def check_owner(self, party):
+        need(self.owner == party, "ITEM_OUTSIDE" if isinstance(self.owner, Outside) else "NOT_OWNER")
+
+    def check_live(self):
+        need(self.status == LIVE, {VOIDED: "ITEM_VOIDED", CONSUMED: "ITEM_CONSUMED", DESTROYED: "ITEM_DESTROYED"}.get(self.status))
 
     def permits(self, *actions, while_set=False):
         for action in actions:
@@ -186,7 +198,7 @@ class State:
     def add_item(self, event, position, matter, like=None, reference=None):
         """Creates an item of an event, with the registers of another or as the acting party's."""
         item = Item(event.created()[position], matter, event.party, self.index, event.envelope.occurred_at_ms,
-                    event.party, ((event.party, 1),), offered=like is not None)
+                    event.party, ((event.party, 1),), offered=like is not None, amendable=like is None)
         if like:
             item.take_registers(like)
         if reference and not self.partial:

@@ -8,7 +8,7 @@ LEDGER = pathlib.Path(__file__).resolve().parents[2] / "ledger"
 SPEC = (LEDGER / "SPEC.md").read_text(encoding="utf-8")
 CUSTOMS = (LEDGER / "CUSTOMS.md").read_text(encoding="utf-8")
 
-NEWEST = 3
+NEWEST = 4
 DAY = 86_400_000
 CLOCK_SKEW = 300_000
 EVENT_MAX = int(re.search(r"event: (\d+) bytes", SPEC)[1])
@@ -79,6 +79,7 @@ Claim = choice("Claim")
 CountBasis = choice("CountBasis")
 DocumentKind = choice("DocumentKind")
 Form = choice("Form")
+Identity = choice("Identity")
 IncidentKind = choice("IncidentKind")
 Material = choice("Material")
 Metal = choice("Metal")

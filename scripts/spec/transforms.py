@@ -4,9 +4,10 @@ from types import SimpleNamespace
 
 import goods
 from customs import check_code
-from matter import MASS_MAX, bounded, deal, divisible, nonzero, part, pool, take, tolerance
+from matter import (MASS_MAX, STONES, apportion, bounded, carve, check_portion, deal, divisible, nonzero, part, pool, take, tolerance,
+                    with_count)
 from state import CHANGES, CONSUMED
-from tables import Form, Material, Mode, Process, Stage, ascending, need, rows
+from tables import Form, Material, Metal, Mode, Process, Stage, ascending, need, rows
 
 PROCESSES = {Process[row[0].upper()]: row[1:] for row in rows("| process | inputs |")}
 
@@ -29,10 +30,11 @@ def transform(s, e, *named):
     need(in_range(len(body.inputs), inputs_wanted) and in_range(len(body.outputs), outputs_wanted), "PROCESS_INVALID")
     need(additions == "yes" or not body.additions, "PROCESS_INVALID")
     need(process == Process.REWORK or not (body.removed or body.filings), "PROCESS_INVALID")
-    others = body.inputs[1:] or body.outputs or body.balances or body.additions or body.removed or body.filings
-    need(not body.line_loss or process == Process.REWORK and not others, "PROCESS_INVALID")
+    others = body.inputs[1:] or body.balances or body.additions or body.removed or body.filings
+    need(not body.line_loss or process == Process.REWORK and not (others or body.outputs), "PROCESS_INVALID")
+    need(not body.line_removal or process == Process.REWORK and not (others or body.outputs[1:] or body.line_loss), "PROCESS_INVALID")
     need(bool(body.treatments) == (process == Process.TREAT), "PROCESS_INVALID")
-    need(all(bool(o.bill_line) == (process == Process.DISASSEMBLE) for o in body.outputs), "PROCESS_INVALID")
+    need(all(bool(o.bill_line) == (process == Process.DISASSEMBLE or bool(body.line_removal)) for o in body.outputs), "PROCESS_INVALID")
     need(process == Process.SPLIT or not any(o.allocation for o in body.outputs), "ALLOCATION_INVALID")
     need(not any(line.origin for line in body.additions), "PROCESS_INVALID")
     goods.check_places(body.country)
@@ -42,15 +44,17 @@ def transform(s, e, *named):
     change = SimpleNamespace(
         body=body, items=inputs, removed=rest[:len(body.removed)], filed=rest[len(body.removed):],
         inputs=[item.matter for item in inputs], outputs=[goods.read_goods(o) for o in body.outputs],
-        additions=[goods.read_line(line, s.now) for line in body.additions], loss_permille=int(loss.replace("none", "0")))
+        additions=[goods.read_line(line, s.now) for line in body.additions], loss_permille=int(loss.replace("none", "0")),
+        refines_away=s.version >= 4 and process == Process.REFINE)
     outputs = []
     for position, (m, output) in enumerate(zip(RULES[process](change), body.outputs)):
         check_code(output.hs_code, m)
         outputs.append(s.add_item(e, position, m, like=inputs[0], reference=output.reference))
         outputs[-1].outside_ids = goods.read_outside_ids(m, output.outside_ids)
         outputs[-1].damaged = process in (Process.SPLIT, Process.MERGE) and any(item.damaged for item in inputs)
+        outputs[-1].amendable = process == Process.SPLIT and inputs[0].amendable
     for item in named:
-        item.offered = True
+        item.offered, item.amendable = True, False
     for item in inputs if process == Process.ASSEMBLE else ():
         item.within = outputs[0]
     for item in {"yes": inputs, "the first": inputs[:1], "no": ()}[end]:
@@ -59,7 +63,7 @@ def transform(s, e, *named):
 
 def check_input(s, e, item, first):
     item.permits(CHANGES)
-    need(item.custody == e.party, "NOT_HOLDER")
+    item.check_holder(e.party)
     need(item.owner == e.party or item.terms and item.terms[-1].mode == Mode.SERVICE, "NOT_OWNER")
     need((item.title, item.terms) == (first.title, first.terms), "TITLE_DIFFERS")
     item.check_no_offer(s.now)
@@ -78,6 +82,11 @@ def read_balances(c):
     return {(b.material, b.metal): (b.loss_micrograms, b.gain_micrograms, b.shortfall_micrograms) for b in c.body.balances}
 
 
+def is_dross(c, substance):
+    """Reports whether a substance is base metal that the change may lose in full."""
+    return c.refines_away and substance[1] > Metal.RUTHENIUM
+
+
 def conserve(c, inputs, outputs):
     """Checks the balances of each substance, and returns its loss."""
     balances, had, added, made = read_balances(c), substances(inputs), substances(c.additions), substances(outputs)
@@ -86,7 +95,7 @@ def conserve(c, inputs, outputs):
         losses[substance], gain, shortfall = balances.get(substance, (0, 0, 0))
         given = had[substance] + added[substance]
         need(made[substance] + losses[substance] + shortfall == given + gain, "CONSERVATION_VIOLATED")
-        need(losses[substance] <= given * c.loss_permille // 1000, "LOSS_TOO_LARGE")
+        need(losses[substance] <= (given if is_dross(c, substance) else given * c.loss_permille // 1000), "LOSS_TOO_LARGE")
         need(gain + shortfall <= (had[substance] and tolerance(had[substance])), "DIFFERENCE_TOO_LARGE")
     return losses
 
@@ -96,9 +105,10 @@ def settle(c, inputs, outputs, parted=False):
     losses, made = conserve(c, inputs, outputs), substances(outputs)
     origin = pool(component for m in [*inputs, *c.additions] for component in m.origin.items())
     only_parted = parted and len(inputs) == 1 and not c.body.balances
-    for substance, loss in losses.items():
+    for substance in {*losses, *((inputs[0].material, source.metal) for source in origin)}:
+        loss = losses.get(substance, 0)
         own = {source: amount for source, amount in origin.items() if source.metal == substance[1]}
-        left = max(sum(own.values()) - loss, 0)
+        left = 0 if is_dross(c, substance) and not made[substance] else max(sum(own.values()) - loss, 0)
         need(left or not made[substance], "DIFFERENCE_TOO_LARGE")
         need(only_parted or abs(left - made[substance]) <= tolerance(left), "DIFFERENCE_TOO_LARGE")
         take(sum(own.values()) - left, own)
@@ -144,7 +154,7 @@ def split(c):
         need(not m.alike or output.mass == m.mass // m.count * output.things, "CONSERVATION_VIOLATED")
     need(not m.counted or sum(o.things for o in c.outputs) == m.count, "CONSERVATION_VIOLATED")
     allocated = any(o.allocation for o in c.body.outputs)
-    need(not allocated or not (metal or m.piece), "ALLOCATION_INVALID")
+    need(not allocated or not metal, "ALLOCATION_INVALID")
     if m.piece:
         need(not c.body.balances, "CONSERVATION_VIOLATED")
         return part(m, [o.mass for o in c.outputs], [o.things for o in c.outputs])
@@ -156,7 +166,8 @@ def allocate(m, outputs, allocations):
     sources, left = list(m.origin), dict(m.origin)
     for output, allocation in zip(outputs, allocations):
         numbers = [a.component for a in allocation]
-        need(numbers and ascending(numbers) and numbers[-1] <= len(sources), "ALLOCATION_INVALID")
+        need(ascending(numbers), "NON_CANONICAL")
+        need(max(numbers, default=0) <= len(sources), "ALLOCATION_INVALID")
         origin = {sources[a.component - 1]: a.micrograms for a in allocation}
         for source, amount in origin.items():
             left[source] -= amount
@@ -170,8 +181,9 @@ def merge(c):
         need(not m.piece, "FORM_INVALID")
         check_same(m, output)
         need((m.stage, m.treatments) == (output.stage, output.treatments), "MATERIAL_MISMATCH")
-        fits = output.form == Form.PART and output.count if m.form == Form.PART else output.form in (Form.COUNTED_PARCEL, Form.BULK)
+        fits = output.form == Form.PART if m.form == Form.PART else output.form in (Form.COUNTED_PARCEL, Form.BULK)
         need(fits, "FORM_INVALID")
+        need(output.form != Form.PART or output.count, "COUNT_INVALID")
         need(not output.alike or (m.alike or m.things == 1) and m.mass == output.mass // output.count * m.things, "COUNT_INVALID")
     if output.counted and all(m.things for m in c.inputs):
         need(sum(m.things for m in c.inputs) == output.count, "CONSERVATION_VIOLATED")
@@ -189,7 +201,7 @@ def treat(c):
     m = goods.treated(c.inputs[0], c.body.treatments)
     loss, gain, shortfall = read_balances(c).get((m.material, 0), (0, 0, 0))
     mass = m.mass + gain - loss - shortfall
-    need(max(m.count, 1) <= mass <= MASS_MAX, "LOSS_TOO_LARGE")
+    need(max(m.count, 1) <= mass <= MASS_MAX, "MASS_MISMATCH" if mass > 0 else "LOSS_TOO_LARGE")
     m = m._replace(mass=mass, equal=m.equal and mass % m.count == 0)
     c.items[0].matter = m._replace(origin=settle(c, c.inputs, [m]) if c.body.balances else m.origin)
     return []
@@ -225,17 +237,24 @@ def disassemble(c):
     need(len(set(numbers)) == len(numbers) and all(n <= len(m.bill) for n in numbers), "NOT_PART")
     lines = [m.bill[n - 1] for n in numbers]
     for output, line in zip(c.outputs, lines):
-        described = output._replace(origin=line.origin, treatments=line.treatments, species=line.species)
-        need(described == line and output.group == line.group, "NOT_PART")
+        check_describes(output, line)
     need(not any(b.gain_micrograms or b.shortfall_micrograms for b in c.body.balances), "DIFFERENCE_TOO_LARGE")
     conserve(c, m.bill, lines)
     return lines
+
+
+def check_describes(output, line):
+    described = output._replace(origin=line.origin, treatments=line.treatments, species=line.species)
+    reason = "UNWEIGHED" if not line.weighed else "NATURE_MISMATCH" if line.material in STONES and not line.nature else "NOT_PART"
+    need(described == line and output.group == line.group, reason)
 
 
 def rework(c):
     piece, old, set_in = c.items[0], c.inputs[0], c.items[1:]
     need(old.piece, "FORM_INVALID")
     need(not old.count, "COUNT_INVALID")
+    if c.body.line_removal:
+        return remove_from_line(c, old, c.body.line_removal)
     if c.body.line_loss:
         piece.matter = after_loss(old, c.body.line_loss.bill_line - 1, c.body.line_loss.micrograms)
         return []
@@ -250,10 +269,41 @@ def rework(c):
     bill, c.additions = old.bill + tuple(c.additions), []
     outputs = file_off(c)
     m = old._replace(bill=bill, children=tuple(item for item in old.children + set_in if item not in c.removed))
-    need(len(m.children) <= 400 and len(m.bill) <= 256 and m.parts, "PROCESS_INVALID")
+    need(len(m.children) <= 400 and len(m.bill) <= 256, "TOO_LARGE")
+    need(m.parts, "PROCESS_INVALID")
     piece.matter = m._replace(mass=old.mass + m.book - book if bounds else m.book if m.exact else 0)
     need(max(piece.matter.mass, m.book) <= MASS_MAX, "MASS_MISMATCH")
     return outputs
+
+
+def remove_from_line(c, piece, removal):
+    at, bill = removal.bill_line - 1, list(piece.bill)
+    need(at < len(bill), "NOT_PART")
+    need(bill[at].material in STONES, "MATERIAL_MISMATCH")
+    if removal.count or removal.micrograms:
+        taken, bill[at] = some_stones(bill[at], removal.micrograms, removal.count)
+    else:
+        taken = bill.pop(at)
+    m, lost = piece._replace(bill=tuple(bill)), taken.mass or removal.micrograms
+    need(m.parts or m.incomplete, "PROCESS_INVALID")
+    if c.outputs:
+        check_describes(c.outputs[0], taken)
+        need(c.body.outputs[0].bill_line == removal.bill_line, "NOT_PART")
+    bounds = m.mass and lost and not m.exact
+    need(not bounds or lost < m.mass, "PORTION_INVALID")
+    c.items[0].matter = m._replace(mass=m.mass - lost if bounds else 0).within_mass()
+    return [taken]
+
+
+def some_stones(line, micrograms, count):
+    """Returns what is taken off a line, and the rest."""
+    need(divisible(line) and (not line.counted or 0 < count < line.count), "PORTION_INVALID")
+    if not line.mass:
+        return line, with_count(line, line.count - count) if line.counted else line
+    need(line.counted or micrograms, "UNWEIGHED")
+    portion = SimpleNamespace(micrograms=micrograms or apportion(line.mass, [count, line.count - count])[0], count=line.counted and count)
+    check_portion(line, portion)
+    return carve(line, portion)
 
 
 def after_loss(piece, at, lost):
@@ -282,7 +332,7 @@ def file_off(c):
         need(m.material == Material.METAL, "MATERIAL_MISMATCH")
         need(filing.micrograms < m.mass, "PORTION_INVALID")
         dust, item.matter = part(m, [filing.micrograms, m.mass - filing.micrograms], [0, m.count])
-        need(dust.book and item.matter.book, "PORTION_INVALID")
+        need(dust.book and item.matter.book, "DIFFERENCE_TOO_LARGE")
         need(not m.alike or item.matter.mass % m.count == 0, "COUNT_INVALID")
         filings.append(dust)
     need(all(m.material == Material.METAL for m in c.outputs), "MATERIAL_MISMATCH")

@@ -1,8 +1,9 @@
 """Section 20: derives and judges the test vectors."""
 import base64
-import copy
 import json
+import pickle
 
+import advisories
 import entries
 import events
 import governance
@@ -16,7 +17,7 @@ from entries import Entry, read_entry
 from genesis import first_entry, read_genesis
 from ids import commitment, item_id, key_id, parse_text, party_id, sha256, text_of
 from state import Outside, State
-from tables import LEDGER, NEWEST, Refused, need
+from tables import LEDGER, Refused, need
 
 VECTORS = LEDGER / "testdata" / "vectors"
 unhex, unbase64 = bytes.fromhex, base64.b64decode
@@ -56,6 +57,7 @@ def check_all():
         check_genesis(load(VECTORS / name))
     for path in sorted(VECTORS.glob("*.jsonl")):
         check_history(path)
+    check_proofs(load(VECTORS / "proofs.json"))
     for folder in ("vectors", "versions"):
         check_bundles(LEDGER / "bundle" / "testdata" / folder)
 
@@ -122,6 +124,9 @@ class Log:
     def __init__(self, file):
         self.state, self.leaves = State(file), [tree.leaf_hash(first_entry(file).encode())]
 
+    def copy(self):
+        return pickle.loads(pickle.dumps(self))  # much faster than copy.deepcopy
+
     def append(self, kind, links, *content):
         entry = Entry(kind, len(self.leaves), self.state.now, self.leaves[-1], links, *content)
         self.leaves.append(tree.leaf_hash(entry.encode()))
@@ -131,6 +136,15 @@ class Log:
         e, kind, links = rules.apply_event(self.state, raw, signatures)
         self.append(kind, links, raw, signatures)
         return e
+
+    def group(self, time, signed):
+        members = [events.Event(*each, self.state.version) for each in signed]
+        party, first = members[0].party, members[0].envelope.group
+        places = [(group := e.envelope.group) and (e.party, group.id, group.count, group.position) for e in members]
+        need(first and places == [(party, first.id, first.count, i) for i in range(first.count)], "GROUP_INCOMPLETE")
+        need(len({e.id in self.state.recorded for e in members}) == 1, "GROUP_MIXED")
+        for each in signed:
+            self.event(time, *each)
 
     def handover(self, time, raw, proof):
         rules.begin(self.state, len(self.leaves), time)
@@ -164,7 +178,7 @@ def check_log(v, file):
         expect((entry.index, entry.time, entry.prev.hex(), entry.links),
                (vector["index"], vector["recorded_ms"], vector["prev"], vector["links"]), f"entry {index}")
         for r in v["policies"]["refused"] if index == v["policies"]["handover_index"] else ():
-            expect(bool(refusal(copy.deepcopy(log).replay, unhex(r["bytes"]))), True, r["why"])
+            expect(bool(refusal(lambda: log.copy().replay(unhex(r["bytes"])))), True, r["why"])
         e = log.replay(raw) if index else None
         expect(e and e.id.hex(), vector.get("event_id"), "event id")
         expect(log.leaves[-1].hex(), vector["leaf"], "leaf")
@@ -196,10 +210,8 @@ def check_history(path):
     for v in steps:
         name = f"{path.name}: {v['name']}"
         if "reason" in v or "order" in v:
-            refused = refusal(step, copy.deepcopy(log), v)
-            expect(bool(refused), "reason" in v, f"{name} refused ({refused or v.get('reason')})")
-            if refused and reason_is_specified(log, v):
-                expect(refused.reason, v["reason"], name)
+            refused = refusal(lambda: step(log.copy(), v))
+            expect(refused and refused.reason, v.get("reason"), name)
             continue
         before = log.state.policy.id(log.state.version)
         expect(refusal(step, log, v), None, name)
@@ -214,6 +226,8 @@ def signed_event(v):
 def step(log, v):
     if "event" in v:
         log.event(v["at_ms"], *signed_event(v))
+    elif "group" in v:
+        log.group(v["at_ms"], list(map(signed_event, v["group"])))
     elif "handover" in v:
         log.handover(v["at_ms"], v["handover"].encode(), [])
     elif "resolution" in v:
@@ -223,24 +237,29 @@ def step(log, v):
         resolutions.check_order(log.state, resolutions.Resolution(unbase64(v["order"])))
 
 
-def reason_is_specified(log, v):
-    """Sections 5, 6 and 18 fix the reason of a refusal; section 14 does not."""
-    if "event" not in v or refusal(events.Event, *signed_event(v), log.state.version):
-        return True
-    return events.Event(*signed_event(v), NEWEST).type in events.GOVERNANCE + ("party_recover", "party_object")
+def check_proofs(v):
+    genesis = v["genesis"].encode()
+    for case in v["cases"]:
+        expect(not refusal(verify_proof, case, genesis, v["bundle"]), case["accept"], case["name"] + " accepted")
+
+
+def verify_proof(case, genesis, usual_bundle):
+    policy = "policy" in case and read_policy_file(case["policy"])
+    bundle = Bundle(unbase64(case.get("bundle", usual_bundle)), None if policy else genesis, policy)
+    if "advisories" in case:
+        advisories.verify(unbase64(case["advisories"]), bundle)
 
 
 def check_bundles(folder):
     for v in load(folder / "vectors.json"):
         genesis = (folder / v["genesis"]).read_bytes() if "genesis" in v else None
         policy = read_policy_file((folder / v["policy"]).read_text(encoding="utf-8")) if "policy" in v else None
-        try:
-            bundle = Bundle((folder / v["bundle"]).read_bytes(), genesis, policy)
-        except Refused as refused:
-            expect(False, v["accept"], f"{v['name']} accepted ({refused})")
+        file = (folder / v["bundle"]).read_bytes()
+        refused = refusal(Bundle, file, genesis, policy)
+        expect(not refused, v["accept"], f"{v['name']} accepted ({refused})")
+        if refused:
             continue
-        expect(True, v["accept"], v["name"] + " accepted")
-        got = summary(bundle)
+        got = summary(Bundle(file, genesis, policy))
         expect((got["size"], got["root"]), (v["size"], v["root"]), v["name"])
         if "rules_version" in v:
             expect((got["rules_version"], got["policy_id"]), (v["rules_version"], v["policy_id"]), v["name"])

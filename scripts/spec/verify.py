@@ -6,7 +6,7 @@ or policy file, it verifies the bundle and prints what it proves. The exit statu
 if a vector disagrees or the bundle is refused.
 
 It shares no code with the ledger, needs Python 3.10 and its standard library only, and
-reads its tables from the specification. It does not compute section 19, and cannot check
+reads its tables from the specification. It does not compute sections 19 and 21.3, and cannot check
 ML-DSA witnesses.
 """
 import argparse
