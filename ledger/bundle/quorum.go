@@ -16,7 +16,7 @@ type quorum struct {
 func (v *verifier) quorum() quorum {
 	q := quorum{policy: v.policy, verify: v.signatures.Verify}
 	if v.byFile {
-		q.file = v.trust.policy
+		q.file, _ = v.trust.policy.Split(ledger.QuorumGroup) // outside witnesses sign only checkpoints
 	}
 	return q
 }

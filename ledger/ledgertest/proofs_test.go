@@ -129,6 +129,17 @@ func (v *proofVectors) entries() {
 func (v *proofVectors) policies() {
 	file := string(must(v.l.Policy().InForce.Checkpoint().Encode()))
 	v.add(proofCase{Name: "a policy file", Accept: true, Policy: file})
+	witness, cosign := v.l.NewWitness()
+	demand := "witness outside " + witness.String() + "\ngroup both all associations outside\nquorum both"
+	witnessed := v.l.Bundle(v.l.Note(), v.item)
+	witnessed.Note = cosign(v.l.Note()).Encode()
+	v.add(proofCase{
+		Name:       "a policy file of another quorum demands a witness, who signs only the checkpoint",
+		Accept:     true,
+		Policy:     strings.NewReplacer("associations 2", "associations 1", "quorum associations", demand).Replace(file),
+		Bundle:     must(witnessed.Encode()),
+		Advisories: v.list(sign.AdvisoriesPayloadType, []int{0, 1}, func(*advisory.List) {}),
+	})
 	for _, c := range []struct{ name, file string }{
 		{"a key that cannot be read", "log key\n" + file},
 		{"wrong key ids", regexp.MustCompile(`\+[0-9a-f]{8}\+`).ReplaceAllString(file, "+00000000+")},

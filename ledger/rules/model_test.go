@@ -380,11 +380,15 @@ func unprovoked() (code int) {
 		ledger.OpeningMismatch, ledger.BadSignature, ledger.GroupIncomplete, ledger.GroupTooLarge,
 		ledger.TooManyOrigins, // joining finds room for all that there can be, see TestBoundedFindsRoom
 	}
-	// The tests of ledgertest replay these refusals of version 2.
-	vectors, err := os.ReadFile("../testdata/vectors/members.jsonl")
-	if err != nil {
-		fmt.Println(err)
-		return 1
+	// The tests of ledgertest replay these refusals of versions 2 and 4.
+	var vectors []byte
+	for _, name := range []string{"members", "version4"} {
+		file, err := os.ReadFile("../testdata/vectors/" + name + ".jsonl")
+		if err != nil {
+			fmt.Println(err)
+			return 1
+		}
+		vectors = append(vectors, file...)
 	}
 	for _, reason := range ledger.Reasons {
 		replayed := bytes.Contains(vectors, []byte(`"reason":"`+reason+`"`))
