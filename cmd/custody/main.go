@@ -69,6 +69,7 @@ func commands(a *cli.App) []*cobra.Command {
 		trade.Discretion(),
 		trade.Label(a),
 		trade.Pay(a),
+		trade.Undo(a),
 		trade.Business(a),
 		trade.Notices(a),
 		a.WithOutFlag(trade.Card(a)),

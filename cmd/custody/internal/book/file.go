@@ -59,7 +59,8 @@ func (b *Book) FilesOf(item ledger.ItemID) ([]KeptFile, error) {
 	for _, split := range splits.Of(item) {
 		items = append(items, split.From)
 	}
-	return b.files(`EXISTS (SELECT 1 FROM json_each(?) i CROSS JOIN notes WHERE kind = ? AND subject = i.value || ' ' || sha256)`,
+	return b.files(`EXISTS (SELECT 1 FROM json_each(?) i CROSS JOIN notes WHERE kind = ? AND subject = i.value || ' ' || sha256
+		AND notes.value != '')`,
 		jsonList(items), string(itemFile))
 }
 

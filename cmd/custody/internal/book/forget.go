@@ -38,6 +38,8 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 		UNION ALL SELECT 'name', item, 'name', name, '' FROM items WHERE name != ''
 		UNION ALL SELECT 'details', item, key, value, key FROM items, json_each(details)
 		UNION ALL SELECT 'trades', item, iif(purchase, 'purchase', 'sale'), concat_ws(' ', name, address, note, (SELECT group_concat(note, ' ') FROM payments WHERE trade = event)), event FROM trades
+		UNION ALL SELECT 'trades', item, 'edited sale', value, event FROM notes CROSS JOIN trades ON event = subject
+			WHERE NOT purchase AND (kind IN ('`+string(tradeName)+`', '`+string(tradeAddress)+`') OR `+earlierNames+`)
 		UNION ALL SELECT 'openings', item, field, value, event FROM openings WHERE field IN ('counterparty', 'document-issuer')`,
 		[]any{&place, &m.Item, &m.Field, &m.Value, &key}, func() error {
 			if !names(m.Value, wanted) {
@@ -69,7 +71,8 @@ func (b *Book) Mentions(name string) (found []Mention, err error) {
 	more, moreErr := b.supplierMentions(wanted)
 	sales, salesErr := b.waitingSaleMentions(wanted)
 	contacts, contactsErr := b.contactMentions(wanted)
-	return slices.Concat(found, more, sales, contacts), cmp.Or(err, moreErr, salesErr, contactsErr)
+	actions, actionsErr := b.actionMentions(wanted)
+	return slices.Concat(found, more, sales, contacts, actions), cmp.Or(err, moreErr, salesErr, contactsErr, actionsErr)
 }
 
 func names(text string, name []string) bool {
@@ -123,6 +126,7 @@ func (t *Tx) blankForgotten() {
 	t.exec(`UPDATE main.trades SET name = '', address = '', note = '' WHERE forgotten`)
 	t.exec(`UPDATE main.payments SET note = '' WHERE trade IN (SELECT event FROM main.trades WHERE forgotten
 		UNION SELECT value FROM main.notes JOIN main.trades ON subject = event WHERE forgotten AND kind = ?)`, string(paidUnder))
+	t.blankEditedCustomers()
 	t.BlankWaitingResults()
 }
 

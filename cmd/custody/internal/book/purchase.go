@@ -21,6 +21,7 @@ func (t *Tx) AddPurchase(r Trade) {
 		SELECT ?, item, 1, ?, '', ?, ?, ?, '', max(entry, 1) FROM items
 		WHERE item = ? AND NOT EXISTS (SELECT 1 FROM trades WHERE trades.item = items.item AND purchase)`,
 		id.String(), r.Name, at, r.Price, r.Invoice, r.Item.String())
+	t.revivePurchase(id, r, at)
 }
 
 func purchaseID(item ledger.ItemID) ledger.EventID {

@@ -36,6 +36,7 @@ func SupplierID(name string) string {
 func (t *Tx) StartPurchase(item ledger.ItemID, entry uint64) ledger.EventID {
 	id := purchaseID(item)
 	t.AddTrade(Trade{Event: id, Item: item, Purchase: true, At: time.UnixMilli(0), Entry: max(entry, 1)})
+	t.revivePurchase(id, Trade{}, 0)
 	return id
 }
 

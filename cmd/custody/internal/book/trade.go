@@ -174,7 +174,12 @@ func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
 	return b.trades(string(kind)+` AND item = ?`, item.String())
 }
 
-func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
+func (b *Book) trades(where string, args ...any) ([]Trade, error) {
+	return b.storedTrades(where+` AND `+noteOf(tradeVoided, "event")+` IS NOT 'yes'`, args...)
+}
+
+// storedTrades includes voided trades.
+func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) {
 	var (
 		r                     Trade
 		p                     Payment
@@ -185,7 +190,8 @@ func (b *Book) trades(where string, args ...any) (all []Trade, err error) {
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
 		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
-	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+noteOf(tradeName, "event")+`, name), address,
+	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+noteOf(tradeName, "event")+`, name),
+		coalesce(`+noteOf(tradeAddress, "event")+`, address),
 		coalesce(CAST(`+noteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
 		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
 		t.note, entry, taken_back,

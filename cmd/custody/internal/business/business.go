@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 )
 
@@ -40,6 +41,7 @@ type Service struct {
 	Till      *till.Service
 	Stocktake *stocktake.Service
 	Intake    *intake.Service
+	Undo      *undo.Service
 }
 
 // Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
@@ -67,6 +69,7 @@ func New(core *dealer.Service) *Service {
 	s.Till = till.New(core, s.Retail)
 	s.Stocktake = stocktake.New(core, s.Retail)
 	s.Intake = intake.New(core)
+	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
 	core.Connect(dealer.Hooks{
 		CheckUnreserved: s.Retail.CheckNotSold,
 		MarkReserved:    s.Retail.MarkWaitingSales,

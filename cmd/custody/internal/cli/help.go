@@ -44,7 +44,7 @@ Exit codes: 0 done, 1 wrong use or a local error, 2 refused by the ledger,
 var topics = []struct{ name, title, commands string }{
 	{"start", "Start:", "join import register open"},
 	{"goods", "See what you have:", "inbox list stock-take find show history watch notices"},
-	{"customers", "Sell to customers:", "sell pay take-in repair sales orders origins paper share-link"},
+	{"customers", "Sell to customers:", "sell pay take-in repair sales orders undo origins paper share-link"},
 	{"dealers", "Trade with other members:", "shipment receive decline send memo return withdraw purchases card contact"},
 	{"suppliers", "Learn origins from suppliers:", "bought gaps ask answer files"},
 	{"workshop", "Make, change and correct goods:", "transform label void correct fill-in reweigh attest border share release reenter item"},

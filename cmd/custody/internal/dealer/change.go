@@ -26,6 +26,8 @@ type Change struct {
 	File     *book.File       `json:"file,omitzero"` // a document that the event files
 	// IsRest says that the first new item is the rest of a parcel, and keeps its tag.
 	IsRest bool `json:"is_rest,omitzero"`
+	// Continues is the lot whose purchase, files and tag the first new item inherits, if the event is no split.
+	Continues ledger.ItemID `json:"continues,omitzero"`
 	// PaidUnder is the event under which Trade's payments were noted while it waited.
 	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
 	// OfferedPart is the part that an accepted offer was of.
@@ -80,6 +82,9 @@ func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	}
 	if lost := c.Replaces; lost != nil && lost.Receipt != nil {
 		tx.MoveReceipt(*lost.Receipt, item, receipt.Index)
+	}
+	if c.Continues != (ledger.ItemID{}) {
+		tx.AddSplit(item, book.Split{From: c.Continues, Entry: receipt.Index})
 	}
 	if c.IsRest {
 		tx.SetNote(book.Rest, item.String(), "yes")

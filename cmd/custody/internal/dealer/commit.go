@@ -82,6 +82,7 @@ func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) 
 	if err := r.enclose(s.hooks, eventPlans(plans)); err != nil {
 		return nil, err
 	}
+	r.logSteps(ctx, eventPlans(plans))
 	s.Step("signed")
 	if err := s.enqueue(r); err != nil {
 		return nil, err
@@ -134,11 +135,13 @@ func checkPlans(plans []*Plan) error {
 type planSubject struct {
 	item, part ledger.ItemID
 	line       uint32
+	withdrawn  string
 }
 
 func (p *Plan) subject() planSubject {
 	document, _ := p.body.(*custodyv1.Attest)
-	return planSubject{p.Item, wire.ItemID(document.GetPart()), document.GetBillLine()}
+	withdrawal, _ := p.body.(*custodyv1.AttestWithdraw)
+	return planSubject{p.Item, wire.ItemID(document.GetPart()), document.GetBillLine(), string(withdrawal.GetAttestation())}
 }
 
 // checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question

@@ -87,6 +87,7 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		}
 		return Outcome{}, err
 	}
+	ctx, _ = s.BeginAction(ctx, b.actionKind(), "")
 	switch {
 	case op.Cosign != nil && b.NeedsDraft():
 		return op.Cosign.draft(ctx, s, b)

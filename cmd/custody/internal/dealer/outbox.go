@@ -27,6 +27,7 @@ type request struct {
 	Locks    []ledger.ItemID `json:"locks"`
 	// Enclosures come from Hooks.Enclose. Their JSON name is that of the released outbox.
 	Enclosures []json.RawMessage `json:"manifests,omitzero"`
+	Action     *book.Action      `json:"action,omitzero"`
 
 	stored bool // it is in the outbox
 }
@@ -37,6 +38,8 @@ type signedPlan struct {
 	Change Change             `json:"change"`
 	// Auxiliary marks an event that only prepares the next one. It has no Result.
 	Auxiliary bool `json:"auxiliary,omitzero"`
+	// Step is what the event adds to the request's action.
+	Step *book.Step `json:"step,omitzero"`
 }
 
 func (r *request) id() ledger.EventID { return r.Events[0].Event.ID() }
@@ -178,6 +181,7 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 			tx.Journal(book.Loss{Event: receipts[i].Event, Item: e.Item, Entry: receipts[i].Index, At: r.SignedAt, Title: e.Title, Signed: e.Event.Event})
 			s.keepSigned(tx, e, receipts[i])
 		}
+		tx.Log(r.Action, r.steps(receipts)...)
 		for _, enclosure := range r.Enclosures {
 			if err := s.hooks.StoreEnclosure(tx, enclosure, r.SignedAt); err != nil {
 				return err
@@ -205,6 +209,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 	if accept, ok := event.Body.(*custodyv1.Accept); ok {
 		offers[ledger.EventID(accept.Offer)] = &custodyv1.Offer{Part: e.Change.OfferedPart}
 	}
+	tx.CopyFiling(event, receipt.Index)
 	s.hooks.CopyEvent(tx, event, receipt.Index, receipt.RecordedAt, offers)
 }
 

@@ -49,8 +49,9 @@ type Plan struct {
 	before  []*Plan               // are recorded after the splits, in the same group
 	then    []*Plan               // follow in the same group; the zero item stands for this plan's first output
 
-	attachment any  // for Hooks.Enclose
-	reserved   bool // see UseReservation
+	undoEdits  []book.Edit // see NoteUntilUndone
+	attachment any         // for Hooks.Enclose
+	reserved   bool        // see UseReservation
 
 	cosigners *cosigners     // nil if the party signs alone
 	received  *ReceivedDraft // signed by all; replaces body

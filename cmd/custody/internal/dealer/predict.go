@@ -128,14 +128,15 @@ func (p *Plan) predict(ctx context.Context, s *Service) (ledger.ItemID, ledger.R
 		if !s.IsMe(p.item.View.RegisteredBy) {
 			return p.Item, ledger.NotRegistrant, nil
 		}
-		if p.item.View.Registration == nil || slices.ContainsFunc(p.item.History, endsVoiding) {
+		if p.item.View.Registration == nil || slices.ContainsFunc(p.item.History, EndsVoiding) {
 			return p.Item, ledger.AlreadyOffered, nil
 		}
 	}
 	return p.Item, Blocked(p.item.View, p.Use()), nil
 }
 
-func endsVoiding(entry client.Entry) bool {
+// EndsVoiding reports whether an entry on an item keeps its registration from being voided.
+func EndsVoiding(entry client.Entry) bool {
 	switch entry.Event.Body.(type) {
 	case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.Reweigh:
 		return true

@@ -207,7 +207,7 @@ func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error)
 	if len(sources) == 0 {
 		return nil, nil
 	}
-	heirs, err := p.service.heirsOf(sources)
+	heirs, err := p.service.HeirsOf(sources)
 	if err != nil {
 		return nil, err
 	}
@@ -256,8 +256,8 @@ func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, s
 	return list
 }
 
-// heirsOf returns, for each source, itself and all that was split off it, made of it or set with it.
-func (s *Service) heirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+// HeirsOf returns, for each source, itself and all that was split off it, made of it or set with it.
+func (s *Service) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
 	splits, splitsErr := s.Book.Splits()
 	heirs := map[ledger.ItemID][]ledger.ItemID{}
 	for _, source := range sources {

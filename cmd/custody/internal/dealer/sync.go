@@ -297,9 +297,11 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 		}
 	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}
+	var release ledger.EventID // the last one
 	for _, entry := range f.History {
 		t.AddPartner(entry.Event.Party)
 		keepSplits(t, entry)
+		t.CopyFiling(entry.Event, entry.Index)
 		u.hooks.CopyEvent(t, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
@@ -312,8 +314,12 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 			}
 		case *custodyv1.Release:
 			t.ConfirmSale(entry.Event.ID, entry.Index)
+			release = entry.Event.ID
 		case *custodyv1.Reenter:
 			t.TakeBack(f.ID, entry.Index, entry.RecordedAt)
+			if body.NeverLeft && entry.Event.Party == u.Book.Party {
+				t.VoidSale(release)
+			}
 		}
 	}
 	t.NoteMissedOffers(f.ID, stillOpen, u.size, u.Now())

@@ -22,6 +22,8 @@ type Importer struct {
 	Client *client.Client
 	Author *client.Author // is used concurrently
 	Book   *book.Book
+	// Action, if set, logs what the import does.
+	Action *book.Action
 	// OpeningsFile, if set, gets a copy of the openings.
 	OpeningsFile string
 	// Done, if set, is called for each row that is an item on the ledger, in no particular order.
@@ -143,9 +145,12 @@ func (r *run) store(b *batch) error {
 	items, openings := b.items, b.openings
 	b.items, b.openings = nil, nil
 	err := r.Book.Update(func(t *book.Tx) error {
-		for _, item := range items {
+		steps := make([]book.Step, len(items))
+		for i, item := range items {
 			t.Add(item)
+			steps[i] = book.Step{Verb: book.Registered, Item: item.ID}
 		}
+		t.Log(r.Action, steps...)
 		for _, o := range openings {
 			t.AddOpening(o)
 		}

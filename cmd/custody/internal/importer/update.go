@@ -20,6 +20,7 @@ import (
 func (r *run) update(ctx context.Context, rows []knownRow) error {
 	notes := map[ledger.ItemID]book.Private{}
 	var bought []knownRow
+	var edited []ledger.ItemID
 	for _, row := range rows {
 		isItem := row.change == nil || row.change.IsItem()
 		if !isItem && row.by == byLikeness {
@@ -35,21 +36,25 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 		}
 		if row.Purchase != (stocklist.Purchase{}) {
 			bought = append(bought, row)
+			edited = append(edited, row.item.ID)
 		}
 		p := r.private(row.Row)
 		p.Price = money.Stored(r.newValue(row, Reprice, row.item.Price, p.Price.String()))
 		p.Stock = r.newValue(row, Renumber, row.item.Stock, p.Stock)
 		if !p.Price.IsZero() || p.Stock != "" || hashNotes(p) != row.item.notes {
 			notes[row.item.ID] = p
+			edited = append(edited, row.item.ID)
 		}
 	}
 	return r.Book.Update(func(t *book.Tx) error {
-		for item, p := range notes {
-			t.SetPrivate(item, p)
-		}
-		for _, row := range bought {
-			notePurchase(t, row.item.ID, row.Purchase)
-		}
+		t.LogEdits(r.Action, edited, func() {
+			for item, p := range notes {
+				t.SetPrivate(item, p)
+			}
+			for _, row := range bought {
+				notePurchase(t, row.item.ID, row.Purchase)
+			}
+		})
 		return nil
 	})
 }
@@ -99,7 +104,13 @@ func (r *run) record(ctx context.Context, row knownRow, update Update) error {
 	if err == nil {
 		_, err = r.Client.Append(ctx, signed)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return r.Book.Update(func(t *book.Tx) error {
+		t.Log(r.Action, book.Step{Verb: book.Corrected, Item: row.item.ID})
+		return nil
+	})
 }
 
 // correction replaces a whole description and all numbers, so it repeats what the row leaves out.

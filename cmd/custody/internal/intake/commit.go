@@ -133,6 +133,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	numbered := map[ledger.ItemID]int{}
 	run := importer.Importer{Client: s.core.Client, Author: signer.Author, Book: s.core.Book, OpeningsFile: o.OpeningsFile}
+	_, run.Action = s.core.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {

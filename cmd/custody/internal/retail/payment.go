@@ -129,6 +129,7 @@ type PaymentRequest struct {
 	book.Payment
 	Key      dealer.RequestKey
 	Accepted []fault.Code // the warnings that the caller has accepted
+	Action   *book.Action // that the payment is undone with, if any; it needs a Key
 }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
@@ -181,6 +182,10 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Resu
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
 		t.UpholdSale(sale.Event)
+		t.Log(r.Action, book.Step{
+			Verb: book.Paid, Item: r.Item, Event: sale.Event, Payment: r.ID,
+			Edits: []book.Edit{{Slot: book.Slot{Kind: book.Undone, Subject: r.Key.ID}, Was: "yes"}},
+		})
 	})
 }
 

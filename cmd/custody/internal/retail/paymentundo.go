@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
@@ -23,6 +24,7 @@ func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*dealer.
 
 func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 	var found book.Payment
+	var of ledger.EventID
 	var choices []string
 	for _, sale := range sales {
 		for _, p := range sale.Payments {
@@ -30,6 +32,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.R
 				continue
 			}
 			found = p
+			of = sale.Event
 			choice := newPayment(p).String()
 			if len(sales) > 1 {
 				choice += " for sale " + cmp.Or(words.OneLine(sale.Invoice), sale.Event.String())
@@ -46,7 +49,13 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.R
 	}
 	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
 	result := &dealer.Result{Summary: dealer.Summary{Text: text, Item: r.Item}}
-	return result, s.storePayments(r, result, func(t *book.Tx) { t.RemovePayment(found.ID) })
+	return result, s.storePayments(r, result, func(t *book.Tx) { dropPayment(t, of, found) })
+}
+
+// dropPayment removes a payment, and keeps it among the earlier values of its sale.
+func dropPayment(t *book.Tx, sale ledger.EventID, p book.Payment) {
+	t.RemovePayment(p.ID)
+	t.KeepEarlier(sale, book.SalePayment, newPayment(p).String())
 }
 
 func (r PaymentRequest) matches(sale book.Trade, p book.Payment) bool {

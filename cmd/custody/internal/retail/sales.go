@@ -56,6 +56,8 @@ type SaleRecord struct {
 	// Waiting is the id of a sale of memo goods that is not on the ledger yet. Event is then the memo's offer.
 	Waiting string    `json:"waiting,omitempty"`
 	Clash   SaleClash `json:"clash,omitempty"`
+	// Earlier has the values that edits have replaced, oldest first.
+	Earlier []book.Earlier `json:"earlier,omitempty"`
 }
 
 // PaymentRecord is all or a part of a price.
@@ -97,12 +99,16 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		}
 	}
 	lines := s.core.ReadableLines(shown)
+	earlier, earlierErr := s.core.Book.EarlierValues()
 	for _, linked := range customers {
 		if c := newCustomer(linked, lines, q, country); len(c.Sales) > 0 {
+			for i, sale := range c.Sales {
+				c.Sales[i].Earlier = earlier[cmp.Or(sale.Waiting, sale.Event)]
+			}
 			r.Customers = append(r.Customers, c)
 		}
 	}
-	return r, err
+	return r, cmp.Or(err, earlierErr)
 }
 
 func (q SalesQuery) names(sale book.Trade) bool {

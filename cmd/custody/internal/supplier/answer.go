@@ -283,6 +283,7 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 		return err
 	}
 	a.Recorded = 0
+	ctx, action := s.core.BeginAction(ctx, book.AnswerAction, a.title())
 	step := meter.Begin(ctx, "Recording origins", len(plans))
 	defer step.End()
 	for batch := range slices.Chunk(plans, answerBatch) {
@@ -296,7 +297,10 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 		a.Recorded += len(batch)
 		step.Add(len(batch))
 	}
-	err = s.core.Book.Update(func(tx *book.Tx) error { return s.keepReply(tx, a) })
+	err = s.core.Book.Update(func(tx *book.Tx) error {
+		tx.LogNotes(action, s.replyNotes(a)...)
+		return nil
+	})
 	return errors.Join(err, s.core.Sync(ctx))
 }
 
@@ -345,19 +349,30 @@ func (a *Answer) keepFiles(tx *book.Tx) error {
 	return nil
 }
 
-// keepReply notes that the supplier has answered, what it left open, and its standing answers.
-func (s *Service) keepReply(tx *book.Tx, a *Answer) error {
+// title names the supplier and what it says.
+func (a *Answer) title() string {
+	var said []string
+	for _, st := range a.statements {
+		origin, _ := withoutName(st.origin, a.Supplier)
+		said = words.AppendOnce(said, words.Join(" ", st.name, origin.Of(st.name)))
+	}
+	return words.Join(", ", a.Supplier, words.Some(said, 3, "and"))
+}
+
+// replyNotes say that the supplier has answered, what it left open, and its standing answers.
+func (s *Service) replyNotes(a *Answer) (notes []book.Note) {
+	add := func(kind book.Kind, subject, value string) {
+		notes = append(notes, book.Note{Kind: kind, Subject: subject, Value: value})
+	}
 	for id, said := range a.said {
-		tx.SetNote(book.SupplierSaid, id.String(), said)
+		add(book.SupplierSaid, id.String(), said)
 	}
 	if a.old {
-		return nil
+		return notes
 	}
-	tx.SetNote(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
+	add(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
 	for _, standing := range a.Standing {
-		if err := book.SetJSONNote(tx, book.StandingAnswer, standingKey(a.Supplier, standing.Material), standing); err != nil {
-			return err
-		}
+		add(book.StandingAnswer, standingKey(a.Supplier, standing.Material), book.JSONText(standing))
 	}
-	return nil
+	return notes
 }

@@ -2,6 +2,9 @@ package supplier
 
 import (
 	"cmp"
+	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -11,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,6 +23,8 @@ type Bought struct {
 	Supplier, Invoice string
 	Day               string // 2027-01-31
 	Files             []book.File
+	// Action is the one that the edit is a part of; nil for one of its own.
+	Action *book.Action
 }
 
 // IsZero reports whether it would change nothing.
@@ -70,7 +76,14 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 		}
 	}
 	supplier := words.OneLine(b.Supplier)
-	return s.core.Book.Update(func(tx *book.Tx) error {
+	if b.Action == nil {
+		_, b.Action = s.core.BeginAction(context.Background(), book.EditAction, "")
+	}
+	edited := slices.Clone(items)
+	for _, item := range items {
+		edited = append(edited, purchases[item].Item) // a part shares the purchase of its lot
+	}
+	change := func(tx *book.Tx) {
 		for _, item := range items {
 			p, ok := purchases[item]
 			if !ok {
@@ -81,8 +94,36 @@ func (s *Service) SetBought(items []ledger.ItemID, b Bought) error {
 		for _, f := range b.Files {
 			tx.AddFile(book.BaseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
 		}
+	}
+	return s.core.Book.Update(func(tx *book.Tx) error {
+		tx.LogEdits(b.Action, edited, func() { change(tx) })
 		return nil
 	})
+}
+
+// Overwrites is the code of the warning that an edit replaces values.
+const Overwrites fault.Code = "overwrites"
+
+// Overwritten returns a warning for each supplier, invoice and date that SetBought would replace.
+func (s *Service) Overwritten(items []ledger.ItemID, b Bought) (warnings []dealer.Warning, err error) {
+	purchases, err := s.supplierPurchases()
+	counts := map[string]int{}
+	count := func(field, was, now string) {
+		if was != "" && now != "" && !equalNames(was, now) {
+			counts[field+" "+words.OneLine(was)]++
+		}
+	}
+	for _, item := range items {
+		p := purchases[item]
+		count("supplier", p.Name, b.Supplier)
+		count("invoice", p.Invoice, b.Invoice)
+		count("date", format.ISODay(p.At), b.Day)
+	}
+	for _, value := range slices.Backward(slices.Sorted(maps.Keys(counts))) {
+		text := "This replaces the " + value + " on " + telling.Count(counts[value], "item") + "."
+		warnings = append(warnings, dealer.Warning{Code: Overwrites, Message: text})
+	}
+	return warnings, err
 }
 
 // BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,

@@ -35,14 +35,16 @@ type orderRecord struct {
 	Day    string         `json:"day"`
 	Before uint32         `json:"before"` // pieces of the line before these
 	Count  uint32         `json:"count"`
-	Of     string         `json:"of,omitzero"` // the order whose sale a return undoes
+	Of     string         `json:"of,omitzero"`    // the order whose sale a return undoes
+	Round  int            `json:"round,omitzero"` // how often it was undone
 
 	item ledger.ItemID
 }
 
 // id is the same on every computer. It is also the id of the request.
 func (r orderRecord) id() string {
-	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before)))
+	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before))) +
+		strings.Repeat("+", r.Round)
 }
 
 func (r orderRecord) note() book.Note {
@@ -125,7 +127,9 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		if err := json.Unmarshal([]byte(value), &r); err != nil {
 			return nil, fmt.Errorf("an imported order in the private book: %w", err)
 		}
-		m.records[r.SKU] = append(m.records[r.SKU], r)
+		if value != undoneRecord {
+			m.records[r.SKU] = append(m.records[r.SKU], r)
+		}
 	}
 	installments, err := book.JSONNotes[installment](s.core.Book, seenInstallment)
 	if err != nil {
@@ -154,6 +158,13 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 	for _, t := range trades {
 		m.trades[t.Item] = append(m.trades[t.Item], t)
 		m.returned[orderKey(t.Invoice)] = m.returned[orderKey(t.Invoice)] || !t.TakenBack.IsZero()
+	}
+	voided, err := s.core.Book.VoidedSales()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range voided { // a piece that was taken out of its lot still has the lot's SKU
+		m.trades[t.Item] = append([]book.Trade{}, m.trades[t.Item]...)
 	}
 	splits, err := s.core.Book.Splits()
 	if err != nil {

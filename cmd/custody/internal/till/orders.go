@@ -207,7 +207,8 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 	if s.core.DryRun {
 		return nil
 	}
-	if err := s.core.WriteNotes(o.notes...); err != nil {
+	ctx, action := s.core.BeginAction(ctx, book.OrdersAction, o.Source)
+	if err := s.logNotes(action, o.notes); err != nil {
 		return err
 	}
 	defer s.core.BackUp(ctx)
@@ -224,7 +225,7 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 			l.set(OrderUnclear, earlierLineFailed)
 		}
 		if l.Outcome == OrderToPay {
-			if err := l.commitPayments(ctx, s); err != nil {
+			if err := l.commitPayments(ctx, s, action); err != nil {
 				return err
 			}
 		}
@@ -267,7 +268,10 @@ type orderStep struct {
 	sale   *orderSale
 }
 
-func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (*dealer.Result, error) {
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (_ *dealer.Result, err error) {
+	if step.record, err = s.nextRound(step.record); err != nil {
+		return nil, err
+	}
 	done, err := s.core.Execute(ctx, l.operation(ctx, s, step))
 	if err == nil {
 		err = s.core.SyncLedger(ctx) // the next part's number depends on it
@@ -330,7 +334,7 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *de
 		l.Concerns = append(p.Line.ItemConcerns(),
 			slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
-	p.Change().Notes = append(p.Change().Notes, step.record.note())
+	p.NoteUntilUndone(step.record.note(), undoneRecord)
 	return p, nil
 }
 
@@ -409,6 +413,9 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		})
 		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) &&
 			e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
+			if _, voided, _ := s.core.Book.Sale(e.Event.ID); voided {
+				continue
+			}
 			return nil, fault.New(dealer.SoldBefore, "",
 				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
 		}

@@ -247,7 +247,10 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 		left := missing[t]
 		pieces := uint64(l.Quantity)
 		for _, sale := range sales {
-			id := fmt.Sprintf("payment-%x", sha256.Sum256(fmt.Appendln(nil, sale.event, t.Day, t.Means)))
+			id, err := m.nextPaymentID(fmt.Sprintf("payment-%x", sha256.Sum256(fmt.Appendln(nil, sale.event, t.Day, t.Means))))
+			if err != nil {
+				return err
+			}
 			_, earlier, err := m.core.Book.Results(id)
 			if err != nil || len(earlier) > 0 || !sale.imported || sale.back != "" {
 				return err
@@ -267,9 +270,10 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 }
 
 // commitPayments adds the planned payments to the book.
-func (l *OrderLine) commitPayments(ctx context.Context, s *Service) error {
+func (l *OrderLine) commitPayments(ctx context.Context, s *Service, action *book.Action) error {
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
+		r.Action = action
 		_, err := s.retail.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)

@@ -71,6 +71,13 @@ func disclose(a *cli.App, cmd *cobra.Command, eventText, path string, field cust
 	if err != nil {
 		return err
 	}
+	if field == custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY {
+		if s, err := a.OwnShop(); err == nil { // a file of openings needs no book
+			if err := s.Retail.CheckDisclosure(opening); err != nil {
+				return err
+			}
+		}
+	}
 	c, err := a.Client()
 	if err != nil {
 		return err

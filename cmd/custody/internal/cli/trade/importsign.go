@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -55,6 +56,7 @@ func (i *listImport) register(ctx context.Context) error {
 	if err := i.decide(ctx, s); err != nil {
 		return err
 	}
+	ctx, i.flags.bought.Action = dealer.NewAction(ctx)
 	return i.outcome(i.send(ctx, s, options))
 }
 

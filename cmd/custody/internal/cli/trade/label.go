@@ -2,12 +2,15 @@ package trade
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Label is 'custody label'.
@@ -42,6 +45,12 @@ func Label(a *cli.App) *cobra.Command {
 			}
 			if err := s.SetLabel(item, label); err != nil {
 				return err
+			}
+			if _, err := s.Retail.FindSale(item, ""); err == nil && !label.Price.IsZero() {
+				if l, _ := s.Item(item); l != nil && l.State == dealer.Gone {
+					a.Warn(fmt.Errorf("this changes the asking price only; for the sale: custody sales --edit %s --price AMOUNT",
+						words.Quote(args[0])))
+				}
 			}
 			return a.Say("Noted for %s in your private book.", item)
 		},

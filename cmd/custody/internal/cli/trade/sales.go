@@ -23,6 +23,7 @@ import (
 // Sales is 'custody sales'.
 func Sales(a *cli.App) *cobra.Command {
 	var q retail.SalesQuery
+	var edit saleEditFlags
 	var asCSV, asWorkbook bool
 	cmd := &cobra.Command{
 		Use:   "sales [CUSTOMER] [--csv|--xlsx [FILE]]",
@@ -34,9 +35,13 @@ Sales to one name, or on one invoice, are added up. A US shop is reminded of For
 above 10,000 USD in cash. Others are told where they reach the amounts of the EU's
 anti-money-laundering rules, which apply from 10 July 2027.
 Your country may set lower ones; this is not legal advice.`,
-		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx sales.xlsx",
-		Args:    cobra.ArbitraryArgs,
+		Example: "  custody sales \"A Customer\"\n  custody sales --from 2027-07-10 --xlsx sales.xlsx\n" +
+			"  custody sales --edit R-1 --price 2415USD --paid cash",
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if edit.item != "" || edit.hasValues() {
+				return edit.run(a, cmd, strings.Join(args, " "))
+			}
 			file, customer := cutFileName(args)
 			q.Text = strings.Join(customer, " ")
 			if file != "" {
@@ -57,6 +62,7 @@ Your country may set lower ones; this is not legal advice.`,
 	cmd.Flags().BoolVar(&asCSV, "csv", false, "write CSV, a row for each payment")
 	cmd.Flags().BoolVar(&asWorkbook, "xlsx", false, "write an Excel workbook")
 	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
+	edit.add(cmd)
 	return cli.Everyday(cmd)
 }
 
@@ -116,6 +122,9 @@ func (r salesList) Text(w io.Writer) {
 			line("  ", s.Day, s.Goods, s.Price, s.Remarks())
 			for _, p := range s.Payments {
 				line("    paid ", p.Day, p.Amount, p.Means, p.Note)
+			}
+			for _, e := range s.Earlier {
+				line("    earlier ", string(e.Field)+" "+e.Value, "changed "+e.Until)
 			}
 			if s.Unpaid != "" {
 				line("    no payment recorded for ", s.Unpaid)

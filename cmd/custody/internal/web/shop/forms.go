@@ -90,7 +90,7 @@ var (
 
 const (
 	keptForGood  = "The ledger keeps the description for good. Number, prices, supplier and photo stay in your own book."
-	soldYourself = "If you sold it yourself, find it and choose Buy back or refund instead: it then keeps its history."
+	soldYourself = "If you sold it yourself, find it and choose Buy back or take a return instead: it then keeps its history."
 	ownBook      = "This stays in your own book. Nothing is signed."
 )
 
@@ -113,8 +113,10 @@ var forms = []*form{
 	{Name: "withdraw", Title: "Undo sending", Button: "Sign", plan: planWithdrawal, scope: itemSeen,
 		Note: "You sign that the goods are with you."},
 	{Name: "void", Title: "Undo registering", Button: "Continue", plan: planVoid, scope: itemSeen},
-	{Name: "take-back", Title: "Buy back or refund", Button: "Sign", plan: planTakeBack, scope: anItem,
-		Note:   "It becomes your stock again. Its history shows the sale, and the time with the customer.",
+	{Name: "take-back", Title: "Buy back or take a return", Button: "Sign", plan: planTakeBack, scope: anItem,
+		Note: "It becomes your stock again. Its history shows the sale, and the time with the customer. " +
+			"The sale and its payments stay in your book, which keeps no refunds. " +
+			"For a slip, choose Change the sale or Void this sale instead.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
 		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
@@ -173,8 +175,8 @@ var forms = []*form{
 	tradeForm(paper.USLoose, "US statement, loose"),
 	tradeForm(paper.USJewelry, "US statement, jewelry"),
 
-	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, scope: anItem, Note: ownBook,
-		Fields: []site.Field{ownName, number, price, photo, note}},
+	{Name: "edit", Title: "Name, price and photo", Button: "Save", run: saveLabel, complete: hideAskingPrice, scope: anItem, Note: ownBook,
+		Fields: []site.Field{ownName, number, {Name: "price", Label: "Price on the tag", Example: "4500", Money: true}, photo, note}},
 	{Name: "handled", Title: "Dealt with", Button: "Take it off my list", run: markHandled, scope: anItem,
 		Note: "The warning stays on the goods, and buyers see it. A new one is shown on your first page again."},
 	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
@@ -207,7 +209,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 }
 
 func allForms() []*form {
-	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, noticeForms, draftForms)
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, noticeForms, draftForms, undoForms)
 }
 
 // formNamed gives nil for an unknown name.

@@ -226,7 +226,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 	case l.State == dealer.Out:
 		names = "come-back sell"
 	case outside != nil:
-		names = "certificate pay repair take-back missing"
+		names = "certificate pay edit-sale void-sale repair take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
 		if dealer.Blocked(l.View, formUses[name]) == "" {

@@ -39,6 +39,9 @@ type outcome struct {
 	ToScreening bool
 	ToBackup    bool
 
+	Undoable     string // the id of the action that the job has logged
+	PartlyUndone bool
+
 	item ledger.ItemID // that the job made
 }
 

@@ -25,6 +25,7 @@ func routes() site.Routes[*visit] {
 		"GET /shipment/{id}/file":    (*visit).sendShipmentFile,
 		"GET /shipment/{id}/declare": (*visit).declareShipment,
 		"GET /sales":                 (*visit).showSales,
+		"GET /undo":                  (*visit).showActions,
 		"GET /purchases":             (*visit).showPurchases,
 		"GET /declare":               (*visit).showDeclaration,
 		"POST /declare":              (*visit).showDeclaration,

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -68,6 +69,7 @@ type suppliersPage struct {
 	Suppliers  []*supplier.SupplierGaps
 	Unsupplied site.Excerpt[unsuppliedItem]
 	Concerns   site.Excerpt[dealer.ConcernGroup]
+	Answers    []*undo.Action
 	Standing   []supplier.StandingAnswer
 	Files      site.Excerpt[book.KeptFile] // the latest first
 }
@@ -89,6 +91,9 @@ func (v *visit) showSuppliers() (err error) {
 		p.Suppliers = p.Suppliers[:last]
 	}
 	if p.Standing, err = v.Dealer.Supplier.StandingAnswers(); err != nil {
+		return err
+	}
+	if p.Answers, err = v.Dealer.Undo.Answers(); err != nil {
 		return err
 	}
 	concerns, err := v.Dealer.Supplier.Questioned("")
@@ -157,6 +162,14 @@ func saveBought(t *task) error {
 	if f := t.file("file"); f.Name != "" {
 		b.Files = append(b.Files, f)
 	}
+	warnings, err := t.Dealer.Supplier.Overwritten(items, b)
+	if err := cmp.Or(err, t.Dealer.Supplier.CheckBought(b)); err != nil {
+		return err
+	}
+	if err := t.confirm("Change "+telling.Count(len(items), "item")+"?", warnings...); err != nil {
+		return err
+	}
+	_, b.Action = t.Dealer.BeginAction(t.Ctx, book.EditAction, "")
 	if err := t.Dealer.Supplier.SetBought(items, b); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -42,6 +43,13 @@ func (w *work) Do(shared *site.Task) {
 
 func (t *task) perform() error {
 	t.Dealer.Scopes = t.server.scopes()
+	var action *book.Action
+	t.Ctx, action = dealer.NewAction(t.Ctx)
+	defer func() {
+		if t.Dealer.Undo.Has(action.ID) {
+			t.Undoable = action.ID
+		}
+	}()
 	if t.form.plan != nil {
 		return t.commit()
 	}

@@ -76,7 +76,7 @@ var NextSteps = map[fault.Code]string{
 	retail.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
 	retail.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
 	retail.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
-	registry.OwnEarlierItem: "For that, find it and choose Buy back or refund.",
+	registry.OwnEarlierItem: "For that, find it and choose Buy back or take a return.",
 
 	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
 	dealer.OthersItemMissing: "Call its owner, who can report it found.",

@@ -1,0 +1,139 @@
+package trade
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+)
+
+type undoFlags struct {
+	sale                    string
+	limit                   uint16
+	answers, neverLeft, yes bool
+}
+
+// Undo is 'custody undo'.
+func Undo(a *cli.App) *cobra.Command {
+	var f undoFlags
+	cmd := &cobra.Command{
+		Use:   "undo [ACTION]",
+		Short: "List your recent actions, or reverse one",
+		Long: `List recent imports, suppliers' answers, sales, order files, bulk edits and
+assemblies. Give the id of one to reverse it with new entries and restore your book.
+
+You see what will happen first. Each line that cannot be undone is named, with the
+reason; the others are done, and the exit code is 1. If an undo is interrupted, run
+it again.`,
+		Example: "  custody undo\n  custody undo k3xw7qa2 --dry-run\n  custody undo --sale R-1",
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+			switch {
+			case len(args) > 0 && (f.sale != "" || f.answers):
+				return cli.Usage(cmd, "name an action, or say --sale or --answers, but not both")
+			case len(args) > 0:
+				return f.reverse(a, s, args[0])
+			case f.sale != "":
+				return f.voidSale(a, s)
+			case f.yes || f.neverLeft:
+				return cli.Usage(cmd, "no action is named; 'custody undo' lists their ids")
+			case f.answers:
+				all, err := s.Undo.Answers()
+				return a.Show(actionList{all}, err)
+			}
+			all, err := s.Undo.Recent(int(f.limit))
+			return a.Show(actionList{all}, err)
+		}),
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.sale, "sale", "", "void the last sale of this `item`, with its payments")
+	flags.BoolVar(&f.neverLeft, "never-left", false, "state that the goods of a sale never left the shop")
+	flags.BoolVar(&f.answers, "answers", false, "list all suppliers' answers")
+	flags.Uint16Var(&f.limit, "limit", undo.RecentMax, "list this `number` of actions")
+	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask; a sale still needs --never-left")
+	a.DryRunFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("sale", "answers")
+	return cli.Everyday(cmd)
+}
+
+func (f undoFlags) voidSale(a *cli.App, s *business.Service) error {
+	t, err := a.Target(f.sale, dealer.Gone)
+	if err != nil {
+		return err
+	}
+	id, err := s.Undo.LastSale(t.Item)
+	if err != nil {
+		return err
+	}
+	return f.reverse(a, s, id)
+}
+
+func (f undoFlags) reverse(a *cli.App, s *business.Service, id string) error {
+	r, err := s.Undo.Plan(a.Context(), id)
+	if err != nil || a.DryRun {
+		return a.Show(reversal{r}, err)
+	}
+	if !f.yes && r.Count(undo.ToUndo) > 0 {
+		question := "Undo this?"
+		if r.VoidsSales {
+			question = undo.NeverLeft + " Is that true, and should this be undone?"
+		}
+		if a.Interactive() {
+			reversal{r}.Text(a.Err)
+		} else if err := a.Print(reversal{r}); err != nil {
+			return err
+		}
+		if err := a.Confirm(question); err != nil {
+			return err
+		}
+		f.neverLeft = true
+	}
+	err = s.Undo.Commit(a.Context(), r, f.neverLeft)
+	if fault.CodeOf(err) == undo.NeedsNeverLeft {
+		return &cli.ExitError{Code: cli.ExitLocal, Err: err, Hint: "Say --never-left if that is true."}
+	}
+	return cmp.Or(a.Print(reversal{r}), err, r.Err())
+}
+
+type actionList struct {
+	Actions []*undo.Action `json:"actions"`
+}
+
+func (r actionList) Text(w io.Writer) {
+	if len(r.Actions) == 0 {
+		fmt.Fprintln(w, "Your book has nothing to undo.")
+		return
+	}
+	for _, action := range r.Actions {
+		text := action.Text
+		if action.Undone {
+			text += " (undone)"
+		}
+		fmt.Fprintln(w, words.Join("  ", action.ID, action.Day(), text))
+	}
+	fmt.Fprintln(w, "To reverse one: custody undo ID")
+}
+
+type reversal struct{ *undo.Reversal }
+
+func (r reversal) Text(w io.Writer) {
+	section := func(heading string, texts []string) {
+		if len(texts) > 0 {
+			fmt.Fprintf(w, "%s:\n  %s\n", heading, strings.Join(texts, "\n  "))
+		}
+	}
+	fmt.Fprintln(w, r.Action.Text)
+	section("To do", r.Texts(undo.ToUndo))
+	section("Done", r.Texts(undo.Undone))
+	section("Attention", r.Caveats())
+	section("Cannot be undone", r.Texts(undo.Stays))
+	fmt.Fprintln(w, r.Summary())
+}

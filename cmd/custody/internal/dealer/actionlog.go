@@ -1,0 +1,111 @@
+package dealer
+
+import (
+	"context"
+	"crypto/rand"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+type actionKey struct{}
+
+// NewAction returns a context in which all requests are one action of the book's log, and are undone together.
+// Without it, each call of Execute is an action. The requests must not run concurrently.
+func NewAction(ctx context.Context) (context.Context, *book.Action) {
+	a := &book.Action{ID: strings.ToLower(rand.Text()[:8])}
+	return context.WithValue(ctx, actionKey{}, a), a
+}
+
+// BeginAction returns the context's action, or else a new one. The first call gives it its kind and title.
+func (s *Service) BeginAction(ctx context.Context, kind book.ActionKind, title string) (context.Context, *book.Action) {
+	a, ok := ctx.Value(actionKey{}).(*book.Action)
+	if !ok {
+		ctx, a = NewAction(ctx)
+	}
+	if a.Kind == "" {
+		*a = book.Action{ID: a.ID, Kind: kind, At: s.Now(), Title: words.OneLine(title)}
+	}
+	return ctx, a
+}
+
+// verb returns what the plan's event does, and the kind of action that it makes. Both are empty if it has no undo.
+func (p *Plan) verb() (book.Verb, book.ActionKind) {
+	switch body := p.body.(type) {
+	case *custodyv1.Release:
+		if p.change.Trade != nil && !p.reserved { // any sync may record a sale that has waited
+			return book.Sold, book.SaleAction
+		}
+	case *custodyv1.Attest:
+		if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
+			return book.Filed, book.AnswerAction
+		}
+	case *custodyv1.Reenter:
+		return book.TookBack, ""
+	case *custodyv1.Transform:
+		switch body.Process {
+		case custodyv1.Process_PROCESS_ASSEMBLE:
+			return book.Assembled, book.AssemblyAction
+		case custodyv1.Process_PROCESS_SPLIT:
+			return book.Parted, ""
+		}
+	}
+	return "", ""
+}
+
+// actionKind returns the kind of the first event that makes an action.
+func (b *Batch) actionKind() book.ActionKind {
+	for _, p := range eventPlans(b.Plans) {
+		if _, kind := p.verb(); kind != "" {
+			return kind
+		}
+	}
+	return ""
+}
+
+// logSteps has a request add its events to the context's action once they are recorded. It takes each event's plan.
+func (r *request) logSteps(ctx context.Context, plans []*Plan) {
+	a, _ := ctx.Value(actionKey{}).(*book.Action)
+	if a == nil || a.Kind == "" {
+		return
+	}
+	r.Action = a
+	for i, p := range plans {
+		e := &r.Events[i]
+		verb, _ := p.verb()
+		step := book.Step{Verb: verb, Item: e.Item, Event: e.Event.ID(), Edits: p.undoEdits}
+		switch {
+		case verb == "", verb == book.TookBack && a.Kind != book.OrdersAction, verb == book.Parted && a.Kind != book.AssemblyAction:
+			continue
+		case verb == book.Filed:
+			step.Item = wire.ItemID(p.body.(*custodyv1.Attest).Item)
+		case verb == book.Parted:
+			step.Outputs = len(p.body.(*custodyv1.Transform).Outputs)
+		case verb == book.Assembled:
+			step.Item = ledger.NewItemID(step.Event, 0)
+			step.Edits = []book.Edit{{Slot: book.StockSlot(step.Item), Now: p.change.Label.Stock}}
+		}
+		e.Step = &step
+	}
+}
+
+// steps returns what logSteps has noted, with the entries.
+func (r *request) steps(receipts []ledger.Receipt) (steps []book.Step) {
+	for i, e := range r.Events {
+		if e.Step != nil {
+			e.Step.Entry = receipts[i].Index
+			steps = append(steps, *e.Step)
+		}
+	}
+	return steps
+}
+
+// NoteUntilUndone writes a note with the plan's event. Undoing the action gives the note another value.
+func (p *Plan) NoteUntilUndone(n book.Note, undone string) {
+	p.change.Notes = append(p.change.Notes, n)
+	p.undoEdits = append(p.undoEdits, book.Edit{Slot: book.Slot{Kind: n.Kind, Subject: n.Subject}, Was: undone, Now: n.Value})
+}
