@@ -55,8 +55,8 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	wantText(t, submit("hand-back", "R-1"), "Handed R-1")
 
 	// A correction of one grade keeps the others.
-	wantText(t, submit("correct", "D-2", "colour=G", "origin=Botswana/Canada"), ">Done<")
-	wantText(t, submit("downgrade", "D-2", "nature=laboratory-grown"), ">Done<")
+	wantText(t, submit("fix", "D-2", "colour=G", "origin=Botswana/Canada"), ">Done<")
+	wantText(t, submit("fix", "D-2", "nature=laboratory-grown"), ">Done<")
 	wantText(t, submit("reweigh", "D-2", "mass=0.501ct"), ">Done<")
 	wantText(t, shop.says("list"), "laboratory-grown", "0.501 ct G VS1")
 

@@ -227,6 +227,10 @@ func (c *clickedComputer) acceptsShipment(total string) {
 	c.awaits("Look and answer")
 	c.awaits(total)
 	c.Click("Look and answer", "Accept the ticked lines")
+	if strings.Contains(c.Text(), "You buy these goods") {
+		c.Shows(total)
+		c.Click("Yes")
+	}
 	c.comesTo("See the shipment")
 }
 
@@ -460,7 +464,7 @@ func (m *shopMonth) resell() {
 func (m *shopMonth) correct() {
 	c := m.shop
 	c.opens("C-1")
-	c.Click("Correct grades")
+	c.Click("Fix a mistake")
 	c.enter("Colour", "H")
 	c.Inspect("month-correct")
 	c.Click("Continue", "Yes")

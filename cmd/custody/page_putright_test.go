@@ -26,7 +26,7 @@ func (d *slipDay) press(texts ...string) {
 
 func (d *slipDay) imports(rows string) {
 	d.shop.file("list.csv", "SKU,Name,Metal,Gross Wt (g),Qty,Supplier\n"+rows)
-	d.shop.types("import", "list.csv", "--confirm-materials", "--acquired=bought-from-non-member")
+	d.shop.types("import", "list.csv", "--confirm-materials", "--answer=quantity=each", "--acquired=bought-from-non-member")
 }
 
 func (d *slipDay) answers(material string, fields ...string) {
@@ -126,6 +126,8 @@ var slips = []struct {
 		d.papersSay("R-1", "ecycled", "ined in Peru")
 		d.historyHas("R-2", 4)
 	}},
+	{"wrong metal", (*slipDay).sellsOneOfAWrongLot, (*slipDay).fixesTheMetal, (*slipDay).hasTheRightMetal},
+	{"wrong invoice", (*slipDay).acceptsAWrongInvoice, (*slipDay).returnsForCredit, (*slipDay).hasTheCredit},
 	{"wrong supplier", func(d *slipDay) {
 		d.Open(d.shop.Address + "bought?item=" + d.shop.id("R-2"))
 		d.fill("Bought from", "Example Imports")

@@ -121,12 +121,12 @@ func tradeInvoice(t *testing.T, seller, buyer *counter) {
 	buyer.Shows("2100.33 USD/ct", "ined in Botswana, according to the seller", "document.pdf is the grading report on the ledger", "<b>bold</b> oval")
 	buyer.Inspect("shipment-incoming")
 	buyer.tick("S-40")
-	buyer.click("Accept the ticked lines")
+	buyer.click("Accept the ticked lines", "Yes")
 	buyer.Shows("Accepted invoice INV-0001", "39 lines")
 	buyerClicks := buyer.took()
 	t.Logf("40 stones on one invoice: %d clicks to send, %d to accept all but one", sellerClicks, buyerClicks)
-	if sellerClicks > 10 || buyerClicks > 3 {
-		t.Error("that is more than 10 and 3")
+	if sellerClicks > 10 || buyerClicks > 4 {
+		t.Error("that is more than 10 and 4")
 	}
 	seller.looksFor(seller.Browser, "Corner Shop declined S-40")
 	buyer.click("See the shipment", "Declare origin")

@@ -158,7 +158,7 @@ func (r *refresh) stateOf(view *custodyv1.ItemView) State {
 }
 
 // CurrentGoods is GoodsOf with the corrections in the item's history, which it gives too unless
-// nothing has happened to the item: a view has the description as first signed.
+// nothing has happened to the item: a view has the description as first signed or last amended.
 func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemView) (goods *custodyv1.ItemRegister, history []client.Entry, err error) {
 	goods = GoodsOf(view)
 	if view.LastIndex == view.RegisteredIndex {
@@ -177,12 +177,24 @@ func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemVie
 	return goods, history, nil
 }
 
-// Correct applies an event to the description of goods, if it is a correction.
+// Correct applies an event to the description, numbers and places of goods, if it is a correction or an amendment.
 func Correct(goods *custodyv1.ItemRegister, event *ledger.Event) {
-	if body, ok := event.Body.(*custodyv1.Correct); ok {
+	switch body := event.Body.(type) {
+	case *custodyv1.Correct:
 		if goods.Description = cmp.Or(body.Description, goods.Description); len(body.OutsideIds) > 0 {
 			goods.OutsideIds = body.OutsideIds
 		}
+		goods.ProcessedIn = cmp.Or(body.ProcessedIn, goods.ProcessedIn)
+		goods.CustomsOrigin = cmp.Or(body.CustomsOrigin, goods.CustomsOrigin)
+		goods.ExportedFrom = cmp.Or(body.ExportedFrom, goods.ExportedFrom)
+		goods.HsCode = cmp.Or(body.HsCode, goods.HsCode)
+	case *custodyv1.Amend:
+		goods.Description = cmp.Or(body.Goods.Description, &custodyv1.Description{})
+		goods.OutsideIds = body.Goods.OutsideIds
+		goods.ProcessedIn = body.Goods.ProcessedIn
+		goods.CustomsOrigin = body.Goods.CustomsOrigin
+		goods.ExportedFrom = body.Goods.ExportedFrom
+		goods.HsCode = body.Goods.HsCode
 	}
 }
 
@@ -197,5 +209,8 @@ func GoodsOf(view *custodyv1.ItemView) *custodyv1.ItemRegister {
 		Description: cmp.Or(view.Registration.GetDescription(), view.Output.GetDescription(), &custodyv1.Description{Species: m.GetSpecies()}),
 		OutsideIds:  slices.Concat(view.Registration.GetOutsideIds(), view.Output.GetOutsideIds()),
 		Reference:   slices.Concat(view.Registration.GetReference(), view.Output.GetReference()),
+		HsCode:      cmp.Or(view.Registration.GetHsCode(), view.Output.GetHsCode()),
+		ProcessedIn: view.Registration.GetProcessedIn(), CustomsOrigin: view.Registration.GetCustomsOrigin(),
+		ExportedFrom: view.Registration.GetExportedFrom(),
 	}
 }

@@ -80,6 +80,15 @@ func (t *Tx) SetKeptHere(offer ledger.EventID) {
 // OffersOf returns the offers of a shipment. Like all lists of offers, it is in the order of the ledger.
 func (b *Book) OffersOf(shipment string) ([]*Offer, error) { return b.offers(`shipment = ?`, shipment) }
 
+// OfferOf returns an offer, or nil.
+func (b *Book) OfferOf(event ledger.EventID) (*Offer, error) {
+	found, err := b.offers(`event = ?`, event.String())
+	if len(found) == 0 {
+		return nil, err
+	}
+	return found[0], err
+}
+
 // OffersOn returns the offers of items, and those whose acceptance made them.
 func (b *Book) OffersOn(items ...ledger.ItemID) ([]*Offer, error) {
 	return b.offers(`item IN (SELECT value FROM json_each(?1)) OR received IN (SELECT value FROM json_each(?1))`, jsonList(items))

@@ -67,3 +67,17 @@ func (all Splits) Of(item ledger.ItemID) (chain []Split) {
 	}
 	return chain
 }
+
+// From returns an item and all that was split off it, in no order.
+func (all Splits) From(item ledger.ItemID) []ledger.ItemID {
+	parts := map[ledger.ItemID][]ledger.ItemID{}
+	for part, s := range all {
+		parts[s.From] = append(parts[s.From], part)
+	}
+	found := []ledger.ItemID{item}
+	for i := 0; i < len(found); i++ {
+		found = append(found, parts[found[i]]...)
+		delete(parts, found[i])
+	}
+	return found
+}

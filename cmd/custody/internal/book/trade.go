@@ -28,6 +28,9 @@ type Trade struct {
 
 	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
 	TakenBack time.Time `json:"-"` // zero unless the item came back
+	Credits   []Credit  `json:"-"`
+	// SetOffIn and SetOffOut are the cents of payments that a credit moves between the lines of an invoice.
+	SetOffIn, SetOffOut uint64 `json:"-"`
 
 	// A sale of memo goods that waits for the title has the memo's offer, and its Event is the book's own id.
 	MemoOffer ledger.EventID `json:"-"`
@@ -174,11 +177,7 @@ func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
 	return b.trades(string(kind)+` AND item = ?`, item.String())
 }
 
-func (b *Book) trades(where string, args ...any) ([]Trade, error) {
-	return b.storedTrades(where+` AND `+noteOf(tradeVoided, "event")+` IS NOT 'yes'`, args...)
-}
-
-// storedTrades includes voided trades.
+// storedTrades includes voided trades and returns for credit.
 func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) {
 	var (
 		r                     Trade

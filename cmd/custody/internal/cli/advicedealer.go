@@ -56,7 +56,7 @@ var dealerAdvice = advice{
 	dealer.ItemInRepair:          "It belongs to your customer. When it is ready: custody repair $item --hand-back",
 	dealer.RepairOut:             "It belongs to your customer. Ask for it back, and receive it first.",
 	dealer.ItemSet:               "Name the piece instead, or take the stone out with 'custody transform rework'.",
-	dealer.ItemInStock + "/void": "If its description is wrong, see 'custody correct --help'.",
+	dealer.ItemInStock + "/void": "If its description is wrong, fix it with --set: see 'custody correct --help'.",
 	dealer.ItemInStock:           "It is in your stock. 'custody' shows what is waiting for you.",
 	dealer.ItemGone:              "Check the number: 'custody list' shows what you have.",
 }

@@ -12,7 +12,9 @@ import (
 var goodsAdvice = advice{
 	workshop.MassGained:        "; if that is a difference between scales, say --scales",
 	workshop.LabelNeedsOneItem: "; use 'custody label' afterwards",
-	registry.NotCorrectable:    "See the other flags, and 'custody reweigh' for a mass.",
+	registry.NotCorrectable:    "Give the right value with --set; --values lists them. See 'custody reweigh' for a new weighing.",
+	registry.NeedsNewID:        "To go on, say --new-id. Stock number, price, photo and supplier stay.",
+	shipping.GoodsBought:       "To return it for credit, see 'custody shipment return --help'. The invoice's id is $shipment.",
 	registry.HolderOutside:     "; leave out --draft",
 	registry.ItemOutside:       "; 'custody reenter' brings it back",
 	shipping.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",

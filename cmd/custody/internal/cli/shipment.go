@@ -109,3 +109,27 @@ func (r shipped) Text(w io.Writer) {
 		fmt.Fprintf(w, "  final  %s\n", final)
 	}
 }
+
+// RunBatch is Run for one item whose batch has a dealer.Action. It asks and prints as for a shipment.
+func (c *Action) RunBatch(a *App, item string, plan func(*business.Service, dealer.Target) (*dealer.Batch, error)) error {
+	s, op, err := c.operation(a)
+	if err != nil {
+		return err
+	}
+	op.Plan = func() (*dealer.Batch, error) {
+		t, err := c.target(a, item, c.Prefer...)
+		if err != nil {
+			return nil, err
+		}
+		return plan(s, t)
+	}
+	op.Decide = func(b *dealer.Batch) error {
+		warnings := slices.DeleteFunc(slices.Clone(b.Warnings), func(w dealer.Warning) bool { return w.Code == dealer.Irreversible })
+		return c.confirmShipment(a, &shipping.ShipmentPlan{Question: b.Action.Question, Warnings: warnings}, nil)
+	}
+	done, err := s.Execute(a.Context(), op)
+	if err != nil || a.DryRun {
+		return a.Show(NewPreview(done), err)
+	}
+	return printShipped(a, done)
+}

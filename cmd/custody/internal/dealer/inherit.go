@@ -2,6 +2,8 @@ package dealer
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -28,6 +30,36 @@ func keepSplits(t *book.Tx, entry client.Entry) {
 	case *custodyv1.Accept:
 		if body.Received != nil {
 			add(body.Item, 0, body.Received.Micrograms)
+		}
+	}
+}
+
+// TraceSplits returns the splits that led to an item. It first copies those that no sync has seen, because their
+// outputs were split again before it.
+func (s *Service) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.Split, error) {
+	for asked := (ledger.ItemID{}); ; {
+		splits, err := s.Book.Splits()
+		chain, top := splits.Of(item), item
+		if len(chain) > 0 {
+			top = chain[len(chain)-1].From
+		}
+		if err != nil || top == asked {
+			return chain, err
+		}
+		asked = top
+		for entry, err := range s.Client.History(ctx, top, client.Linearizable) {
+			if errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrPartial) { // it was another's
+				break
+			}
+			if err == nil {
+				err = s.Book.UpdateCopy(func(t *book.Tx) error {
+					keepSplits(t, entry)
+					return nil
+				})
+			}
+			if err != nil {
+				return nil, err
+			}
 		}
 	}
 }

@@ -101,6 +101,9 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 		what = "its registration cannot be taken back, because it was sent, shared or worked on before"
 		variant = "void"
 	}
+	if variant == "void" && l.View.Amendable && l.View.Registration == nil {
+		what = "its registration cannot be taken back, because it covers a whole lot, of which a part was sold or taken out"
+	}
 	return &Refusal{refused, fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
 }
 

@@ -175,10 +175,10 @@ func (s *Service) graphOfView(c book.Copy, me rules.Party) (*provenance.Item, er
 	body := v.Registration
 	if body == nil || v.LastIndex != v.RegisteredIndex {
 		body = proto.CloneOf(c.Goods)
-		body.ProcessedIn = v.Registration.GetProcessedIn()
-		body.CustomsOrigin = v.Registration.GetCustomsOrigin()
-		body.ExportedFrom = v.Registration.GetExportedFrom()
-		body.HsCode = cmp.Or(v.Registration.GetHsCode(), v.Output.GetHsCode())
+		body.ProcessedIn = cmp.Or(body.ProcessedIn, v.Registration.GetProcessedIn())
+		body.CustomsOrigin = cmp.Or(body.CustomsOrigin, v.Registration.GetCustomsOrigin())
+		body.ExportedFrom = cmp.Or(body.ExportedFrom, v.Registration.GetExportedFrom())
+		body.HsCode = cmp.Or(body.HsCode, v.Registration.GetHsCode(), v.Output.GetHsCode())
 	}
 	owner := wire.PartyID(v.GetTitle().GetManagingOwner().GetParty())
 	event := &ledger.Event{Party: owner, OccurredAt: v.RegisteredAtMs, Body: body}

@@ -16,9 +16,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -41,7 +43,7 @@ type Document struct {
 	Country             string // of the issuing authority, by name or code
 	IssuedMs, ExpiresMs uint64 // as parse.DayStart and parse.DayEnd return them
 
-	Countries       string // of mining, by name or code: BW/ZA
+	Countries       string // of mining, by name or code: BW/ZA; or "farmed in JP"
 	Producer        string
 	Quantity, Drawn *custodyv1.Portion // all that it covers, and this item's part
 	FoundCount      uint32             // pieces that are of FoundNature
@@ -85,6 +87,9 @@ func (s *Service) PlanDocument(ctx context.Context, t dealer.Target, d Document)
 			return nil, err
 		}
 	}
+	if err := s.readCultivation(ctx, p, &d); err != nil {
+		return nil, err
+	}
 	body := d.body(p, claims)
 	p.SetBody(body)
 	if d.File != nil && p.Fetched() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
@@ -93,10 +98,10 @@ func (s *Service) PlanDocument(ctx context.Context, t dealer.Target, d Document)
 	if err := s.core.FitRules(ctx, body); err != nil {
 		return nil, err
 	}
-	if err := s.core.NeedRulesOf(ctx, body, d.novelty()); err != nil {
+	if err := s.hideSupplier(ctx, p, d, body); err != nil {
 		return nil, err
 	}
-	if err := s.hideSupplier(ctx, p, d, body); err != nil {
+	if err := s.core.NeedRulesOf(ctx, body, d.novelty(body)); err != nil {
 		return nil, err
 	}
 	if err := s.checkFinding(ctx, p, body); err != nil {
@@ -174,9 +179,38 @@ func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1
 	return body
 }
 
-// novelty names what may make the document need rules version 3.
-func (d Document) novelty() string {
+// readCultivation takes "farmed in" or "grown in" off the countries. Those of cultured pearls need no such words.
+func (s *Service) readCultivation(ctx context.Context, p *dealer.Plan, d *Document) error {
+	kind, countries := stocklist.CutCultivation(d.Countries)
+	if kind != 0 && d.OriginKind != 0 && kind != d.OriginKind {
+		return fault.New(fault.Invalid, "countries", "the kind of origin is given twice; name only the countries here")
+	}
+	d.OriginKind = cmp.Or(kind, d.OriginKind)
+	d.Countries = countries
+	m := p.Line.View.GetMatter()
+	if m == nil || d.OriginKind != 0 || countries == "" || d.Part != (ledger.ItemID{}) {
+		return nil
+	}
+	nature := m.Nature
+	if d.Line > 0 {
+		nature = m.Bill[d.Line-1].Nature
+	}
+	if nature == custodyv1.Nature_NATURE_CULTURED && s.core.NeedRules(ctx, ledger.RulesVersion4, stocklist.CultivationText) == nil {
+		d.OriginKind = stocklist.CultivationOf(nature)
+	}
+	return nil
+}
+
+// shortNumberMax is the longest number of a document before rules version 4.
+const shortNumberMax = 32
+
+// novelty names what may make the document need later rules.
+func (d Document) novelty(body *custodyv1.Attest) string {
 	switch {
+	case provenance.Cultivated(d.OriginKind):
+		return stocklist.CultivationText
+	case len(body.Number) > shortNumberMax:
+		return fmt.Sprintf("a document number of more than %d characters", shortNumberMax)
 	case d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:
 		return "a supplier declaration"
 	case d.Line != 0 || d.Part != (ledger.ItemID{}):

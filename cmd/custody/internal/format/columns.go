@@ -8,7 +8,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -97,7 +99,11 @@ func originCell(g *registration) string {
 		}
 	}
 	slices.Sort(parts)
-	return strings.Join(slices.Compact(parts), "/")
+	text := strings.Join(slices.Compact(parts), "/")
+	if at := slices.IndexFunc(g.Origin, func(o *custodyv1.OriginComponent) bool { return provenance.Cultivated(o.Kind) }); at >= 0 {
+		return vocabulary.Word(g.Origin[at].Kind) + " in " + text
+	}
+	return text
 }
 
 // Brief is Name with the report number.

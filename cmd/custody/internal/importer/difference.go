@@ -35,18 +35,19 @@ type Difference struct {
 	Now   string `json:"now"`
 	// Update is empty if an import cannot change it.
 	Update Update `json:"update,omitempty"`
+	// Fixed means that the row still has a value that was put right on the ledger.
+	Fixed bool `json:"fixed,omitempty"`
 }
 
-// updateOf says how each fact is changed. The rules let no event change the others.
+// updateOf says how each fact is changed. An import changes no others.
 var updateOf = map[string]Update{
 	"carat": Reweigh, "species": Correct, "shape": Correct, "colour": Correct, "clarity": Correct, "cut": Correct, "grade": Correct, "length": Correct, "width": Correct,
 	"height": Correct, "depth %": Correct, "table %": Correct, "lab": Correct, "report": Correct, "inscription": Correct,
 }
 
-func differences(row *stocklist.Row, k *known) (found []Difference) {
-	goods := k.goods()
+func differencesFrom(row *stocklist.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
 	for _, fact := range format.Facts {
-		d := Difference{fact.Name, fact.Of(goods), fact.Of(row.Register), updateOf[fact.Name]}
+		d := Difference{Field: fact.Name, Was: fact.Of(goods), Now: fact.Of(row.Register), Update: updateOf[fact.Name]}
 		if d.Now == "" || d.Now == d.Was || k.sealed && d.Update == Correct {
 			continue
 		}
@@ -67,10 +68,10 @@ func differences(row *stocklist.Row, k *known) (found []Difference) {
 		found = append(found, Difference{Field: "stage", Was: "polished", Now: "rough"})
 	}
 	if row.Price != "" && k.Price != "" && !samePrice(k.Price, row.Price) {
-		found = append(found, Difference{"price", k.Price, row.Price, Reprice})
+		found = append(found, Difference{Field: "price", Was: k.Price, Now: row.Price, Update: Reprice})
 	}
 	if row.Stock != "" && k.Stock != "" && stockKey(row.Stock) != stockKey(k.Stock) {
-		found = append(found, Difference{"stock number", k.Stock, row.Stock, Renumber})
+		found = append(found, Difference{Field: "stock number", Was: k.Stock, Now: row.Stock, Update: Renumber})
 	}
 	return found
 }
@@ -91,6 +92,8 @@ func materialDifferences(row *stocklist.Row, k *known, goods *custodyv1.ItemRegi
 	was, now := format.Materials(goods), format.Materials(row.Register)
 	if row.Item != k.ID && slices.ContainsFunc(now, func(name string) bool { return !slices.Contains(was, name) }) {
 		found = append(found, Difference{Field: "materials", Was: strings.Join(was, ", "), Now: strings.Join(now, ", ")})
+	} else if k.wrong != nil && row.Item != k.ID {
+		found = append(found, partDifferences(goods, row.Register)...)
 	}
 	return found
 }
@@ -107,6 +110,9 @@ func shortfall(row *stocklist.Row, k *known, found []Difference) *Shortfall {
 	count := max(row.Register.Count, 1)
 	mass := row.Register.Mass.GetMicrograms()
 	others := slices.DeleteFunc(slices.Clone(found), func(d Difference) bool { return d.Field == "pieces" || d.Field == "carat" })
+	if slices.ContainsFunc(found, func(d Difference) bool { return d.Fixed }) {
+		return nil
+	}
 	if k.State != book.InStock || format.IsJewelryOrMetal(was) || count >= was.Count || mass >= was.Mass.GetMicrograms() || isAnotherStone(others) {
 		return nil
 	}
@@ -125,6 +131,7 @@ func isAnotherStone(found []Difference) bool {
 	count := 0
 	for _, d := range found {
 		switch {
+		case d.Fixed:
 		case d.Was == "" || d.Update == Reprice || d.Update == Renumber || d.Field == "origin" || d.Field == "treatment" || d.Field == "stage" || d.Field == Quantity:
 		case d.Update == "":
 			return true

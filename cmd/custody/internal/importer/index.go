@@ -38,7 +38,8 @@ type known struct {
 	*standing
 	encoded                     []byte // its goods
 	stockKey, report, reference string
-	notes                       uint64 // see hashNotes
+	notes                       uint64                    // see hashNotes
+	wrong                       []*custodyv1.ItemRegister // its goods before each fix
 	traits                      traits
 }
 
@@ -50,6 +51,10 @@ type standing struct {
 
 func newIndex(b *book.Book, secret []byte) (*index, error) {
 	sealed, err := b.Notes(book.Sealed)
+	if err != nil {
+		return nil, err
+	}
+	wrong, err := b.WrongGoods()
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +77,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		x.items = append(x.items, &known{
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
-			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name),
+			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: wrong[item.ID],
 		})
 		return nil
 	})

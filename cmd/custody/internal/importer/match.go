@@ -48,7 +48,10 @@ func (x *index) match(list *stocklist.List) []match {
 		exported := row.Item != ledger.ItemID{} && m.claim(r, x.byID.find(string(row.Item[:])), byStock, func(k *known) bool {
 			return k.traits.name != 0 || k.Stock == row.Stock && k.traits == r.traits
 		})
-		if !exported && !m.claim(r, r.exact, byStock, func(k *known) bool { return k.traits == r.traits && k.report == report }) {
+		// The lot that fixed goods were split off has their number, and still has the wrong values.
+		isFixed := func(k *known) bool { return k.wrong != nil && k.State == book.InStock }
+		if !exported && !m.claim(r, r.exact, byStock, isFixed) &&
+			!m.claim(r, r.exact, byStock, func(k *known) bool { return k.traits == r.traits && k.report == report }) {
 			m.open = append(m.open, r)
 		}
 	}
@@ -111,12 +114,14 @@ func (m *matcher) byDescription(items []*known) {
 		butWeight.add(k.traits.weightless(), k)
 		byWeight.add(k.traits.micrograms, k)
 	}
+	m.byWrongGoods(items, equal)
 	m.pass(func(r *openRow) bool {
 		return !r.hasStock && m.claim(r, equal.free(r.traits), byTraits, func(k *known) bool { return m.counts(r, k) && k.Price == r.price })
 	})
 	m.pass(func(r *openRow) bool {
 		return m.claim(r, equal.free(r.traits), byTraits, func(k *known) bool { return m.counts(r, k) })
 	})
+	m.byFixedLot(items)
 	for distance := range 2 {
 		m.pass(func(r *openRow) bool {
 			fits := func(k *known) bool { return resembles(r, k, distance) }

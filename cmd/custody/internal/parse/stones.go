@@ -38,6 +38,8 @@ type Part struct {
 	Micrograms uint64
 	Countries  []string
 	Treatments []string
+	// Cultivation is set if Countries are where it was farmed or grown.
+	Cultivation custodyv1.OriginKind
 }
 
 // SameKind reports whether both may be the same stones: a pearl may be an akoya pearl.
@@ -215,7 +217,7 @@ func stonesOf(clause []token) (found []Part) {
 		}
 		if i == len(found)-1 {
 			s.qualify(after)
-			if at := slices.IndexFunc(after, func(t token) bool { return t.text == "from" || t.text == "mined" }); at >= 0 {
+			if at := slices.IndexFunc(after, func(t token) bool { return t.text == "from" || t.text == "mined" || cultivations[t.text] != 0 }); at >= 0 {
 				s.annotate(after[at:])
 			}
 		}
@@ -270,6 +272,10 @@ func (s *Part) annotate(clause []token) {
 	s.qualify(clause)
 	s.Micrograms = cmp.Or(s.Micrograms, weightIn(clause, len(clause) == 1))
 	s.Count = cmp.Or(s.Count, countIn(clause))
+	if kind := cultivations[tokenAt(clause, 0).text]; kind != 0 && tokenAt(clause, 1).text == "in" {
+		s.Cultivation = kind
+		clause = clause[2:]
+	}
 	for len(clause) > 0 && slices.Contains([]string{"from", "mined", "in", "origin"}, clause[0].text) {
 		clause = clause[1:]
 	}
@@ -376,3 +382,7 @@ var treatmentWords = map[string]string{
 
 // TreatmentWords returns an AGTA code in words that Stones reads.
 func TreatmentWords(code string) string { return cmp.Or(treatmentWords[code], "treatment "+code) }
+
+var cultivations = map[string]custodyv1.OriginKind{
+	"farmed": custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN, "grown": custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN,
+}

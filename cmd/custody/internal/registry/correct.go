@@ -70,7 +70,7 @@ const OldNumberStays fault.Code = "old-number-stays"
 func (s *Service) canVoid(f *dealer.Fetched) bool {
 	for _, entry := range f.History {
 		switch entry.Event.Body.(type) {
-		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform:
+		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.Reweigh:
 			return false
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
@@ -44,19 +45,33 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 	}
 	body := &custodyv1.Downgrade{Item: p.Ref(), BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
 	p.Say("Correct"+dealer.OnLine(d.Line), "Corrected"+dealer.OnLine(d.Line), "to", format.Downgraded(body))
+	if p, err = s.onPiece(ctx, p, body); err != nil {
+		return nil, err
+	}
+	p.Warn(dealer.Warning{
+		Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it.",
+	})
+	if p.Fetched() == nil || !s.core.IsCustomers(p.Line.View) {
+		s.expectOwner(ctx, p)
+	} else if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); fault.CodeOf(err) == account.OldRules {
+		p.Refuse(ledger.NotOwner, fault.New(account.OldRules, "", "%v", err))
+	}
+	return p, nil
+}
+
+// onPiece sets a plan's body. For a set item it returns the plan of its piece, which the event must name.
+func (s *Service) onPiece(ctx context.Context, p *dealer.Plan, body *custodyv1.Downgrade) (*dealer.Plan, error) {
 	if within := p.Line.View.GetWithin(); len(within) > 0 {
 		piece, err := s.core.StartPlan(ctx, dealer.Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err
 		}
 		piece.Title, piece.Question, piece.Text = p.Title, p.Question, p.Text
+		piece.Adopt(p)
+		*piece.Change() = *p.Change()
 		body.Item, body.Part = piece.Ref(), p.Ref()
 		p = piece
 	}
 	p.SetBody(body)
-	p.Warn(dealer.Warning{
-		Code: LessValuable, Routine: true, Message: "This is for good: it cannot be corrected back, and every later owner sees it.",
-	})
-	s.expectOwner(ctx, p)
 	return p, nil
 }

@@ -138,12 +138,14 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	return p, err
 }
 
-// noveltyOf names what may make a registration need rules version 3.
+// noveltyOf names what may make a registration need later rules.
 func noveltyOf(goods *custodyv1.ItemRegister) string {
 	hasRefiner := func(origin []*custodyv1.OriginComponent) bool {
 		return slices.ContainsFunc(origin, func(c *custodyv1.OriginComponent) bool { return c.Refiner+c.RefinerId != "" })
 	}
 	switch {
+	case stocklist.IsCultivated(goods):
+		return stocklist.CultivationText
 	case len(goods.EarlierItem) > 0:
 		return "naming the earlier record of a trade-in"
 	case goods.BillIncomplete:
@@ -164,6 +166,9 @@ func (s *Service) PlanVoid(ctx context.Context, t dealer.Target, reason custodyv
 	p.Say("Take back the registration of", "Took back the registration of")
 	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)})
 	s.core.Expect(ctx, p, ledger.AlreadyOffered, dealer.Gone, dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed)
+	if p.Fetched() != nil && p.Line.View.Output != nil && s.core.IsMe(p.Line.View.RegisteredBy) {
+		s.core.Expect(ctx, p, ledger.AlreadyOffered, dealer.InStock)
+	}
 	return p, nil
 }
 

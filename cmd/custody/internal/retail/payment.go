@@ -53,7 +53,7 @@ func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
 
 // mismatch says why the last payment of a sale looks like a mistake, or returns "".
 func mismatch(sale book.Trade) string {
-	price, known := sale.Price.Cents()
+	price, known := owed(sale)
 	currency := sale.Price.Currency()
 	last := len(sale.Payments) - 1
 	open := price - min(price, sumOf(sale.Payments[:last]).Cents(currency))
@@ -72,7 +72,7 @@ func mismatch(sale book.Trade) string {
 
 // Unpaid returns the rest of a sale's price; none if it is paid, an amount is unclear, or currencies differ.
 func Unpaid(sale book.Trade) money.Price {
-	price, ok := sale.Price.Cents()
+	price, ok := owed(sale)
 	currency := sale.Price.Currency()
 	paid := sumOf(sale.Payments)
 	if !ok || paid.Omitted > 0 || paid.HasOther(currency) || paid.Cents(currency) >= price {
@@ -263,7 +263,7 @@ func paymentText(sale book.Trade) string {
 	}
 	currency := sale.Price.Currency()
 	paid := sumOf(sale.Payments).Cents(currency)
-	if price, ok := sale.Price.Cents(); ok && paid > price {
+	if price, ok := owed(sale); ok && paid > price {
 		return text + ". That is " + money.New(paid-price, currency).String() + " more than the price."
 	}
 	if unpaid := Unpaid(sale); !unpaid.IsZero() {

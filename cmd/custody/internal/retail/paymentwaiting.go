@@ -1,6 +1,7 @@
 package retail
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -11,6 +12,11 @@ import (
 // payableSales returns the sales of an item in the order of the ledger, and last one that waits for the title.
 func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 	sales, err := s.core.TradesOf(item, book.Sales)
+	if err == nil && slices.ContainsFunc(sales, book.Trade.WithMember) { // another line's credit may pay for it
+		sales, err = s.allSales()
+		sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return t.Item != item })
+		slices.SortStableFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) })
+	}
 	if err != nil {
 		return nil, err
 	}

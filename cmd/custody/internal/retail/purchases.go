@@ -23,6 +23,8 @@ type PurchaseRecord struct {
 	Cost     string `json:"cost,omitempty"`
 	Invoice  string `json:"invoice,omitempty"`
 	Event    string `json:"event"`
+	// Credited describes returns for credit. Cost is what remains.
+	Credited string `json:"credited,omitempty"`
 }
 
 // Purchases lists purchases, oldest first. It asks no node.
@@ -36,6 +38,10 @@ func (s *Service) Purchases(q SalesQuery) ([]PurchaseRecord, error) {
 // That number includes any whose registration was taken back.
 func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRecord, earlier int, err error) {
 	if err := q.check(); err != nil {
+		return nil, 0, err
+	}
+	credits, err := s.core.Book.Credits() // the return of a part may not have touched the cached purchase
+	if err != nil {
 		return nil, 0, err
 	}
 	all, err := s.core.AllPurchases()
@@ -64,7 +70,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		lines := s.core.ReadableLines(items)
 		for _, t := range batch {
 			if line := lines[t.Item]; line == nil || line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
-				records = append(records, newPurchase(named(*t), line))
+				records = append(records, newPurchase(credits.Apply(named(*t)), line))
 			}
 		}
 	}
@@ -75,7 +81,8 @@ func newPurchase(t book.Trade, line *dealer.Line) PurchaseRecord {
 	t.Price = dealer.TotalPrice(t, line)
 	r := newSale(t, line)
 	return PurchaseRecord{
-		Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: r.Price, Invoice: t.Invoice, Event: r.Event,
+		Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Net().String(), Invoice: t.Invoice,
+		Event: r.Event, Credited: r.Credited,
 	}
 }
 

@@ -32,6 +32,7 @@ type SaleEdit struct {
 // FindSale returns the recorded sale of an item that a buyer, invoice or event id names, or else its last one.
 func (s *Service) FindSale(item ledger.ItemID, named string) (SaleRecord, error) {
 	sale, err := s.saleToEdit(item, named)
+	sale.Credits = nil // an edit is of the price before credits
 	return newSale(sale, nil), err
 }
 

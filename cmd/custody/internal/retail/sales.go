@@ -53,6 +53,11 @@ type SaleRecord struct {
 	TakenBack string          `json:"taken_back,omitempty"`
 	Payments  []PaymentRecord `json:"payments"`
 	Event     string          `json:"event"`
+	// Credited describes returns for credit. Overpaid was paid for those goods, and is owed to the buyer.
+	Credited string `json:"credited,omitempty"`
+	Overpaid string `json:"overpaid,omitempty"`
+	// SetOff was paid for returned goods of the same invoice, and counts for this sale.
+	SetOff string `json:"set_off,omitempty"`
 	// Waiting is the id of a sale of memo goods that is not on the ledger yet. Event is then the memo's offer.
 	Waiting string    `json:"waiting,omitempty"`
 	Clash   SaleClash `json:"clash,omitempty"`
@@ -83,7 +88,7 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	if err := q.check(); err != nil {
 		return nil, err
 	}
-	all, err := s.core.Trades(book.Sales)
+	all, err := s.allSales()
 	if err == nil {
 		all, err = s.WithWaitingSales(all)
 	}
@@ -132,7 +137,7 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q Sa
 		}
 		c.Sales = append(c.Sales, newSale(sale, lines[sale.Item]))
 		if sale.TakenBack.IsZero() {
-			total.Add(sale.Price)
+			total.Add(sale.Net())
 		}
 		for _, p := range inCash(sale) {
 			cash.Add(p.Amount)
@@ -150,6 +155,16 @@ func newSale(from book.Trade, line *dealer.Line) SaleRecord {
 	if from.Waits() {
 		sale.Waiting = from.Event.String()
 		sale.Event = from.MemoOffer.String()
+	}
+	sale.Credited = CreditText(from)
+	if cents := overpaid(from); cents > 0 {
+		sale.Overpaid = money.New(cents, from.Price.Currency()).String()
+	}
+	if from.SetOffIn > 0 {
+		sale.SetOff = money.New(from.SetOffIn, from.Price.Currency()).String()
+	}
+	if from.TakenBack.IsZero() {
+		sale.Price = from.Net().String()
 	}
 	sale.Clash = SaleClash(from.Clash)
 	part := parse.FormatCarats(from.Part) + " ct"

@@ -20,7 +20,7 @@ func (c *CustomerRecord) Summary() string {
 
 // Remarks gives what is noted beside goods, price and payments.
 func (s SaleRecord) Remarks() string {
-	return words.Join("; ", words.After("invoice ", s.Invoice), s.Address, s.Note, words.After("taken back ", s.TakenBack))
+	return words.Join("; ", words.After("invoice ", s.Invoice), s.Address, s.Note, s.creditRemarks(), words.After("taken back ", s.TakenBack))
 }
 
 var columns = []sheet.Column{
@@ -45,7 +45,7 @@ func (r *SalesRecords) Table(settings shopdata.Settings, workbook bool) ([]byte,
 				amount, paidIn := amountCells(p.Amount)
 				row := []string{
 					c.Name, s.Address, s.Day, s.Invoice, s.Goods, price, unpaid, currency, p.Day, p.Means, amount, paidIn,
-					s.TakenBack, words.Join("; ", s.Note, p.Note), strings.Join(c.Flags, " "), s.Item, s.Event,
+					s.TakenBack, words.Join("; ", s.Note, s.creditRemarks(), p.Note), strings.Join(c.Flags, " "), s.Item, s.Event,
 				}
 				for i := range row {
 					row[i] = look.Plain(row[i])

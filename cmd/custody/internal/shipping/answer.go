@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -124,11 +123,11 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 			numbers = append(numbers, l.NextStock)
 		}
 	}
-	if len(numbers) > 2 {
+	if len(numbers) > 2 && !sh.Credit {
 		numbers = []string{numbers[0] + " to " + numbers[len(numbers)-1]}
 	}
 	if len(numbers) > 0 {
-		p.Text += " In your book: " + strings.Join(numbers, " and ") + "."
+		p.Text += " In your book: " + words.Some(numbers, 8, "and") + "."
 	}
 	return p, nil
 }
@@ -153,13 +152,20 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		return err
 	}
 	n, mode := s.core.Namer(), lines[0].offer.Mode
+	taken := &takenBack{credits: map[ledger.EventID][]book.Credit{}}
 	for i, line := range plans {
 		l, r := lines[i], Receipt{}
+		if sh.Credit {
+			if r.Label, err = s.takeBack(p, l, taken); err != nil {
+				return err
+			}
+			l.NextStock = r.Stock
+		}
 		earlier := lost.renewedBy(l.Offer[:])
 		if earlier != nil && earlier.stock != "" {
 			l.NextStock = earlier.stock
 			r.Stock = earlier.stock
-		} else if isPriced(mode) && (line.Line.Stock == "" || l.Part != "") {
+		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Line.Stock == "" || l.Part != "") {
 			l.NextStock, r.Stock, numbers = numbers[0], numbers[0], numbers[1:]
 		}
 		if wire.MovesTitle(mode) {
@@ -258,7 +264,7 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 	if l.Name != "" {
 		t.FillName(o.Received, l.Name)
 	}
-	if l.Stock != "" && isPriced(o.Mode) {
+	if l.Stock != "" && isPriced(o.Mode) && !l.isCredit() {
 		t.SetNote(book.SupplierStock, o.Received.String(), l.Stock)
 	}
 	if l.Sealed != nil && o.Received != l.Item {

@@ -65,7 +65,11 @@ type manifestLine struct {
 	Photo  bool             `json:"photo,omitzero"`
 	// First is the line's first offer, if the ledger lost that and the line was recorded again.
 	First ledger.EventID `json:"first,omitzero"`
+	// Reverses is set in a return for credit. Earlier releases ignore it, and see a sale.
+	Reverses book.Reversal `json:"reverses,omitzero"`
 }
+
+func (l manifestLine) isCredit() bool { return l.Reverses != book.Reversal{} }
 
 type manifestOpening struct {
 	Field custodyv1.PrivateField `json:"field"`
@@ -135,6 +139,9 @@ func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, 
 		}
 		byID[id].Lines = append(byID[id].Lines, line)
 		e.Summary.Shipment = id
+		if line.isCredit() {
+			e.Change.Notes = append(slices.Clip(e.Change.Notes), line.Reverses.Note(event.ID))
+		}
 		if p.Fetched() != nil {
 			sent := sentGoods{goodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
 			c := e.Change
@@ -231,7 +238,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		return v, errors.New("its description is not the one that was registered")
 	}
 	v = manifestLine{
-		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo, First: l.First,
+		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo, First: l.First, Reverses: l.Reverses,
 		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax),
 	}
 	row = cmp.Or(row, &book.Row{})

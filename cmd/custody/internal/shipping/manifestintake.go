@@ -113,6 +113,9 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	if err == nil {
 		m, err = m.verified(offers, rows)
 	}
+	if err == nil {
+		err = s.verifyReversals(m, offers, rows)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +123,9 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	return m, s.core.Book.Update(func(t *book.Tx) error {
 		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		for _, l := range m.Lines {
+			if l.isCredit() {
+				l.Reverses.Note(l.Offer).Write(t, s.core.Now())
+			}
 			if l.Sealed != nil {
 				t.SetNote(book.Sealed, l.Item.String(), l.Sealed.Value)
 				t.SetNote(book.SealedOpening, l.Item.String(), book.JSONText(l.Sealed))

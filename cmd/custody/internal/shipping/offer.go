@@ -134,6 +134,9 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 		listed.Name, listed.Photo = shortText(p.Line.Name, textBytesMax), p.Line.HasPicture
 	}
 	listed.Stock = shortText(p.Line.Stock, numberBytesMax)
+	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Line.State == dealer.InStock {
+		return s.adviseCredit(p)
+	}
 	return nil
 }
 

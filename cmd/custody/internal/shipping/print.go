@@ -58,6 +58,9 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	}
 	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
 	heading := shipmentHeadings[sh.Kind]
+	if sh.Credit {
+		heading = "Return for credit"
+	}
 	if packingList || heading == "" {
 		heading = "Packing list"
 	}

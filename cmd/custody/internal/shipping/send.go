@@ -47,6 +47,8 @@ type LineRequest struct {
 	Part *custodyv1.Portion // as stocklist.PortionOrCount returns it; nil for all
 	// Price is a total, per carat or each. For a sale or memo, empty means the asking price.
 	Price money.Price
+
+	reverses book.Reversal // set in a return for credit
 }
 
 // ShipmentPlan is a checked action on a shipment, not signed yet.
@@ -140,7 +142,11 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if terms.Mode == 0 {
 		return nil, fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", r.Kind)
 	}
-	number, reused, err := s.shipmentNumber(r.Kind, r.Number)
+	series, isCredit := r.Kind, r.Lines[0].reverses != book.Reversal{}
+	if isCredit {
+		series = ReturnShipment
+	}
+	number, reused, err := s.shipmentNumber(series, r.Number)
 	if err := cmp.Or(terms.Check(), err); err != nil {
 		return nil, err
 	}
@@ -153,9 +159,9 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 		return nil, err
 	}
 	n := s.core.Namer()
-	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true}
+	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true, Credit: isCredit}
 	p := &ShipmentPlan{
-		service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}},
+		service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[series]}},
 	}
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
@@ -173,6 +179,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 			return nil, err
 		}
 		listingOf(line).number = number
+		listingOf(line).Reverses = r.Lines[i].reverses
 		line.SetPrivate(numberField(terms.Mode), number)
 		if err := p.add(line); err != nil {
 			return nil, err

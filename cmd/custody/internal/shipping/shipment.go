@@ -75,6 +75,8 @@ type Shipment struct {
 	At            time.Time `json:"at"`
 	AnswerBy      time.Time `json:"answer_by"`
 	Until         time.Time `json:"until,omitzero"` // when the goods are due back
+	// Credit marks a sale that returns bought goods for credit.
+	Credit bool `json:"credit,omitempty"`
 	// HasManifest is false while no prices, names or files have come.
 	HasManifest bool `json:"has_manifest"`
 	// Undelivered says why the receiver has not confirmed the manifest of a sent shipment.
@@ -103,6 +105,11 @@ type ShipmentLine struct {
 	Price       money.Price   `json:"price,omitzero"` // of the whole line
 	State       LineState     `json:"state"`
 	Short       bool          `json:"short,omitempty"` // less arrived than was sent
+	// Credited describes the accepted returns for credit. Returned means that they cover the whole line.
+	Credited string `json:"credited,omitempty"`
+	Returned bool   `json:"returned,omitempty"`
+	// Divisible reports whether a part of the goods can be sent.
+	Divisible bool `json:"-"`
 	// SaleWaits marks memo goods that were sold to a customer, and wait for the title.
 	SaleWaits bool `json:"sale_waits,omitempty"`
 	// HasPhoto reports whether the book has a picture of Item.
@@ -119,8 +126,9 @@ type ShipmentLine struct {
 	Caveat    string   `json:"caveat,omitempty"`    // about incomplete lists
 	NextStock string   `json:"next_stock,omitempty"`
 
-	offer *book.Offer
-	next  *book.Offer // the open return or title offer of accepted goods
+	reverses ledger.EventID // the sale that a line of a return for credit reverses
+	offer    *book.Offer
+	next     *book.Offer // the open return or title offer of accepted goods
 }
 
 // ShipmentFile is a document of a line. Book.File returns its content.
@@ -143,6 +151,9 @@ func (sh *Shipment) Title() string {
 		}
 	case ServiceShipment:
 		noun = "service order"
+	}
+	if sh.Credit {
+		noun = "return for credit"
 	}
 	if sh.Incoming {
 		way = "from"
@@ -267,15 +278,17 @@ type shipmentReader struct {
 	names          dealer.Namer
 	keeping, kinds map[string]string
 	sales          retail.WaitingSales
+	credits        book.Credits
 	files          map[string]bool
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
-	var errs [3]error
+	var errs [4]error
 	r.keeping, errs[0] = s.core.Book.Notes(book.Keeping)
 	r.sales, errs[1] = s.retail.WaitingSales()
 	r.kinds, errs[2] = s.core.Book.Notes(book.DocumentKind)
+	r.credits, errs[3] = s.core.Book.Credits()
 	files, err := s.core.Book.Files()
 	for _, f := range files {
 		r.files[f.SHA256] = true
@@ -338,6 +351,7 @@ func (s *Service) head(n dealer.Namer, o *book.Offer, m *manifest) *Shipment {
 	sh.PartnerName = n.PartyName(sh.Partner)
 	if m != nil {
 		sh.Number, sh.sender = m.Number, m.Sender
+		sh.Credit = slices.ContainsFunc(m.Lines, manifestLine.isCredit)
 	}
 	if sh.Incoming && n.Known[sh.Partner] == "" && sh.sender.Name != "" {
 		sh.PartnerName, sh.NameIsOwnWord = sh.sender.Name, true
@@ -349,8 +363,11 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	l := &ShipmentLine{
 		Item: wire.ItemID(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
 		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
-		State: r.stateOf(r.names, o, rows), Short: o.Outcome == book.AcceptedShort,
+		State: r.stateOf(r.names, o, rows), Short: o.Outcome == book.AcceptedShort, reverses: listed.Reverses.Offer,
 	}
+	trade := r.credits.Apply(book.Trade{Event: l.Offer, Price: l.Price})
+	l.Credited = retail.CreditText(trade)
+	l.Returned = !trade.TakenBack.IsZero()
 	l.Label = fmt.Sprintf("%.*s", dealer.ShortDigits, l.Item)
 	if o.Part != nil {
 		l.Part = format.Portion(o.Part)
@@ -390,6 +407,7 @@ func (l *ShipmentLine) describe(line *dealer.Line, part *custodyv1.Portion) {
 	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), goodsText(row, part), row.Report
 	l.Treatments = line.Treatments
 	l.Route = line.Route
+	l.Divisible = line.View.GetMatter() != nil && isDivisible(line.View.Matter)
 	l.Shown = line.Shown()
 	l.Concerns = telling.Concerns(line.Concerns)
 	l.Alerts = format.Alerts(line.News())
@@ -517,7 +535,7 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 	for _, l := range sh.Lines {
 		row, sale := rows[l.now()], wire.MovesTitle(l.offer.Mode)
 		switch {
-		case l.void():
+		case l.void(), l.Returned:
 		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
 			leftOut = append(leftOut, l.Label)
 		case s.core.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):

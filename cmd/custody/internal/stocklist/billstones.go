@@ -122,6 +122,7 @@ func (b *bill) proposeStone(part parse.Part, hasNamed, isProse bool) {
 		}
 		if s.Countries == nil {
 			s.Countries = part.Countries
+			s.Cultivation = part.Cultivation
 		}
 		if !isProse {
 			s.addTreatments(part)
@@ -153,6 +154,7 @@ func (b *bill) annotate(notes []parse.Part) {
 		if s := b.subjectOf(note); s != nil && (note.Countries != nil || note.Treatments != nil || note.Treated) {
 			if s.Countries == nil {
 				s.Countries = note.Countries
+				s.Cultivation = note.Cultivation
 			}
 			s.addTreatments(note)
 			s.proposed = true
@@ -225,6 +227,8 @@ func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
 			continue
 		}
 		switch {
+		case c.plays("origin") && (cultivationPrefix.MatchString(text) || cultivationPrefix.MatchString(c.text)):
+			b.describeStones(c, stones)
 		case c.plays("metal-origin"), c.plays("origin") && len(stones) == 0 && (b.isLong || c.role.mined && c.role.slot == ""):
 			b.readMetalOrigin(c, metals)
 		case c.plays("made-in"), c.plays("origin") && !c.role.mined && !b.isLong && !b.isStonesOrigin(c, metals, stones):

@@ -77,7 +77,7 @@ func grade(text string) string {
 // checkSense finds what does not fit together.
 func checkSense(r *custodyv1.ItemRegister) (columnName string, err error) {
 	species, kind := r.GetDescription().GetSpecies(), r.Origin[0].Kind
-	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || kind == grownIn
 	mined := kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
 	pearl := r.Material == custodyv1.Material_MATERIAL_PEARL
 	composite := r.Nature == custodyv1.Nature_NATURE_COMPOSITE
@@ -97,9 +97,11 @@ func checkSense(r *custodyv1.ItemRegister) (columnName string, err error) {
 	case grown && r.Nature != custodyv1.Nature_NATURE_LAB_GROWN && !composite:
 		return "origin", errors.New("lab-grown origin for laboratory-grown goods only")
 	case !grown && kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && r.Nature == custodyv1.Nature_NATURE_LAB_GROWN:
-		return "origin", errors.New("lab-grown, unknown or nothing as the origin of laboratory-grown goods")
+		return "origin", errors.New(`lab-grown, unknown or nothing as the origin of laboratory-grown goods, or "grown in" and a country`)
+	case kind == farmedIn && r.Nature != custodyv1.Nature_NATURE_CULTURED:
+		return "origin", errors.New(`"farmed in" for cultured pearls only`)
 	case mined && r.Nature != custodyv1.Nature_NATURE_NATURAL && !composite:
-		return "origin", errors.New("mining countries for natural and composite goods only")
+		return "origin", errors.New(`mining countries for natural and composite goods only; cultured pearls are "farmed in" a country`)
 	}
 	return "", nil
 }

@@ -112,7 +112,7 @@ var keys = []key{
 	{"serial", "MAKER:NUMBER of a bar", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL)},
 	{"huid", "BIS:NUMBER of six characters", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_HUID)},
 	{"sgtin", "GTIN:SERIAL", number(custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN)},
-	{"origin", "unknown, recycled, grandfathered, lab-grown, or every possible mining country: BW/ZA; of mixed goods BW:99ct,RU:1ct", readOrigin},
+	{"origin", "unknown, recycled, grandfathered, lab-grown, farmed_in_JP, grown_in_IN, or every possible mining country: BW/ZA; of mixed goods BW:99ct,RU:1ct", readOrigin},
 	{"mine", "mine, underscores for spaces", func(g *Goods, v string) error { g.Mine = spaced(v); return nil }},
 	{"producer", "producer, underscores for spaces", func(g *Goods, v string) error { g.Producer = spaced(v); return nil }},
 	{"refiner", "refiner of the main metal, underscores for spaces", func(g *Goods, v string) error { g.Refiner = spaced(v); return nil }},

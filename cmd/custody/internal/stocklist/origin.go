@@ -28,8 +28,15 @@ var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or ever
 
 // ParseOrigin reads one word, unknown, recycled, grandfathered or lab-grown, or
 // the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
-// the countries may stand by-product. An error says what is expected.
+// the countries may stand by-product, farmed in or grown in. An error says what is expected.
 func ParseOrigin(text string) (*Origin, error) {
+	if kind, rest := CutCultivation(text); kind != 0 {
+		origin, err := ParseOrigin(rest)
+		if err != nil || origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
+			return nil, errors.New("every possible country, as in farmed in Japan or grown in IN/CN")
+		}
+		return &Origin{Kind: kind, Countries: origin.Countries}, nil
+	}
 	origin, err := parseOriginCodes(text)
 	if err == nil {
 		return origin, nil
@@ -87,6 +94,9 @@ func (r *reading) readOrigin() {
 
 // statedOrigin gives nil where the cell names no origin that the ledger can hold.
 func (r *reading) statedOrigin(c *column) *Origin {
+	if origin, says := r.cultivatedCell(c); says {
+		return origin
+	}
 	text, answered := r.raw(c)
 	if c.isEmpty(text) && text != "NA" && text != "unknown" {
 		return nil
@@ -105,9 +115,9 @@ func (r *reading) statedOrigin(c *column) *Origin {
 	case err != nil:
 		r.askOrigin(c, err.Error(), parse.TradeCode(text))
 	case r.Register.Nature == labGrown && origin.Countries != nil:
-		r.keepPrivately(c, "laboratory-grown goods have no mining country")
+		r.keepPrivately(c, `laboratory-grown goods have no mining country (write "grown in" before it)`)
 	case r.Register.Nature == custodyv1.Nature_NATURE_CULTURED && origin.Countries != nil:
-		r.keepPrivately(c, "cultured pearls have no mining country")
+		r.keepPrivately(c, `cultured pearls have no mining country (write "farmed in" before it)`)
 	case answered || r.plausible(c, text, origin.Countries):
 		return origin
 	}

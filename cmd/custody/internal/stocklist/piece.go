@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -414,17 +415,28 @@ func (b *bill) settleNature(s *stoneLine) {
 
 // stoneOrigin returns nil if the origin is unknown.
 func (b *bill) stoneOrigin(s *stoneLine) (origin *Origin) {
-	if s.Nature == labGrown {
-		return &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
-	}
 	if s.Countries != nil {
-		origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: s.Countries}
+		origin = &Origin{Kind: cmp.Or(s.Cultivation, custodyv1.OriginKind_ORIGIN_KIND_MINED), Countries: s.Countries}
+		if s.Cultivation != 0 {
+			origin = b.cultivatedOrigin(origin, s.Nature)
+		}
 	}
 	if s.originColumn != nil { // read as that of a loose stone, with the same questions
 		g, cells := b.Register, b.cells.Cells
 		b.Register, b.cells.Cells = &custodyv1.ItemRegister{Material: s.Material, Nature: s.Nature}, s.originRow
-		origin = b.statedOrigin(s.originColumn)
+		if s.Nature == labGrown {
+			stated, _ := b.cultivatedCell(s.originColumn)
+			origin = cmp.Or(stated, origin)
+		} else {
+			origin = b.statedOrigin(s.originColumn)
+		}
 		b.Register, b.cells.Cells = g, cells
+	}
+	if origin != nil && provenance.Cultivated(origin.Kind) {
+		return origin
+	}
+	if s.Nature == labGrown {
+		return &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
 	if origin != nil && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && s.Nature != natural && s.Nature != custodyv1.Nature_NATURE_COMPOSITE {
 		if origin.Countries != nil {

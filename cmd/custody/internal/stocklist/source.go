@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -59,7 +60,7 @@ var askSources = &Question{
 func (r *reading) nameSource(c *custodyv1.OriginComponent, mine, producer string) {
 	switch mine, producer = telling.NameIn(words.OneLine(mine)), telling.NameIn(words.OneLine(producer)); {
 	case mine+producer == "" || r.list.answers[KeySources] == "private" || r.isExported():
-	case len(c.Countries) == 0 || len(c.Countries) > 1 && mine != "" || !isName(mine) || !isName(producer):
+	case len(c.Countries) == 0 || (len(c.Countries) > 1 || provenance.Cultivated(c.Kind)) && mine != "" || !isName(mine) || !isName(producer):
 		r.warn("a mine or producer is recorded only by a plain name and with its mining country; it is kept in your private book", quoted(strings.TrimSpace(mine+" "+producer)))
 	default:
 		c.Mine, c.Producer = mine, producer

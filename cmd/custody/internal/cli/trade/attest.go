@@ -89,7 +89,7 @@ that this kind of document allows.`,
 	f.StringVar(&request.Number, "number", "", "its number; a public one is recorded in capitals, without spaces and punctuation")
 	cli.Parsed(cmd, &request.IssuedMs, parse.DayStart, "issued", "`day` of issue")
 	cli.Parsed(cmd, &request.ExpiresMs, parse.DayEnd, "expires", "last `day` on which it is valid")
-	f.StringVar(&request.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA")
+	f.StringVar(&request.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA; or 'farmed in JP', 'grown in IN'")
 	f.StringVar(&request.Producer, "producer", "", "claim producer: whom it names")
 	cli.Parsed(cmd, &request.Quantity, stocklist.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
 	cli.Parsed(cmd, &request.Drawn, stocklist.Portion, "drawn", "how much of that this item takes")

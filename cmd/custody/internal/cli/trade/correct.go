@@ -14,20 +14,35 @@ import (
 // Correct is 'custody correct'.
 func Correct(a *cli.App) *cobra.Command {
 	var action cli.Action
+	var fix fixFlags
 	var downgrade registry.Downgrade
 	request := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	cmd := &cobra.Command{
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
-		Long: `Correct what you registered. What you give replaces what was there. An origin can
+		Long: `Fix a mistake: --values lists what is recorded, and --set gives the right values. The
+mildest entries that make the record true are chosen for you; --dry-run shows what follows.
+
+Loose goods and each part of a piece have material, weight, count, nature, stage, treatments,
+origin, mine, producer, refiner, refiner-id, shape, colour, clarity, cut, length, width,
+height, depth, table, growth and grade. A part has its number first, as in 2.nature, and the
+weight and count in one piece. The next number adds a part; an empty material drops one.
+An item also has report, inscription, serial, huid, sgtin, hs, processed-in, customs-origin
+and exported-from, and a piece has count, weight and bill-incomplete.
+
+The other flags sign one kind of entry. What you give replaces what was there. An origin can
 only be corrected to less certain: more possible countries, or unknown. Where
 somebody else holds the item by now, that party countersigns (--draft).
 
 From rules version 3 on, the owner can also correct stones and pearls towards the less
 valuable, with --nature or --treatments. That is for good. Name a set stone by its own
 number, and a part without one by its piece and --line.`,
-		Example: "  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
+		Example: "  custody correct R-1 --set '1.material=gold 14k' --lot\n" +
+			"  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if fix.given() {
+				return fix.run(a, cmd, &action, args[0])
+			}
 			if downgrade != (registry.Downgrade{}) {
 				return correctDown(a, cmd, &action, args, downgrade)
 			}
@@ -48,14 +63,17 @@ number, and a part without one by its piece and --line.`,
 	cli.Choice(cmd, &downgrade.Nature, "nature", "what goods recorded as natural really are")
 	cli.Parsed(cmd, &downgrade.Treatments, stocklist.TypedTreatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
 	f.Uint32Var(&downgrade.Line, "line", 0, "with --nature or --treatments: the `number` of a line, as 'custody show' prints it")
-	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a nature or treatment is corrected")
+	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before signing")
+	fix.add(cmd)
 	action.AddDraftFlags(cmd)
 	action.Add(cmd)
 	return action.AddRequestFlags(a, cmd)
 }
 
+var correctionFlags = []string{"is", "processed-in", "customs-origin", "exported-from", "hs", "origin", "reason", "draft", "with"}
+
 func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []string, request registry.Downgrade) error {
-	for _, name := range []string{"is", "processed-in", "customs-origin", "exported-from", "hs", "origin", "reason", "draft", "with"} {
+	for _, name := range correctionFlags {
 		if cmd.Flags().Changed(name) {
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}

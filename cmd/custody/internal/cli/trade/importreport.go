@@ -249,11 +249,15 @@ func changeText(c *importer.Change) string {
 	var parts []string
 	advice := ""
 	for _, d := range c.Differences {
+		if d.Fixed {
+			parts = append(parts, fmt.Sprintf("%s %s (you have fixed that to %s; correct the list)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
+			continue
+		}
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
 		if d.Field == importer.Quantity {
 			advice = "\n    an import cannot change that; record what was sold, and list new pieces under a stock number of their own"
 		} else if d.Update == "" {
-			advice = "\n    an import cannot change that; if the registration is wrong, 'custody item void " + c.Item + "' and import again"
+			advice = "\n    an import cannot change that; if the registration is wrong, see 'custody correct " + c.Item + " --values'"
 		}
 	}
 	text := words.OneLine(fmt.Sprintf("%s %s", c.Place, c.Stock)) + ": " + words.OneLine(cmp.Or(strings.Join(parts, ", "), "no difference"))

@@ -23,13 +23,13 @@ import (
 func Pay(a *cli.App) *cobra.Command {
 	var note, sale, requestID string
 	var day uint64
-	var undo, yes bool
+	var undo, yes, invoice bool
 	cmd := &cobra.Command{
 		Use:   "pay ITEM MEANS [AMOUNT]",
 		Short: "Note a customer's payment for an item that you sold",
 		Long: "Note a payment in your private book, linked to the last sale of an item. Without an amount\nit is the rest of the price. An amount without a currency is in that of the sale.\n" +
 			"The means: " + strings.Join(retail.Means, ", ") + ".",
-		Example: "  custody pay R-1 cash 500EUR\n  custody pay R-1 cash 500EUR --undo",
+		Example: "  custody pay R-1 cash 500EUR\n  custody pay R-1 cash 500EUR --undo\n  custody pay --invoice INV-0001 transfer",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if undo {
 				return cli.Arguments("ITEM", "[MEANS...]")(cmd, args)
@@ -45,6 +45,9 @@ func Pay(a *cli.App) *cobra.Command {
 			if day != 0 {
 				payment.At = time.UnixMilli(int64(day)).UTC().Add(12 * time.Hour) // noon is the same day in most time zones
 			}
+			if invoice {
+				return payInvoice(a, requestID, retail.PaymentRequest{Sale: args[0], Payment: payment})
+			}
 			change := confirmedPayment(a, yes)
 			if undo {
 				change = func(s *business.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
@@ -59,6 +62,9 @@ func Pay(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&sale, "sale", "", "the buyer or the `invoice`, if parts of a parcel went to several buyers")
 	cmd.Flags().BoolVar(&undo, "undo", false, "remove this payment; the item is enough if it has only one")
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask about too much, or another currency")
+	cmd.Flags().BoolVar(&invoice, "invoice", false, "ITEM is the number of an invoice; the payment goes to its open lines in order")
+	cmd.MarkFlagsMutuallyExclusive("invoice", "undo")
+	cmd.MarkFlagsMutuallyExclusive("invoice", "sale")
 	cli.RequestIDFlag(cmd, &requestID)
 	return cli.Everyday(cmd)
 }
@@ -96,6 +102,22 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 		return err
 	}
 	result, err := change(s, a.Context(), r)
+	if err != nil {
+		return err
+	}
+	return a.Print(paid{result.Text, result.Receipt.Duplicate})
+}
+
+func payInvoice(a *cli.App, requestID string, r retail.PaymentRequest) error {
+	s, err := a.CopiedShop()
+	if err != nil {
+		return err
+	}
+	a.AfterOutput = nil // a payment takes no node
+	if r.Key, err = a.RequestKey(requestID); err != nil {
+		return err
+	}
+	result, err := s.Retail.PayInvoice(a.Context(), r)
 	if err != nil {
 		return err
 	}

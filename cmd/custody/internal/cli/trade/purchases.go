@@ -44,7 +44,7 @@ func (l purchaseList) Text(w io.Writer) {
 		fmt.Fprintln(w, "No such purchase is in your book.")
 	}
 	for _, p := range l.Purchases {
-		fmt.Fprintln(w, words.OneLine(words.Join(", ", p.Day, p.Goods, words.After("from ", p.Supplier), p.Cost, words.After("invoice ", p.Invoice))))
+		fmt.Fprintln(w, words.OneLine(words.Join(", ", p.Day, p.Goods, words.After("from ", p.Supplier), p.Cost, words.After("invoice ", p.Invoice), p.Credited)))
 	}
 }
 

@@ -58,7 +58,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	// Scripts rely on the refusal of anything but a plain decimal here.
 	cli.Parsed(cmd, new(uint64), parse.Carats, "carat", "mass in carats, such as 1.01; of all pieces together for a parcel")
 	f.Uint32Var(&flags.pieces, "pieces", 0, "number of pieces of a parcel, 2 or more")
-	f.String("origin", "unknown", "unknown, recycled, grandfathered, lab-grown, or every possible mining country: BW or BW/ZA")
+	f.String("origin", "unknown", "unknown, recycled, grandfathered, lab-grown, 'farmed in JP', 'grown in IN', or every possible mining country: BW or BW/ZA")
 	f.String("mine", "", "mine, for mined goods")
 	f.String("producer", "", "producer, for mined goods")
 	f.String("shape", "", "shape, such as round")

@@ -30,7 +30,7 @@ Name a shipment by its number, or by the id that 'custody shipment list' shows.`
 	}
 	cmd.AddCommand(
 		shipmentSend(a), shipmentList(a), shipmentShow(a), shipmentAccept(a), shipmentDecline(a), shipmentSettle(a),
-		shipmentWithdraw(a), shipmentCancelSale(a), shipmentPrint(a), shipmentExport(a), shipmentImport(a),
+		shipmentReturn(a), shipmentWithdraw(a), shipmentCancelSale(a), shipmentPrint(a), shipmentExport(a), shipmentImport(a),
 	)
 	return cmd
 }
@@ -144,6 +144,7 @@ func writeLineDetails(w io.Writer, l *shipping.ShipmentLine, planned bool) {
 	detail("origin of ", strings.Join(l.Origin, "; "))
 	detail("screening: ", l.Screening)
 	detail("", l.Caveat)
+	detail("", l.Credited)
 	detail("route: ", telling.Route(l.Route))
 	if l.SaleWaits {
 		detail("", "sold to a customer; that sale waits for the owner's invoice")

@@ -190,6 +190,9 @@ func shipmentAccept(a *cli.App) *cobra.Command {
 	cmd, answer := answerShipmentCommand(a, &action, func(sh *shipping.Shipment) ([]ledger.ItemID, error) {
 		if len(only) == 0 {
 			only = []string{"all"}
+			if a.Interactive() && !action.Yes {
+				except = append(except, stoppedLines(sh)...)
+			}
 		}
 		accepted, acceptedErr := linesNamed(sh, only, shipping.LineOpen)
 		declined, err := linesNamed(sh, except, shipping.LineOpen)
@@ -201,11 +204,26 @@ func shipmentAccept(a *cli.App) *cobra.Command {
 	cmd.Long = `Accept a shipment. Descriptions, cost, invoice number, photos and documents go into your
 book, under your next stock numbers. 'custody shipment show' shows it first.
 
-Name a line by the sender's stock number, its report, or as line:N.`
+Name a line by the sender's stock number, its report, or as line:N. On a terminal, a line
+with a stop is left out unless --only names it.`
 	cmd.Flags().StringSliceVar(&only, "only", nil, "accept these `lines`, and decline the rest")
 	cmd.Flags().StringSliceVar(&except, "except", nil, "decline these `lines`")
 	cli.Choice(cmd, &answer.Reason, "reason", "why lines are declined")
 	return cmd
+}
+
+// stoppedLines names the open lines that have a stop, unless that would leave nothing to accept.
+func stoppedLines(sh *shipping.Shipment) (names []string) {
+	open := sh.In(shipping.LineOpen)
+	for _, l := range open {
+		if l.HasStop() {
+			names = append(names, l.Item.String())
+		}
+	}
+	if len(names) == len(open) {
+		return nil
+	}
+	return names
 }
 
 func shipmentDecline(a *cli.App) *cobra.Command {

@@ -205,8 +205,6 @@ func (p *itemPage) BenchWork() (fitting []*form) {
 		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
 		{"to-setter", p.State == dealer.InStock},
 		{"reweigh", p.State == dealer.InStock && m.GetMicrograms() > 0},
-		{"correct", p.State == dealer.InStock && telling.IsStone(m.GetMaterial())},
-		{"downgrade", p.State == dealer.InStock && (isPiece || telling.IsStone(m.GetMaterial()))},
 	} {
 		if choice.fits {
 			fitting = append(fitting, formNamed(choice.name))

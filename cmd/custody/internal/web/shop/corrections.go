@@ -1,117 +1,177 @@
 package shop
 
 import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const oldValuesStay = "Buyers see the old and the new values."
-
 var correctionForms = []*form{
-	{Name: "correct", Title: "Correct grades or origin", Button: "Continue", plan: planCorrection, scope: itemSeen,
-		Note: "Fill in only what was wrong. Only the business that first recorded the stone can correct it. " + oldValuesStay,
-		Fields: []site.Field{
-			{Name: "shape", Label: "Shape"}, {Name: "cut", Label: "Cut"}, {Name: "colour", Label: "Colour"}, {Name: "clarity", Label: "Clarity"},
-			{Name: "origin", Label: "Mined in: more possible countries, or unknown", Example: "Botswana/Canada", Wide: true},
-		}},
-	{Name: "downgrade", Title: "Not natural, or treated", Button: "Continue", plan: planDowngrade, scope: itemSeen, Note: oldValuesStay,
-		Fields: []site.Field{
-			{Name: "nature", Label: "It is really", Choices: []string{"", "laboratory-grown", "cultured", "imitation", "composite"}},
-			{Name: "treatments", Label: "Or it was", Example: "heated"},
-			{Name: "line", Label: "Of a piece: the number of the part", Type: "number", Wide: true},
-		}},
+	{Name: "fix", Title: "Fix a mistake", Button: "Continue", run: fixMistake, fit: fitFix, scope: itemSeen,
+		Note: "Change what is wrong, and empty what you do not know. You see what follows before anything is signed."},
 	{Name: "reweigh", Title: "Weigh again", Button: "Sign", plan: planReweigh, scope: itemSeen,
 		Note:   "For the small differences between scales. Afterwards you can no longer undo registering.",
 		Fields: []site.Field{{Name: "mass", Label: "Weight now", Example: "1.01ct or 4.2g", Required: true}}},
 }
 
-func planCorrection(t *task, item dealer.Target) (*dealer.Plan, error) {
-	c := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
-	var changed []string
-	for _, name := range []string{"shape", "cut", "colour", "clarity"} {
-		if value := t.Values[name]; value != "" {
-			changed = append(changed, name+"="+strings.Join(strings.Fields(value), "_"))
-		}
-	}
-	if len(changed) > 0 { // a correction replaces the whole description
-		typed, err := stocklist.ParseGoods(strings.Join(changed, " "))
-		if err != nil {
-			return nil, err
-		}
-		description := &custodyv1.Description{}
-		proto.Merge(description, t.Line.Goods.GetDescription())
-		proto.Merge(description, typed.Description)
-		c.Is = stocklist.FormatGoods(description, nil)
-	}
-	if origin := t.Values["origin"]; origin != "" {
-		if len(t.Line.Goods.GetOrigin()) != 1 {
-			return nil, fault.New(fault.Invalid, "origin", "these goods have several origins; call your association")
-		}
-		if err := checkWider(t.Line.Goods.Origin[0], origin); err != nil {
-			return nil, err
-		}
-		c.Origins = []string{"1=" + origin}
-		changed = append(changed, "origin="+origin)
-	}
-	if len(changed) == 0 {
-		return nil, fault.New(fault.Missing, "", "fill in what was wrong")
-	}
-	plan, err := t.Dealer.Registry.PlanCorrection(t.Ctx, item, c)
-	if err != nil {
-		return nil, err
-	}
-	plan.Question = "Correct " + t.Line.Title() + " to " + strings.NewReplacer("=", " ", "_", " ").Replace(strings.Join(changed, ", ")) + "?"
-	plan.Warnings = append(plan.Warnings, permanent)
-	if sealed, err := t.Dealer.IsDiscreet(item.Item); sealed && c.Is != "" || err != nil {
-		plan.Warnings = append(plan.Warnings, notSealed)
-	}
-	return plan, nil
+// valueFields has the values whose name is not enough for a label.
+var valueFields = map[string]site.Field{
+	"material":        {Label: "metal or stone", Example: "gold 14k"},
+	"weight":          {Example: "4.2g or 1ct"},
+	"count":           {Label: "how many"},
+	"nature":          {Label: "natural or grown", Choices: []string{"", "natural", "laboratory-grown", "cultured", "imitation", "composite"}},
+	"stage":           {Label: "rough or polished", Choices: []string{"", "polished", "rough"}},
+	"origin":          {Example: "Peru, recycled, or farmed in Japan"},
+	"treatments":      {Example: "heated"},
+	"refiner-id":      {Label: "refiner's RMI number"},
+	"length":          {Label: "length in mm"},
+	"width":           {Label: "width in mm"},
+	"height":          {Label: "height in mm"},
+	"depth":           {Label: "depth in %"},
+	"table":           {Label: "table in %"},
+	"growth":          {Label: "growth method", Choices: append([]string{""}, words.All[custodyv1.Growth]()...)},
+	"grade":           {Label: "grade, if grown", Choices: append([]string{""}, words.All[custodyv1.Grade]()...)},
+	"report":          {Label: "laboratory and report number", Example: "GIA:2141438171"},
+	"serial":          {Label: "maker and serial of a bar"},
+	"huid":            {Label: "hallmark number (HUID)"},
+	"sgtin":           {Label: "GTIN and serial"},
+	"hs":              {Label: "customs code"},
+	"bill-incomplete": {Label: "it has parts that are not listed", Choices: []string{"false", "true"}, Wide: true},
 }
 
-// checkWider refuses an origin that the ledger would not take as a correction.
-func checkWider(recorded *custodyv1.OriginComponent, text string) error {
-	const prove = "To record where it was mined, ask the supplier under Suppliers, or choose Add a document on its page"
-	origin, err := stocklist.ParseOrigin(text)
+// addedPartsMax is how many parts one form can add.
+const addedPartsMax = 2
+
+// fitFix gives the form a field for each value of its item. The form carries the values that it showed, so that
+// only what the person changed is fixed.
+func fitFix(v *visit, f *filled) error {
+	lot, err := v.Dealer.Registry.LotOf(f.Line.ID)
 	if err != nil {
-		return nil // PlanCorrection says what is expected
+		return err
 	}
-	before, now := recorded.Countries, origin.Countries
-	switch {
-	case len(now) == 0 && len(before) == 0 && recorded.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && recorded.Producer == "":
-		return fault.New(fault.Invalid, "origin", "the origin is unknown already")
-	case len(now) == 0:
+	f.URLEncoded = true
+	f.Fields = append(fixFields(f.Line.Goods), site.Field{Name: "shown", Type: "carried", Long: true})
+	if len(lot.Unsold) > 0 {
+		var labels []string
+		for _, l := range lot.Unsold {
+			labels = append(labels, l.Label)
+		}
+		f.Fields = append(f.Fields, site.Field{
+			Name: "lot", Label: "Also fix the rest of the lot: " + words.Some(labels, 8, "and"), Choices: []string{"true", "false"}, Wide: true,
+		})
+	}
+	if v.R.Method != http.MethodGet {
 		return nil
-	case len(before) == 0:
-		return fault.New(fault.Invalid, "origin", "the record names no country, and a correction cannot add the first. "+prove)
-	case slices.ContainsFunc(before, func(code string) bool { return !slices.Contains(now, code) }):
-		return fault.New(fault.Invalid, "origin", "a correction cannot remove a country: name the recorded ones too, or enter unknown. "+prove)
-	case len(before) == len(now):
-		return fault.New(fault.Invalid, "origin", "the record says that already")
 	}
+	if f.Values, err = v.Dealer.Registry.Values(v.R.Context(), dealer.Target{Item: f.Line.ID}); err != nil {
+		return err
+	}
+	shown := url.Values{}
+	for name, value := range f.Values {
+		if value != "" {
+			shown.Set(name, words.OneLine(value))
+		}
+	}
+	f.Values["shown"] = shown.Encode()
 	return nil
 }
 
-func planDowngrade(t *task, item dealer.Target) (*dealer.Plan, error) {
-	nature := func(text string) (custodyv1.Nature, error) {
-		return words.Parse[custodyv1.Nature](strings.Replace(text, "laboratory-", "lab-", 1))
+func fixFields(g *custodyv1.ItemRegister) []site.Field {
+	others := folded("Numbers and places", fieldsOf(0, slices.Concat(stocklist.NumberNames, stocklist.PlaceNames, []string{"hs"})...))
+	if g.GetForm() != custodyv1.Form_FORM_PIECE {
+		return append(matterFields(0, g.GetMaterial()), others...)
 	}
-	d := registry.Downgrade{Line: site.Parsed(t, "line", workshop.ParseCount),
-		Nature: site.Parsed(t, "nature", nature), Treatments: site.Parsed(t, "treatments", stocklist.Treatments)}
-	if t.Invalid != nil {
-		return nil, t.Invalid
+	fields := []site.Field{{Name: "count", Label: "Equal pieces"}, {Name: "weight", Label: "Weight of one piece", Example: "4.2g"}}
+	for i, line := range g.Bill {
+		fields = append(fields, site.Field{Type: "heading", Label: fmt.Sprintf("Part %d, in one piece", i+1)})
+		fields = append(fields, matterFields(i+1, line.Material)...)
+		fields = append(fields, site.Field{
+			Name: stocklist.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Choices: []string{"false", "true"},
+		})
 	}
-	return t.Dealer.Registry.PlanDowngrade(t.Ctx, item, d)
+	var added []site.Field
+	for i := range addedPartsMax {
+		added = append(added, fieldsOf(len(g.Bill)+i+1, "material", "weight", "count", "nature", "origin")...)
+	}
+	return slices.Concat(fields, folded("Add a part", append(added, fieldsOf(0, "bill-incomplete")...)), others)
+}
+
+// matterFields returns the fields of a line, or with 0 those of loose goods. The rarer ones are folded away.
+func matterFields(line int, material custodyv1.Material) []site.Field {
+	usual := []string{"material", "weight", "origin"}
+	if telling.IsStone(material) {
+		usual = []string{"material", "weight", "count", "nature", "shape", "colour", "clarity", "treatments", "origin"}
+	}
+	rare := slices.DeleteFunc(slices.Clone(stocklist.MatterNames), func(name string) bool { return slices.Contains(usual, name) })
+	return append(fieldsOf(line, usual...), folded("More details", fieldsOf(line, rare...))...)
+}
+
+func fieldsOf(line int, names ...string) (fields []site.Field) {
+	for _, name := range names {
+		field := valueFields[name]
+		field.Name = name
+		field.Label = telling.Capital(cmp.Or(field.Label, strings.ReplaceAll(name, "-", " ")))
+		if line > 0 {
+			field.Name = stocklist.LinePrefix(line) + name
+			field.Label += fmt.Sprintf(" (part %d)", line)
+		}
+		fields = append(fields, field)
+	}
+	return fields
+}
+
+func folded(label string, fields []site.Field) []site.Field {
+	return slices.Concat([]site.Field{{Type: "fold", Label: label}}, fields, []site.Field{{Type: "end-fold"}})
+}
+
+func fixMistake(t *task) error {
+	shown, err := url.ParseQuery(t.Values["shown"])
+	if err != nil {
+		return site.ErrNoPage
+	}
+	fix := registry.Fix{Values: stocklist.Values{}, Lot: t.Values["lot"] == "true", NewID: true}
+	for _, field := range fixFields(t.Line.Goods) {
+		value := t.Values[field.Name]
+		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
+			fix.Values[prefix+"material"] = ""
+		} else if !isDrop && value != shown.Get(field.Name) {
+			fix.Values[field.Name] = value
+		}
+	}
+	var toDo []string
+	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+		Key:  t.requestKey(),
+		Plan: func() (*dealer.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) },
+		Decide: func(b *dealer.Batch) error {
+			for _, w := range b.Warnings {
+				if w.Code == registry.TellBuyer || w.Code == registry.LotNotFixed || w.Code == registry.NewID {
+					toDo = append(toDo, w.Message)
+				}
+			}
+			return t.confirm(b.Action.Question, b.Warnings...)
+		},
+	})
+	if err != nil {
+		return err
+	}
+	t.Text = done.Text
+	t.Notices = append(t.Notices, toDo...)
+	if slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == registry.NewID }) {
+		t.item = done.Results[1].Item
+	}
+	return nil
 }
 
 func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {

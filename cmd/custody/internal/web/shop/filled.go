@@ -46,6 +46,10 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 	if f.Name == "share" {
 		f.Values["until"] = v.Dealer.Now().AddDate(0, 0, papers.ShareLinkDays).Format(time.DateOnly)
 	}
+	if f.form.fit != nil {
+		err = f.form.fit(v, &f)
+		return f, err
+	}
 	return f, f.suggest(v.Dealer.Data)
 }
 

@@ -18,6 +18,8 @@ type form struct {
 
 	plan planner           // of a form that signs one event
 	run  func(*task) error // of any other
+	// fit sets the fields and first values of a form that depends on its item. It may be nil.
+	fit func(*visit, *filled) error
 	// complete adds what the form shows beside its fields. It may be nil.
 	complete func(*visit, *filled) error
 	// fromShipment marks a form that is part of a shipment's page, and has no page of its own.
@@ -56,6 +58,7 @@ var (
 	ownName       = site.Field{Name: "name", Label: "What you call it", Example: "solitaire ring", Wide: true}
 	buyer         = site.Field{Name: "to", Label: "Buyer, if the name is to be on it", Wide: true}
 
+	cultivatedIn  = site.Field{Name: "cultivated", Label: "Farmed or grown in, if cultured or laboratory-grown", Example: "Japan", Wide: true}
 	earlierRecord = site.Field{
 		Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true,
 	}
@@ -72,6 +75,7 @@ var (
 		{Name: "lab", Label: "Laboratory", Example: "GIA"},
 		{Name: "report", Label: "Report number"},
 		{Name: "origin", Label: "Mined in, if known", Example: "Botswana", Wide: true},
+		cultivatedIn,
 		number, price, photo, supplierField, cost, invoice,
 	}
 	saleFields = []site.Field{
@@ -149,7 +153,7 @@ var forms = []*form{
 			{Name: "issuer", Label: "Issued by"}, {Name: "own", Label: "Or by yourself", Choices: []string{"false", "true"}},
 			{Name: "number", Label: "Its number"}, {Name: "country", Label: "Country of issue"},
 			{Name: "issued", Label: "Issued on", Type: "date"}, {Name: "expires", Label: "Valid until", Type: "date"},
-			{Name: "countries", Label: "Mining countries that it names", Example: "Botswana/Canada", Wide: true},
+			{Name: "countries", Label: "Mining countries that it names, or where farmed or grown", Example: "Botswana/Canada, or grown in India", Wide: true},
 			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H+O@2020"},
 			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
 		}},

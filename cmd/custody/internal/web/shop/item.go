@@ -43,6 +43,7 @@ type itemPage struct {
 	Evidence, Holders, Documents look.Facts
 	Work                         look.Facts
 	Missing                      string
+	MayFix                       bool
 	MayVoid                      bool // the rules still allow taking the registration back
 }
 
@@ -68,6 +69,7 @@ func (v *visit) showItem() error {
 		return err
 	}
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
+	p.MayFix = l.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && (v.Dealer.Owns(l.View) || v.Dealer.IsCustomers(l.View))
 	switch g, err := v.graph(v.R.Context(), l.ID); {
 	case err == nil:
 		if err := v.Dealer.AddRecord(l, g.Subjects[0]); err != nil {

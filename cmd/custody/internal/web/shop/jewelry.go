@@ -23,6 +23,7 @@ var (
 		{Name: "nature", Label: "Natural or grown", Choices: []string{"", "unknown", "natural", "laboratory-grown", "cultured", "imitation"}},
 		{Name: "pieces", Label: "How many stones", Type: "number"},
 		{Name: "carat", Label: "Their carats in all", Example: "0.75"},
+		cultivatedIn,
 		{Name: "bill-incomplete", Label: "It has other parts too", Choices: []string{"false", "true"}, Wide: true},
 	}
 	purchaseFields = []site.Field{number, price, photo, supplierField, cost, invoice}
@@ -44,7 +45,7 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 		return nil, err
 	}
 	switch stones := strings.ToLower(t.Values["stones"]); {
-	case stones == "" && t.Values["nature"]+t.Values["pieces"]+t.Values["carat"] != "":
+	case stones == "" && t.Values["nature"]+t.Values["pieces"]+t.Values["carat"]+t.Values["cultivated"] != "":
 		return nil, fault.New(fault.Missing, "stones", "say which stones these are")
 	case stones != "" && t.Values["nature"] == "":
 		return nil, fault.New(fault.Missing, "nature", "say whether they are natural, or choose unknown")
@@ -58,6 +59,7 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 			carats += "ct"
 		}
 		line := words.Join(" ", material, word("nature", t.Values["nature"]), word("count", cmp.Or(t.Values["pieces"], "unknown")), word("mass", carats))
+		line += words.After(" origin=", site.Parsed(t, "cultivated", t.cultivatedOrigin))
 		if material != "material=pearl" {
 			line += " stage=polished"
 		}

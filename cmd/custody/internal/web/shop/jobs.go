@@ -124,7 +124,7 @@ func (v *visit) showJob() error {
 	if p.item != (ledger.ItemID{}) {
 		p.Form.Line, _ = v.Dealer.Item(p.item) // nil until a sync has found it
 	}
-	if p.Reopen != "" {
+	if p.Reopen != "" && p.Reopen != p.Form.Name {
 		p.Form.Form = formNamed(p.Reopen).shown()
 	}
 	return v.Render("job", p.Form.Title, p)

@@ -21,6 +21,7 @@ func routes() site.Routes[*visit] {
 		"GET /photo/{item}":          (*visit).sendPhoto,
 		"GET /shipments":             (*visit).showShipments,
 		"GET /shipment/{id}":         (*visit).showShipment,
+		"GET /purchase/{offer}":      (*visit).showPurchaseInvoice,
 		"GET /shipment/{id}/paper":   (*visit).sendShipmentPaper,
 		"GET /shipment/{id}/file":    (*visit).sendShipmentFile,
 		"GET /shipment/{id}/declare": (*visit).declareShipment,

@@ -73,6 +73,8 @@ func (p *shipmentPage) Tickable() []*shipping.ShipmentLine {
 	switch {
 	case p.IsToAnswer():
 		return p.In(shipping.LineOpen)
+	case p.IsInvoice():
+		return p.Returnable()
 	case p.Incoming:
 		return p.In(shipping.LineHeld, shipping.LineKept)
 	case p.Kind == shipping.MemoShipment:
@@ -86,6 +88,7 @@ type shipmentRow struct {
 	*shipping.ShipmentLine
 	Link         string // id of the item's page
 	Box, Checked bool
+	ToReturn     bool // for credit
 }
 
 // Rows returns the lines, those to accept with a tick.
@@ -93,7 +96,8 @@ func (p *shipmentPage) Rows() []shipmentRow {
 	rows, tickable := rowsOf(p.Shipment), p.Tickable()
 	for i := range rows {
 		rows[i].Box = slices.Contains(tickable, rows[i].ShipmentLine)
-		rows[i].Checked = rows[i].Box && p.IsToAnswer()
+		rows[i].Checked = rows[i].Box && p.IsToAnswer() && !rows[i].HasStop()
+		rows[i].ToReturn = rows[i].Box && rows[i].State == shipping.LineAccepted
 	}
 	return rows
 }
@@ -136,7 +140,7 @@ func (r shipmentRow) Standing() string {
 	if r.SaleWaits {
 		text += "; sold to a customer"
 	}
-	return text
+	return words.Join("; ", text, r.Credited)
 }
 
 func (v *visit) sendShipmentPaper() error {

@@ -57,6 +57,17 @@ var shipmentForms = []*form{
 		}},
 	{Name: "settle", Title: "Settle a memo", run: settleShipment, fromShipment: true,
 		Fields: []site.Field{shipmentID, tickedLines, {Name: "do", Label: "Action", Type: "hidden"}, {Name: "number", Label: "Number"}}},
+	{Name: "credit", Title: "Return for credit", run: returnForCredit, fromShipment: true,
+		Fields: []site.Field{
+			shipmentID, tickedLines, {Name: "returnable", Type: "lines", Long: true}, {Name: "part", Type: "lines", Long: true},
+			{Name: "do", Label: "Lines", Type: "hidden"},
+		}},
+	{Name: "pay-invoice", Title: "Note a payment for an invoice", Button: "Save", run: payInvoice, Note: ownBook,
+		Fields: []site.Field{
+			{Name: "invoice", Label: "Invoice", Type: "hidden", Required: true},
+			{Name: "means", Label: "Paid by", Choices: append([]string{""}, retail.Means...), Required: true},
+			{Name: "amount", Label: "Amount, if a part", Example: "500"}, {Name: "on", Label: "Day, if not today", Type: "date"}, note,
+		}},
 	{Name: "withdraw-shipment", Title: "Undo sending", run: withdrawShipment, fromShipment: true, Fields: []site.Field{shipmentID}},
 	{Name: "sell-memo", Title: "Sell", Button: "Continue", run: sellMemoGoods, scope: anItem, Fields: saleFields,
 		Note: "You buy it from its owner at the memo's price. The sale waits in your book until they have invoiced it."},
@@ -300,6 +311,10 @@ func answerShipment(t *task) error {
 		unseen := unseenWarnings(plan.Warnings, t.Lines("seen"))
 		if len(a.Accept) == 0 {
 			unseen = append(unseen, dealer.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
+		} else if plan.IsInvoice() {
+			unseen = append(unseen, dealer.Warning{Routine: true, Message: "You buy these goods."})
+		} else if plan.Credit {
+			unseen = append(unseen, dealer.Warning{Routine: true, Message: "You take these goods back, and credit their price."})
 		}
 		return plan, unseen, nil
 	})

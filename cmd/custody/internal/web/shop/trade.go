@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -109,6 +110,7 @@ func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
 func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
 	maps.Copy(fields, t.Values)
+	fields["origin"] = cmp.Or(site.Parsed(t, "cultivated", t.cultivatedOrigin), fields["origin"])
 	return t.planGoods(registry.ParseRegistration(fields))
 }
 
@@ -121,4 +123,19 @@ func (t *task) planGoods(r registry.Registration, err error) (*dealer.Plan, erro
 		return nil, err
 	}
 	return t.Dealer.Registry.PlanRegistration(t.Ctx, r)
+}
+
+// cultivatedOrigin returns the origin of stones or pearls of the form's nature that come from some countries.
+func (t *task) cultivatedOrigin(countries string) (string, error) {
+	nature, _ := words.Parse[custodyv1.Nature](t.Values["nature"])
+	kind := stocklist.CultivationOf(nature)
+	if kind == 0 || t.Values["origin"] != "" {
+		return "", errors.New("this is for cultured pearls and laboratory-grown stones, which have no mining country")
+	}
+	_, countries = stocklist.CutCultivation(countries)
+	origin, err := stocklist.ParseOrigin(words.Of(kind) + " " + countries)
+	if err != nil {
+		return "", errors.New("expected every possible country, such as Japan or India/China")
+	}
+	return words.Of(kind) + "_" + strings.Join(origin.Countries, "/"), nil
 }

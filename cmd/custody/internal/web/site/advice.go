@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -88,6 +89,7 @@ var NextSteps = map[fault.Code]string{
 	dealer.ItemInRepair:      "It belongs to your customer.",
 	dealer.RepairOut:         "It belongs to your customer. Ask for it back.",
 	dealer.ItemSet:           "Use the page of the piece instead.",
+	shipping.GoodsBought:     "Open that invoice under Shipments, and return the goods for credit.",
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",
 

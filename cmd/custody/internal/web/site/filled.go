@@ -77,7 +77,7 @@ func (f Filled) validate() error {
 // ProblemAtField reports whether the form has the field that its problem is about.
 func (f Filled) ProblemAtField() bool {
 	return slices.ContainsFunc(f.Fields, func(field Field) bool {
-		return field.Name == f.Problem.Field && field.Type != "hidden" && field.Type != "lines"
+		return field.Name != "" && field.Name == f.Problem.Field && field.Type != "hidden" && field.Type != "lines"
 	})
 }
 

@@ -17,7 +17,7 @@ type Form struct {
 type Field struct {
 	Name, Label, Example string
 	// Type is that of the input; or "checkboxes"; or "lines", one value for each row; or "party", which suggests
-	// the address book.
+	// the address book; or "carried", hidden and never set by a link. "heading", "fold" and "end-fold" only lay out others.
 	Type           string
 	Choices        []string
 	Required, Wide bool

@@ -1,0 +1,42 @@
+package book
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// fixed is a note by item: JSON, its goods before each fix.
+const fixed Kind = "fixed"
+
+// FixedNote returns the note that adds wrong goods to an item's earlier ones.
+func (b *Book) FixedNote(item ledger.ItemID, wrong *custodyv1.ItemRegister) (Note, error) {
+	var all [][]byte
+	_, readErr := b.DecodeNote(fixed, item.String(), &all)
+	encoded, err := proto.Marshal(wrong)
+	return Note{Kind: fixed, Subject: item.String(), Value: JSONText(append(all, encoded))}, cmp.Or(readErr, err)
+}
+
+// WrongGoods returns what fixed items, and the parts that were split off them since, were recorded as before.
+func (b *Book) WrongGoods() (map[ledger.ItemID][]*custodyv1.ItemRegister, error) {
+	notes, err := JSONNotes[[][]byte](b, fixed)
+	if len(notes) == 0 {
+		return nil, err
+	}
+	splits, err := b.Splits()
+	all := map[ledger.ItemID][]*custodyv1.ItemRegister{}
+	for subject, versions := range notes {
+		item, idErr := ledger.ParseItemID(subject)
+		for _, encoded := range versions {
+			goods, decodeErr := Recorded{Goods: encoded}.Decode()
+			err = cmp.Or(err, idErr, decodeErr)
+			for _, part := range splits.From(item) {
+				all[part] = append(all[part], goods)
+			}
+		}
+	}
+	return all, err
+}

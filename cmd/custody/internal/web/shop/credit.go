@@ -1,0 +1,85 @@
+package shop
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func returnForCredit(t *task) error {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+		r, err := t.creditRequest()
+		if err != nil {
+			return nil, nil, err
+		}
+		plan, err := t.Dealer.Shipping.PlanCredit(t.Ctx, r)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, l := range plan.Lines {
+			plan.Question += "\n" + words.Join(", ", l.Label, l.Goods, l.Price.String())
+		}
+		return plan, append(plan.Warnings, dealer.Warning{Routine: true, Message: "Until they accept it, you can undo this."}), nil
+	})
+}
+
+// creditRequest takes a line with a part as ticked.
+func (t *task) creditRequest() (shipping.CreditRequest, error) {
+	r := shipping.CreditRequest{Shipment: t.Values["shipment"], Parts: map[ledger.ItemID]*custodyv1.Portion{}}
+	parts, ticked := t.Lines("part"), t.Lines("line")
+	for i, text := range t.Lines("returnable") {
+		item, err := ledger.ParseItemID(text)
+		if err != nil {
+			return r, site.ErrNoPage
+		}
+		if i < len(parts) && parts[i] != "" {
+			if r.Parts[item], err = stocklist.PortionOrCount(parts[i]); err != nil {
+				return r, stocklist.ValueError("part", parts[i], err)
+			}
+		}
+		if r.Parts[item] != nil || t.Values["do"] == "all" || slices.Contains(ticked, text) {
+			r.Items = append(r.Items, item)
+		}
+	}
+	return r, nil
+}
+
+// showPurchaseInvoice leads from a purchase to its shipment.
+func (v *visit) showPurchaseInvoice() error {
+	offer, err := ledger.ParseEventID(v.R.PathValue("offer"))
+	if err != nil {
+		return site.ErrNoPage
+	}
+	id, err := v.Dealer.Shipping.ShipmentOfOffer(offer)
+	if id == "" {
+		return cmp.Or(err, site.ErrNoPage)
+	}
+	return v.Redirect("shipment/" + id)
+}
+
+func payInvoice(t *task) error {
+	payment := book.Payment{
+		Means: t.Values["means"], Note: t.Values["note"],
+		Amount: site.Parsed(t, "amount", retail.ParseAmount), At: site.Parsed(t, "on", retail.ParseDay),
+	}
+	if t.Invalid != nil {
+		return t.Invalid
+	}
+	if err := t.confirm("Note this payment?", t.resubmission()...); err != nil {
+		return err
+	}
+	result, err := t.Dealer.Retail.PayInvoice(t.Ctx, retail.PaymentRequest{Sale: t.Values["invoice"], Payment: payment, Key: t.requestKey()})
+	if err == nil {
+		t.Text = result.Text
+	}
+	return err
+}
