@@ -71,6 +71,7 @@ var (
 			nested(5, "additions", billLineV4).upTo(BillLinesMax),
 			nested(11, "line_removal", lineRemovalV4),
 		},
+		eventV3.in(23): {flag(8, "confidential")},                           // MembersPropose
 		eventV3.in(45): {flag(5, "never_left")},                             // Reenter
 		eventV3.in(49): {nested(4, "added", billLineV4).upTo(BillLinesMax)}, // Specify
 		eventV3.in(52): { // Attest

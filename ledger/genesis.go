@@ -23,6 +23,8 @@ const (
 	// GenesisFormat2 founds a ledger on rules version 3 or later. Every association has a
 	// recovery key, and entry 0 counts as the activation.
 	GenesisFormat2 = "custody-genesis/v2"
+	// GenesisFormat3 is GenesisFormat2 with confidential trade, on rules version 4 or later.
+	GenesisFormat3 = "custody-genesis/v3"
 )
 
 // Limits of a genesis.
@@ -54,7 +56,7 @@ type Association struct {
 	Name           string   `json:"name"`
 	Country        string   `json:"country"`                // ISO 3166-1 alpha-2
 	GovernanceKeys []string `json:"governance_keys"`        // wire form, hexadecimal
-	RecoveryKey    string   `json:"recovery_key,omitempty"` // likewise; only in GenesisFormat2
+	RecoveryKey    string   `json:"recovery_key,omitempty"` // likewise; not in GenesisFormat
 }
 
 // Node is a founding node, one an association.
@@ -162,7 +164,7 @@ func (g *Genesis) validate() error {
 		v.require(!nodes[n.ID], "node %s stands twice", n.ID)
 		v.require(!represented[n.Association], "association %s has two nodes; each has one voter", n.Association)
 		nodes[n.ID], represented[n.Association] = true, true
-		if g.Format == GenesisFormat2 { // as the rules demand of every later table of members
+		if g.Format != GenesisFormat { // as the rules demand of every later table of members
 			v.require(!peers[n.PeerAddress], "two nodes have the peer address %s", n.PeerAddress)
 			peers[n.PeerAddress] = true
 		}
@@ -186,16 +188,19 @@ func (v *genesisCheck) format(g *Genesis) {
 	switch g.Format {
 	case GenesisFormat:
 		v.require(g.RulesVersion == RulesVersion1, "rules_version %d: format %s begins with version 1", g.RulesVersion, g.Format)
+	case GenesisFormat3:
+		v.require(g.RulesVersion >= RulesVersion4, "rules_version %d: format %s begins with version 4 or later", g.RulesVersion, g.Format)
+		fallthrough
 	case GenesisFormat2:
 		v.require(g.RulesVersion >= RulesVersion3, "rules_version %d: format %s begins with version 3 or later", g.RulesVersion, g.Format)
 		v.require(g.RulesVersion <= RulesVersionNewest, "rules_version %d is unknown to this program; install a newer release", g.RulesVersion)
 	default:
-		v.require(false, "format is %.40q, expected %q or %q", g.Format, GenesisFormat, GenesisFormat2)
+		v.require(false, "format is %.40q, expected %q, %q or %q", g.Format, GenesisFormat, GenesisFormat2, GenesisFormat3)
 	}
 }
 
 func (v *genesisCheck) recoveryKey(a Association, format string) {
-	if format != GenesisFormat2 {
+	if format == GenesisFormat {
 		v.require(a.RecoveryKey == "", "association %s has a recovery_key, which needs format %s", a.Name, GenesisFormat2)
 		return
 	}

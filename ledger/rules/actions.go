@@ -18,6 +18,7 @@ type Actions struct {
 	Quorum            uint32
 	Rules             Release
 	RecoveryKey       *sign.PublicKey // of the proposer
+	Confidential      bool            `json:",omitempty"`
 }
 
 // Newcomer is an association that is to become a member.
@@ -33,7 +34,7 @@ func (n Newcomer) ID() ledger.PartyID { return ledger.NewPartyID(n.Governance.ID
 func ActionsOf(body *custodyv1.MembersPropose) (Actions, *ledger.Rejection) {
 	a := Actions{
 		RemoveAssociation: body.RemoveAssociation, RemoveNode: body.RemoveNode, Quorum: body.Quorum,
-		Rules: Release{body.Rules.GetVersion(), body.Rules.GetRelease()},
+		Rules: Release{body.Rules.GetVersion(), body.Rules.GetRelease()}, Confidential: body.Confidential,
 	}
 	if b := body.AddAssociation; b != nil {
 		if !ledger.IsAssociationName(b.Name) {
@@ -174,6 +175,7 @@ func (p Proposal) overtakenBy(done Proposal, now ledger.Policy) bool {
 		a.AddNode != nil && a.AddNode.Association == b.RemoveAssociation ||
 		a.NodeKeys != nil && b.NodeKeys != nil && a.NodeKeys.ID == b.NodeKeys.ID ||
 		a.Quorum > 0 && b.Quorum > 0 && a == (Actions{Quorum: a.Quorum}) ||
+		b.Confidential && a == (Actions{Confidential: true}) ||
 		a.Rules.Version > 0 && b.Rules.Version > 0 ||
 		a.RecoveryKey != nil && (!now.Votes(p.Proposer) || b.RecoveryKey != nil && p.Proposer == done.Proposer)
 }

@@ -36,6 +36,8 @@ type Council struct {
 	Open      []Proposal
 	Adopted   *Adoption // waits for its handover
 	Quotas    []Quota
+	// ConfidentialFrom is the index of the first entry of confidential trade; 0 while trade is open.
+	ConfidentialFrom uint64 `json:",omitempty"`
 }
 
 // Release is a rules version and the first release of the programs that knows it.
@@ -82,6 +84,14 @@ func (s PolicyState) RulesVersion() uint32 {
 		return ledger.RulesVersion1
 	}
 	return s.Council.Rules.Version
+}
+
+// ConfidentialFrom returns the index of the first entry of confidential trade, or 0 if trade is open.
+func (s PolicyState) ConfidentialFrom() uint64 {
+	if s.Council == nil {
+		return 0
+	}
+	return s.Council.ConfidentialFrom
 }
 
 // At gives the state at a ledger time, without what has ended or lapsed by then. Its

@@ -36,6 +36,9 @@ func Founding(g *ledger.Genesis) PolicyState {
 	if g.RulesVersion > ledger.RulesVersion1 {
 		state.Council = &Council{Rules: Release{Version: g.RulesVersion}, Cluster: 1}
 	}
+	if g.Format == ledger.GenesisFormat3 {
+		state.Council.ConfidentialFrom = 1
+	}
 	return state
 }
 

@@ -22,6 +22,9 @@ func (j *judge) membersPropose(body *custodyv1.MembersPropose) *ledger.Rejection
 	if actions == (Actions{Quorum: state.InForce.Quorum}) {
 		return ledger.RejectField(ledger.PolicyUnchanged, "members_propose.quorum", "the quorum is %d already", body.Quorum)
 	}
+	if actions.Confidential && state.ConfidentialFrom() != 0 {
+		return ledger.RejectField(ledger.PolicyUnchanged, "members_propose.confidential", "trade is confidential already")
+	}
 	return j.propose(state, actions)
 }
 
@@ -157,6 +160,9 @@ func (j *judge) enact(state PolicyState, next ledger.Policy) {
 		former, _ := j.state.Party(member.ID)
 		former.Left = j.now
 		j.replaceKeys(former, everyKey)
+	}
+	if p.Actions.Confidential && c.ConfidentialFrom == 0 {
+		c.ConfidentialFrom = j.index + 1
 	}
 	c.Adopted, c.NextRules = nil, cmp.Or(p.Actions.Rules, c.NextRules)
 	c.Open = without(c.Open, func(open Proposal) bool { return open.overtakenBy(p, next) })

@@ -31,7 +31,7 @@ func Release() string {
 // Text is what --version prints after "PROGRAM version ". Its first line is Release.
 func Text() string {
 	_, revision := recorded()
-	formats := []string{ledger.GenesisFormat, ledger.GenesisFormat2, strings.TrimSpace(bundle.Magic), evidence.Format, keyfile.Format, NodeFormats}
+	formats := []string{ledger.GenesisFormat, ledger.GenesisFormat2, ledger.GenesisFormat3, strings.TrimSpace(bundle.Magic), evidence.Format, keyfile.Format, NodeFormats}
 	return fmt.Sprintf("%s\ncommit:  %s\nrules:   %d\nformats: entry %d, %s\nbuilt:   %s %s/%s",
 		Release(), cmp.Or(commit, revision, "unknown"), ledger.RulesVersionNewest, ledger.EntryVersion,
 		strings.Join(formats, ", "), runtime.Version(), runtime.GOOS, runtime.GOARCH)

@@ -136,6 +136,7 @@ type MembersPropose struct {
 	Quorum        uint32        `protobuf:"varint,5,opt,name=quorum,proto3" json:"quorum,omitempty"`
 	Rules         *RulesRelease `protobuf:"bytes,6,opt,name=rules,proto3" json:"rules,omitempty"`                                // permits the activation of the next version
 	RecoveryKey   []byte        `protobuf:"bytes,7,opt,name=recovery_key,json=recoveryKey,proto3" json:"recovery_key,omitempty"` // for the proposer, if it has none or has lost it
+	Confidential  bool          `protobuf:"varint,8,opt,name=confidential,proto3" json:"confidential,omitempty"`                 // rules version 4: trade is confidential from the handover on, for good
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -217,6 +218,13 @@ func (x *MembersPropose) GetRecoveryKey() []byte {
 		return x.RecoveryKey
 	}
 	return nil
+}
+
+func (x *MembersPropose) GetConfidential() bool {
+	if x != nil {
+		return x.Confidential
+	}
+	return false
 }
 
 type NewAssociation struct {
@@ -1116,7 +1124,7 @@ var File_custody_v1_members_proto protoreflect.FileDescriptor
 const file_custody_v1_members_proto_rawDesc = "" +
 	"\n" +
 	"\x18custody/v1/members.proto\x12\n" +
-	"custody.v1\"\xc3\x02\n" +
+	"custody.v1\"\xe7\x02\n" +
 	"\x0eMembersPropose\x12C\n" +
 	"\x0fadd_association\x18\x01 \x01(\v2\x1a.custody.v1.NewAssociationR\x0eaddAssociation\x12-\n" +
 	"\x12remove_association\x18\x02 \x01(\tR\x11removeAssociation\x121\n" +
@@ -1125,7 +1133,8 @@ const file_custody_v1_members_proto_rawDesc = "" +
 	"removeNode\x12\x16\n" +
 	"\x06quorum\x18\x05 \x01(\rR\x06quorum\x12.\n" +
 	"\x05rules\x18\x06 \x01(\v2\x18.custody.v1.RulesReleaseR\x05rules\x12!\n" +
-	"\frecovery_key\x18\a \x01(\fR\vrecoveryKey\"\x88\x01\n" +
+	"\frecovery_key\x18\a \x01(\fR\vrecoveryKey\x12\"\n" +
+	"\fconfidential\x18\b \x01(\bR\fconfidential\"\x88\x01\n" +
 	"\x0eNewAssociation\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\acountry\x18\x02 \x01(\tR\acountry\x12%\n" +
