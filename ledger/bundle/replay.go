@@ -3,6 +3,7 @@ package bundle
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -18,45 +19,78 @@ func Replay(entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, i
 // entry and what it builds on. The entries are the caller's own: neither signatures nor
 // proofs are checked. Governance lists the earlier entries whose kind governs.
 func ReplayUnder(governance []uint64, entry func(index uint64) ([]byte, error), genesis *ledger.Genesis, id ledger.LedgerID, item ledger.ItemID, last uint64) (rules.Item, rules.Matter, error) {
-	none := func(err error) (rules.Item, rules.Matter, error) { return rules.Item{}, rules.Matter{}, err }
-	c := collector{source: entriesOnly{entry: entry}, size: last + 1, entries: map[uint64][]byte{}, open: []uint64{last}}
-	if err := cmp.Or(c.governance(governance), c.collect()); err != nil {
-		return none(err)
+	var replayed rules.Item
+	var matter rules.Matter
+	walk := Walk{Genesis: genesis, Ledger: id, Size: last + 1, Governance: governance, Entry: entry}
+	err := walk.From([]uint64{last}, func(_ *ledger.Entry, _ *ledger.Event, c rules.Changes) error {
+		if at := slices.IndexFunc(c.Items, func(i rules.Item) bool { return i.ID == item }); at >= 0 {
+			replayed = c.Items[at]
+		}
+		if at := slices.IndexFunc(c.Matters, func(m rules.Matter) bool { return m.Item == item }); at >= 0 {
+			matter = c.Matters[at]
+		}
+		return nil
+	})
+	if err == nil && replayed.Status == 0 {
+		err = fmt.Errorf("entry %d does not lead to item %s", last, item)
 	}
-	state := newState(genesis)
+	if err != nil {
+		return rules.Item{}, rules.Matter{}, err
+	}
+	return replayed, matter, nil
+}
+
+// Walk replays entries of the caller's own log, within the limits of a bundle. It checks neither signatures nor proofs.
+type Walk struct {
+	Genesis    *ledger.Genesis
+	Ledger     ledger.LedgerID
+	Size       uint64
+	Governance []uint64 // the entries below Size whose kind governs
+	Entry      func(index uint64) ([]byte, error)
+}
+
+// From calls use, in order, with some entries and all that they build on. The event is nil if the entry has none.
+func (w Walk) From(indexes []uint64, use func(*ledger.Entry, *ledger.Event, rules.Changes) error) error {
+	c := collector{source: entriesOnly{entry: w.Entry}, size: w.Size, entries: map[uint64][]byte{}, open: slices.Clone(indexes)}
+	if err := cmp.Or(c.governance(w.Governance), c.collect()); err != nil {
+		return err
+	}
+	state := newState(w.Genesis)
 	for _, index := range c.indexes() {
 		if index == 0 {
 			continue
 		}
 		e, err := ledger.DecodeEntry(c.entries[index])
 		if err != nil {
-			return none(fmt.Errorf("read entry %d: %w", index, err))
+			return fmt.Errorf("read entry %d: %w", index, err)
 		}
-		sequencer := state.sequencerAt(id, e)
-		if rejection := replayOwn(sequencer, genesis, e); rejection != nil {
-			return none(fmt.Errorf("replay entry %d: %w", index, rejection))
+		sequencer := state.sequencerAt(w.Ledger, e)
+		event, rejection := replayOwn(sequencer, w.Genesis, e)
+		if rejection != nil {
+			return fmt.Errorf("replay entry %d: %w", index, rejection)
 		}
 		state.Write(sequencer.Changes())
-		state.Record(e.Signed.ID(), index)
+		if event != nil {
+			state.Record(event.ID, index)
+		}
+		if err := use(e, event, sequencer.Changes()); err != nil {
+			return err
+		}
 	}
-	replayed, ok := state.Item(item)
-	if !ok {
-		return none(fmt.Errorf("entry %d does not lead to item %s", last, item))
-	}
-	return replayed, state.Matters[item], nil
+	return nil
 }
 
-func replayOwn(sequencer *rules.Sequencer, genesis *ledger.Genesis, e *ledger.Entry) *ledger.Rejection {
+func replayOwn(sequencer *rules.Sequencer, genesis *ledger.Genesis, e *ledger.Entry) (*ledger.Event, *ledger.Rejection) {
 	if !e.Kind.HasEvent() {
 		_, rejection := sequencer.Redo(genesis, e, nil)
-		return rejection
+		return nil, rejection
 	}
 	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Signed)
 	if rejection != nil {
-		return rejection
+		return nil, rejection
 	}
 	outcome, _ := sequencer.Append(ledger.Submission{{VerifiedEvent: ledger.VerifiedEvent{Event: event}}}, e.RecordedAt)
-	return outcome.Rejection
+	return event, outcome.Rejection
 }
 
 // entriesOnly is a source of a collector that proves nothing.

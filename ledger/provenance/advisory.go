@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,14 +25,36 @@ func (g *Graph) takeLists(lists advisory.Lists) {
 		}
 		item.advice = &advice{list: signed.List}
 		for _, a := range signed.Advisories {
-			document := g.attestations[a.Document]
-			if document == nil || !discredits(a) {
-				continue
-			}
-			if document.Advised == nil || advisory.Compare(a, *document.Advised) < 0 {
-				document.Advised = &a
+			if document := g.attestations[a.Document]; document != nil {
+				document.heed(a)
 			}
 		}
+	}
+}
+
+// takeAdvice gives every item its list. Only the list of a document's own goods discredits it.
+func (g *Graph) takeAdvice(advise func(ledger.ItemID, uint64) []advisory.Advisory) {
+	for _, item := range g.Items {
+		item.advice = &advice{list: advisory.List{
+			Version: advisory.Version, Ledger: g.Ledger, Item: item.ID, CutOff: item.LastIndex, Size: g.Size, At: g.Time,
+		}}
+		cutOff := item.LastIndex
+		for _, document := range item.Attestations { // those of a set part are filed on its piece
+			cutOff = max(cutOff, document.Index)
+		}
+		item.advice.list.Advisories = advise(item.ID, cutOff)
+		for _, a := range item.advice.list.Advisories {
+			if document := g.attestations[a.Document]; document != nil && document.About == item {
+				document.heed(a)
+			}
+		}
+	}
+}
+
+// heed keeps the first advisory that discredits the document.
+func (a *Attestation) heed(news advisory.Advisory) {
+	if discredits(news) && (a.Advised == nil || advisory.Compare(news, *a.Advised) < 0) {
+		a.Advised = &news
 	}
 }
 

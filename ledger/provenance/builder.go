@@ -35,11 +35,12 @@ func NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
 			revoked: map[ledger.PartyID]*Event{}, dismissed: map[ledger.EventID]*Event{},
 		},
 	}
-	b.putParties(rules.Genesis(genesis).Parties...)
+	b.AddParties(rules.Genesis(genesis).Parties...)
 	return b
 }
 
-func (b *Builder) putParties(parties ...rules.Party) {
+// AddParties takes the records that an entry without an event wrote, such as that of a new association.
+func (b *Builder) AddParties(parties ...rules.Party) {
 	for _, p := range parties {
 		b.graph.Parties[p.ID] = p
 		if p.Association {
@@ -66,7 +67,7 @@ func (b *Builder) Apply(a Applied) error {
 	}
 	b.graph.Events = append(b.graph.Events, event)
 	b.graph.events[event.ID] = event
-	b.putParties(a.Changes.Parties...)
+	b.AddParties(a.Changes.Parties...)
 	if err := b.make(event); err != nil {
 		return err
 	}
@@ -262,6 +263,9 @@ type Reading struct {
 	Subjects []ledger.ItemID
 	// Advisories are lists that were verified for the items as these entries leave them; it may be nil.
 	Advisories advisory.Lists
+	// Advise, if set, takes the place of Advisories. It returns the advisories of any item as of an entry. What the
+	// graph then says of an item does not depend on which unrelated items it has.
+	Advise func(item ledger.ItemID, cutOff uint64) []advisory.Advisory
 }
 
 // Graph works out levels and gives what was built. The builder is of no use
@@ -283,8 +287,12 @@ func (b *Builder) Graph(r Reading) (*Graph, error) {
 		g.settle(a)
 	}
 	slices.SortFunc(g.Items, compareItems)
-	g.contest()
-	g.takeLists(r.Advisories)
+	if r.Advise != nil {
+		g.takeAdvice(r.Advise)
+	} else {
+		g.contest()
+		g.takeLists(r.Advisories)
+	}
 	g.weigh()
 	g.findNews()
 	return g, nil

@@ -29,7 +29,7 @@ func OfBundleAdvised(r *bundle.Report, lists advisory.Lists, about ...ledger.Ite
 	}
 	for _, inForce := range r.Policies { // handovers make the records of associations, and are not in Applied
 		for _, member := range inForce.Associations {
-			b.putParties(r.Parties[member.ID])
+			b.AddParties(r.Parties[member.ID])
 		}
 	}
 	reading := Reading{Size: r.Checkpoint.Size, Subjects: about, Advisories: lists}

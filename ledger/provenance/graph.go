@@ -97,6 +97,8 @@ type Item struct {
 	graph    *Graph
 	partial  bool    // it is in a bundle, but is not one of its subjects
 	advice   *advice // nil without a list
+	end      uint64  // of a view; see End
+	portion  bool
 }
 
 // Partial reports whether the item is in a bundle without being a subject. Later entries on it may then be missing.

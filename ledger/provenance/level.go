@@ -122,15 +122,6 @@ func (g *Graph) weigh() {
 		v.claim()
 	}
 	for _, item := range g.Items {
-		v := item.current()
-		item.Origin = v.components
-		for n, line := range v.lines {
-			item.Lines = append(item.Lines, Part{Item: item, Line: n + 1, Matter: v.matter.Bill[n], Components: line})
-		}
-		for _, claim := range v.claims {
-			if claim.Level != unspecified || claim.Disputed {
-				item.Claims = append(item.Claims, claim)
-			}
-		}
+		item.takeCurrent()
 	}
 }

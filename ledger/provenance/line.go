@@ -139,7 +139,7 @@ func (p Part) Filed() (list []*Attestation) {
 
 // reports returns the standing grading reports on exactly this part.
 func (p Part) reports() []*Attestation {
-	if len(p.Item.Attestations) == 0 {
+	if len(p.Item.Attestations) == 0 || p.Item.portion {
 		return nil
 	}
 	return slices.DeleteFunc(p.Filed(), func(a *Attestation) bool {

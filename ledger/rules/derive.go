@@ -75,6 +75,19 @@ func checkPortion(m Matter, p Portion, field string) *ledger.Rejection {
 	return nil
 }
 
+// Take returns the matter of a portion, as its acceptance would make it. Equal pieces are taken by their count.
+// ok is false if the goods have no such portion.
+func (m Matter) Take(p Portion) (part Matter, ok bool) {
+	if m.Form == piece && m.Count > 1 {
+		p.Micrograms = m.Mass / uint64(m.Count) * uint64(p.Count)
+	}
+	if checkPortion(m, p, "") != nil {
+		return Matter{}, false
+	}
+	part, _ = carve(m, p)
+	return part, true
+}
+
 // carve parts unsorted goods, of which checkPortion permits it.
 func carve(m Matter, p Portion) (part, rest Matter) {
 	masses := []uint64{p.Micrograms, m.Mass - p.Micrograms}

@@ -17,8 +17,8 @@ type assessment struct {
 	changes map[*provenance.Amendment]Changes
 }
 
-// assess returns all concerns of an item.
-func assess(item *provenance.Item, records []record) Concerns {
+// assess collects the concerns of an item.
+func assess(item *provenance.Item, records []record) *assessment {
 	a := &assessment{item: item, records: records, changes: map[*provenance.Amendment]Changes{}}
 	a.addState(0, item)
 	for piece := item.Piece; piece != nil; piece = piece.Piece {
@@ -34,7 +34,7 @@ func assess(item *provenance.Item, records []record) Concerns {
 		a.addNotes(i+1, r)
 	}
 	a.addAdvisories()
-	return a.list()
+	return a
 }
 
 // add records a concern of a part, or for 0 of the whole item. The event may be nil.

@@ -21,6 +21,8 @@ type Origin struct {
 	Harvested bool `json:"harvested,omitempty"`
 	// ReportedAt is when a later document filled in an origin recorded as unknown, in Unix milliseconds.
 	ReportedAt uint64 `json:"reported_at_ms,omitempty"`
+	// ReportedMonth takes its place in a signed summary. It is the start of the month in UTC.
+	ReportedMonth uint64 `json:"reported_month_ms,omitempty"`
 	// Recorded is the origin on the record, if that is not Source.
 	Recorded *rules.Source `json:"recorded,omitempty"`
 	// Mixed has the countries that a report on an origin recorded as unknown must name, since they are in the same lot.
@@ -131,7 +133,7 @@ func WordOf(w provenance.Word) Word {
 }
 
 func addDocument(list []Document, a *provenance.Attestation) []Document {
-	d := Document{Kind: a.Attest.Kind, Basis: a.Basis}
+	d := Document{Kind: a.Attest.Kind, Basis: a.Basis, Count: 1}
 	switch {
 	case a.Attest.Own && len(a.Issuers()) > 0:
 		d.Issuer = a.Issuers()[0].Name
@@ -139,12 +141,15 @@ func addDocument(list []Document, a *provenance.Attestation) []Document {
 		d.Issuer = a.Attest.Issuer
 		d.ConfirmedByOther = a.Basis == provenance.BasisIssuer && a.NamesOther(a.Issuers()...)
 	}
+	return countDocument(list, d)
+}
+
+func countDocument(list []Document, d Document) []Document {
 	for i, other := range list {
-		if other.Count = 0; other == d {
-			list[i].Count++
+		if other.Count = d.Count; other == d {
+			list[i].Count += d.Count
 			return list
 		}
 	}
-	d.Count = 1
 	return append(list, d)
 }

@@ -2,7 +2,6 @@ package summary
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"sort"
 
@@ -14,7 +13,7 @@ import (
 // left it is no part of this history.
 type stage struct {
 	*provenance.Item
-	left   uint64            // the last entry at which matter moved on; math.MaxUint64 for the last stage
+	left   uint64            // the last entry at which matter moved on; Item.End for the last stage
 	inputs []int             // earlier stages
 	spans  []provenance.Span // before left
 	// restated is the last amendment that all of the matter went through, here or later; nil if there is none.
@@ -36,7 +35,7 @@ func stagesOf(path []*provenance.Item) []stage {
 	}
 	for i := range stages {
 		s := &stages[i]
-		s.left = cmp.Or(s.left, math.MaxUint64)
+		s.left = cmp.Or(s.left, s.End())
 		if g := s.Graph(); g != nil {
 			s.spans = slices.DeleteFunc(g.Holders(s.Item), func(span provenance.Span) bool { return span.From.Index >= s.left })
 		}

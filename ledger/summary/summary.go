@@ -36,6 +36,8 @@ type Summary struct {
 type Part struct {
 	// Matter has no id and no origin. Its treatments are the recorded ones.
 	Matter rules.Matter `json:"matter"`
+	// Line is its number in the bill of its piece, from 1; 0 for an item.
+	Line int `json:"line,omitempty"`
 	// Unlisted marks the part that stands for whatever an incomplete bill leaves out.
 	Unlisted    bool                   `json:"unlisted,omitempty"`
 	Description *custodyv1.Description `json:"description,omitempty"`
@@ -48,22 +50,32 @@ type Part struct {
 	Route           Route      `json:"route"`
 	Chains          []Chain    `json:"chains,omitempty"`
 	Documents       []Document `json:"documents,omitempty"` // that still count
+
+	// Only signed summaries have the fields below.
+
+	Files []File `json:"files,omitempty"` // of the latest documents, except from behind a melt
+	// NamesOmitted means that more producers or refiners were stated than Origins lists.
+	NamesOmitted bool `json:"names_omitted,omitempty"`
 }
 
 // Of returns the summary of an item of a graph.
 func Of(item *provenance.Item) *Summary {
-	s := &Summary{
-		Status:  item.Status,
-		Matter:  anonymous(item.Matter),
-		Numbers: provenance.Part{Item: item}.Numbers(),
-		HSCode:  item.HSCode,
-	}
 	records := read(item)
+	return summarize(item, records, assess(item, records).list())
+}
+
+func summarize(item *provenance.Item, records []record, concerns Concerns) *Summary {
+	s := &Summary{
+		Status:   item.Status,
+		Matter:   anonymous(item.Matter),
+		Numbers:  provenance.Part{Item: item}.Numbers(),
+		HSCode:   item.HSCode,
+		Concerns: concerns,
+	}
 	s.Parts = make([]Part, len(records))
 	for i, r := range records {
 		s.Parts[i] = r.summarize()
 	}
-	s.Concerns = assess(item, records)
 	s.EndsAtSale = endsAtSale(item)
 	for i, p := range s.Parts {
 		s.Parts[i].NatureDisputed = p.Matter.Nature == custodyv1.Nature_NATURE_NATURAL && s.Concerns.OfPart(i+1).Has(NatureFound)
@@ -92,6 +104,7 @@ func read(item *provenance.Item) []record {
 func (r record) summarize() Part {
 	p := Part{
 		Matter:      anonymous(r.Matter),
+		Line:        r.Line,
 		Unlisted:    r.Unlisted,
 		Description: r.Description(),
 		Numbers:     r.Numbers(),
@@ -103,7 +116,7 @@ func (r record) summarize() Part {
 		p.Origins[i] = OriginOf(r.Matter, o)
 	}
 	for _, a := range r.history.Documents {
-		if r.history.Supports(a) {
+		if r.lists(a) {
 			p.Documents = addDocument(p.Documents, a)
 		}
 		if a.Objects() && !a.AboutSeveralStones() {
@@ -111,6 +124,12 @@ func (r record) summarize() Part {
 		}
 	}
 	return p
+}
+
+// lists reports whether a document is among those of the part. The paperwork of later owners is not.
+func (r record) lists(d *provenance.Attestation) bool {
+	later := d.Index >= r.Item.End() && vocabulary.IsCommercial(d.Attest.Kind) && d.Item.MadeBy.Index >= r.Item.MadeBy.Index
+	return !later && r.history.Supports(d)
 }
 
 func anonymous(m rules.Matter) rules.Matter {

@@ -1,0 +1,149 @@
+package provenance
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ErrNoSubject means that a graph does not have the goods that AsOf was asked for.
+var ErrNoSubject = errors.New("provenance: no such goods at that entry")
+
+// AsOf returns an item with the matter, parts and owners that it had after an entry, and with all that is known of
+// that matter today. With portion, the entry is an offer of a part of the item, and the result is that part.
+// The result is a view: Graph.Item still returns the item as it is today.
+func (g *Graph) AsOf(id ledger.ItemID, index uint64, portion bool) (*Item, error) {
+	item := g.items[id]
+	if item == nil || item.MadeBy.Index > index {
+		return nil, fmt.Errorf("%w: item %s, entry %d", ErrNoSubject, id, index)
+	}
+	then := item.asOf(index)
+	if portion && !then.takeOffered(index) {
+		return nil, fmt.Errorf("%w: entry %d offers no part of item %s", ErrNoSubject, index, id)
+	}
+	for open := []*Item{then}; len(open) > 0; open = open[1:] {
+		piece := open[0]
+		for _, id := range piece.Matter.Children {
+			child := g.items[id].asOf(index)
+			child.Piece = piece
+			piece.Children = append(piece.Children, child)
+		}
+		open = append(open, piece.Children...)
+	}
+	return then, nil
+}
+
+// End returns the first entry that is beyond the item's trade: math.MaxUint64, unless the item is from Graph.AsOf.
+func (i *Item) End() uint64 {
+	if i.end == 0 {
+		return math.MaxUint64
+	}
+	return i.end
+}
+
+// IsPortion reports whether the item is the offered part of a larger one.
+func (i *Item) IsPortion() bool { return i.portion }
+
+// EventsFrom returns the item's events from an entry on.
+func (i *Item) EventsFrom(index uint64) []*Event {
+	return i.Events[sort.Search(len(i.Events), func(n int) bool { return i.Events[n].Index >= index }):]
+}
+
+// lastEvent returns the last event on the item up to an entry.
+func (i *Item) lastEvent(index uint64) *Event {
+	return i.Events[len(i.Events)-len(i.EventsFrom(index+1))-1]
+}
+
+// asOf returns a view of the item without its children.
+func (i *Item) asOf(index uint64) *Item {
+	then := *i
+	then.end = index + 1
+	then.Children = nil
+	if i.LastIndex > index {
+		then.rewind(index)
+	}
+	kept := sort.Search(len(i.versions), func(n int) bool { return i.versions[n].event.Index > index })
+	for kept < len(i.versions) && corrects(i.versions[kept].event) {
+		kept++
+	}
+	then.versions = slices.Clip(i.versions[:kept])
+	then.takeCurrent()
+	return &then
+}
+
+// rewind restores the registers and the description of an earlier entry. Stops stay as they are today.
+func (i *Item) rewind(index uint64) {
+	changed := i.lastEvent(index).Changes.Items
+	was := changed[slices.IndexFunc(changed, func(other rules.Item) bool { return other.ID == i.ID })]
+	was.Lost = i.Lost
+	was.Stolen = i.Stolen
+	was.Holds = i.Holds
+	was.Disputes = i.Disputes
+	if i.Status == rules.Voided || i.Status == rules.Destroyed {
+		was.Status = i.Status
+	}
+	i.Item = was
+	i.Piece = i.graph.items[was.Within]
+	i.Inputs = slices.DeleteFunc(slices.Clone(i.Inputs), func(in Link) bool { return in.By.Index > index })
+	if a := i.AmendedAfter(index); a != nil {
+		i.replaced = i.replaced[:len(i.replaced)-len(i.Corrections)+len(a.Before.Corrections)]
+		i.Described = a.Before.Described
+		i.Amendments = i.Amendments[:slices.Index(i.Amendments, a)]
+		i.Attestations = slices.DeleteFunc(slices.Clone(i.Attestations), func(d *Attestation) bool { return d.Index > a.Event.Index })
+	}
+}
+
+// corrects reports whether an event says better what the same goods are, and keeps their documents.
+func corrects(event *Event) bool {
+	switch event.Body.(type) {
+	case *custodyv1.Correct, *custodyv1.Downgrade, *custodyv1.Specify:
+		return true
+	}
+	return false
+}
+
+// takeOffered reduces a view to the part that an entry offers, as its acceptance would.
+func (i *Item) takeOffered(index uint64) bool {
+	event := i.lastEvent(index)
+	offer, _ := event.Body.(*custodyv1.Offer)
+	if event.Index != index || offer.GetPart() == nil {
+		return false
+	}
+	part, ok := i.Matter.Take(rules.Portion{Micrograms: offer.Part.Micrograms, Count: offer.Part.Count})
+	if !ok {
+		return false
+	}
+	whole := i.current()
+	v := &version{item: whole.item, event: event, matter: part, from: []*version{whole}, flow: flowPart, descriptions: whole.descriptions}
+	v.carryAll(&inflowCache{})
+	v.claim()
+	i.versions = append(i.versions, v)
+	i.portion = true
+	i.OutsideIDs = nil
+	i.Declared = nil
+	i.takeCurrent()
+	return true
+}
+
+// takeCurrent sets the item's matter, origin, lines and claims from its last version.
+func (i *Item) takeCurrent() {
+	v := i.current()
+	i.Matter = v.matter
+	i.Origin = v.components
+	i.Lines = nil
+	i.Claims = nil
+	for n, line := range v.lines {
+		i.Lines = append(i.Lines, Part{Item: i, Line: n + 1, Matter: v.matter.Bill[n], Components: line})
+	}
+	for _, claim := range v.claims {
+		if claim.Level != unspecified || claim.Disputed {
+			i.Claims = append(i.Claims, claim)
+		}
+	}
+}

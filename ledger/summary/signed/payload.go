@@ -1,0 +1,134 @@
+// Package signed is the format of the summaries that nodes sign (SPEC.md, section 22).
+//
+// A signed summary tells a reader who lacks the entries what is true of an item, on the word of a quorum.
+package signed
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
+)
+
+const (
+	// Version is that of the algorithm and of the body.
+	Version = 1
+	// PayloadType is the DSSE payload type under which nodes sign.
+	PayloadType = "application/vnd.custody.summary.v1"
+	// PayloadBytesMax bounds one payload.
+	PayloadBytesMax = 1 << 20
+)
+
+var (
+	// ErrFormat is wrapped by errors about the bytes of a summary or a file.
+	ErrFormat = errors.New("not a valid summary")
+	// ErrVersion means that a summary needs a newer release.
+	ErrVersion = errors.New("the summary is of a version that this release does not know; install a newer one")
+	// ErrTooLarge means that a payload or a file would exceed its limit.
+	ErrTooLarge = errors.New("too large for a summary")
+)
+
+// Subject says which goods a summary is about.
+type Subject struct {
+	Item ledger.ItemID
+	// CutOff is the entry after which the goods are described. Later news of them counts.
+	CutOff uint64
+	// Portion means that CutOff is an offer of a part of the item, and that the summary is about that part.
+	Portion bool
+}
+
+// Head is the start of a payload. Its fields are encoded in this order, big-endian.
+type Head struct {
+	Version uint8
+	Ledger  ledger.LedgerID
+	Subject
+	Size uint64
+	Root merkle.Hash
+	At   uint64 // recorded time of entry Size-1, in Unix milliseconds
+}
+
+// Summary is a parsed payload with its signatures.
+type Summary struct {
+	Head
+	Body       *summary.Summary
+	Payload    []byte
+	Signatures []bundle.Signature // ascending by node
+}
+
+// Compute returns the payload for a subject of a graph that was built with provenance.Reading.Advise.
+func Compute(g *provenance.Graph, root merkle.Hash, subject Subject) ([]byte, error) {
+	item, err := g.AsOf(subject.Item, subject.CutOff, subject.Portion)
+	if err != nil {
+		return nil, err
+	}
+	return Encode(Head{Version, g.Ledger, subject, g.Size, root, g.Time}, summary.Disclose(item))
+}
+
+// Encode returns a payload.
+func Encode(head Head, body *summary.Summary) ([]byte, error) {
+	payload, err := binary.Append(nil, binary.BigEndian, head)
+	if err != nil {
+		return nil, err
+	}
+	message := &summaryv1.Summary{}
+	fill(message.ProtoReflect(), reflect.ValueOf(body))
+	if payload, err = canonical.MarshalAppend(payload, message); len(payload) > PayloadBytesMax {
+		return nil, fmt.Errorf("item %s: %w: %d bytes, at most %d", head.Item, ErrTooLarge, len(payload), PayloadBytesMax)
+	}
+	return payload, err
+}
+
+// Parse reads exactly what Encode writes. The result has no signatures, and shares the payload.
+func Parse(payload []byte) (*Summary, error) {
+	if len(payload) > 0 && payload[0] > Version {
+		return nil, ErrVersion
+	}
+	s := &Summary{Payload: payload}
+	if err := s.decode(); err != nil {
+		return nil, fmt.Errorf("%w: %v", ErrFormat, err)
+	}
+	return s, nil
+}
+
+func (s *Summary) decode() error {
+	n, err := binary.Decode(s.Payload, binary.BigEndian, &s.Head)
+	if err != nil || s.Version != Version || len(s.Payload) > PayloadBytesMax {
+		return errors.New("its length or version is wrong")
+	}
+	message := &summaryv1.Summary{}
+	if err := proto.Unmarshal(s.Payload[n:], message); err != nil {
+		return err
+	}
+	if err := extract(message.ProtoReflect(), reflect.ValueOf(&s.Body).Elem()); err != nil {
+		return err
+	}
+	if again, _ := Encode(s.Head, s.Body); !bytes.Equal(again, s.Payload) {
+		return errors.New("it is not in canonical form")
+	}
+	return s.validate()
+}
+
+func (s *Summary) validate() error {
+	if s.CutOff >= s.Size {
+		return fmt.Errorf("its cut-off is entry %d of a ledger of %d", s.CutOff, s.Size)
+	}
+	if s.Body.Status == 0 || len(s.Body.Parts) == 0 {
+		return errors.New("it has no status or no part")
+	}
+	for i, c := range s.Body.Concerns {
+		if c.Code == "" || c.Rank == 0 || c.Part < 0 || c.Part > len(s.Body.Parts) {
+			return fmt.Errorf("concern %d has no code, no rank, or an unknown part", i+1)
+		}
+	}
+	return nil
+}
