@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
+	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -37,6 +38,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		Lists: n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
+		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
 		Rejoining: folder.Origin == originRejoined && !folder.Joined,
 		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,

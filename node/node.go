@@ -402,7 +402,9 @@ func (n *Node) startPeers(identity *Identity, file []byte, folder server, listen
 		return err
 	}
 	backend := forPeers{Cosigner: n.cosigner, ownLedger: ownLedger{n}, addressBook: n.book}
-	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{Backend: backend, Witness: backend, Governor: backend, Adviser: n.cosigner, Logger: n.logger})
+	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{
+		Backend: backend, Witness: backend, Governor: backend, Adviser: n.cosigner, Summarizer: n.cosigner, Logger: n.logger,
+	})
 	return nil
 }
 
@@ -443,6 +445,7 @@ func (n *Node) startAPI(identity *Identity, genesis []byte, folder server, liste
 	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
 	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
 	config.AdvisorySigner = n.cosigner
+	config.SummarySigner = n.cosigner
 	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.config.isFollower
 	backend := diskAware{described{n.Replica(), n.cosigner, n.book}, n.disk}

@@ -33,6 +33,8 @@ const (
 	keyRevocation = 'V' // entry -> revocation
 	keyAccredited = 'A' // party, entry -> nothing
 	keyCase       = 'Q' // kind, entry -> the item, if any
+	keyDecision   = 'P' // entry -> nothing: it may affect any summary
+	keyCorrection = 'Y' // registered item, entry -> nothing: its registrant corrected some of the lot
 	keySpelling   = 'I' // topic -> an issuer as some copy writes it
 	keyRevision   = 'H' // item, entry -> revision
 	keyStatement  = 'J' // item -> statement; it is overwritten, so no view reads it

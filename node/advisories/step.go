@@ -70,6 +70,7 @@ func indexStep(from *store.Step) error {
 		s.moved(item)
 	}
 	s.claimNumbers()
+	s.noteReach()
 	return s.err
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/tracing"
@@ -354,7 +355,7 @@ func statementOf(policy ledger.Policy, final *custodyv1.FinalStatement) (bundle.
 
 // tooLarge tells the caller when what it asked for does not fit.
 func tooLarge(err error) error {
-	if errors.Is(err, bundle.ErrTooLarge) {
+	if errors.Is(err, bundle.ErrTooLarge) || errors.Is(err, signed.ErrTooLarge) {
 		return &fault{code: codes.InvalidArgument, reason: ledger.TooLarge, field: "items", message: printable(err.Error(), messageBytesMax)}
 	}
 	return err

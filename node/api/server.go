@@ -154,6 +154,8 @@ type Config struct {
 	// Advisories and AdvisorySigner are needed together. Default: AdvisoryService is not offered.
 	Advisories     *advisories.Index
 	AdvisorySigner AdvisorySigner
+	// SummarySigner needs Advisories. Default: the node signs no summaries.
+	SummarySigner SummarySigner
 }
 
 func (c Config) withDefaults() Config {
@@ -259,10 +261,12 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	if config.Advisories != nil {
 		custodyv1.RegisterAdvisoryServiceServer(s.guard, advisoryService{node: s.service})
+		custodyv1.RegisterSummaryServiceServer(s.guard, summaryService{node: s.service})
 		custodyv1.RegisterOfficeServiceServer(s.guard, officeService{node: s.service})
 	}
 	if config.Advisories != nil && config.IsFollower != nil {
 		custodyv1.RegisterAdvisoryFollowerServiceServer(s.guard, advisoryService{node: s.service})
+		custodyv1.RegisterSummaryFollowerServiceServer(s.guard, summaryService{node: s.service})
 	}
 	if config.Joining != nil {
 		custodyv1.RegisterJoinServiceServer(s.guard, config.Joining)

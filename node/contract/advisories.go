@@ -24,15 +24,23 @@ func SignedAdvisories(policy ledger.Policy, stated *custodyv1.FinalStatement) (a
 	if err != nil {
 		return advisory.Signed{}, err
 	}
-	signed := advisory.Signed{List: list}
+	signatures, err := QuorumSignatures(policy, stated)
+	if err != nil {
+		return advisory.Signed{}, err
+	}
+	return advisory.Signed{List: list, Signatures: signatures}, nil
+}
+
+// QuorumSignatures orders the signatures of a quorum by the nodes of a policy. It does not verify them.
+func QuorumSignatures(policy ledger.Policy, stated *custodyv1.FinalStatement) (signed []bundle.Signature, err error) {
 	for at, node := range policy.Nodes {
 		i := slices.IndexFunc(stated.Signatures, func(s *custodyv1.NodeSignature) bool { return s.NodeId == node.ID })
 		if i >= 0 && len(stated.Signatures[i].Signature) == len(bundle.Signature{}.Bytes) {
-			signed.Signatures = append(signed.Signatures, bundle.Signature{Node: uint8(at), Bytes: [64]byte(stated.Signatures[i].Signature)})
+			signed = append(signed, bundle.Signature{Node: uint8(at), Bytes: [64]byte(stated.Signatures[i].Signature)})
 		}
 	}
-	if len(signed.Signatures) < int(policy.Quorum) {
-		return advisory.Signed{}, fmt.Errorf("%d associations signed it, the policy asks for %d", len(signed.Signatures), policy.Quorum)
+	if len(signed) < int(policy.Quorum) {
+		return nil, fmt.Errorf("%d associations signed it, the policy asks for %d", len(signed), policy.Quorum)
 	}
 	return signed, nil
 }

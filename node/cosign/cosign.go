@@ -152,6 +152,9 @@ type Config struct {
 	// Lists computes advisory lists, and SignLists asks another node to sign them. Default: none are signed.
 	Lists     Lists
 	SignLists func(ctx context.Context, node string, request *custodyv1.SignAdvisoriesRequest) ([][]byte, error)
+	// Summarize and SignSummaries do the same for summaries.
+	Summarize     Summarize
+	SignSummaries func(ctx context.Context, node string, request *custodyv1.SignSummariesRequest) ([][]byte, error)
 	// Rejoining says that this node lost what it had and is being taken in again:
 	// heads that it signed before may be larger than its ledger.
 	Rejoining bool

@@ -87,11 +87,12 @@ type Server struct {
 
 // ServerConfig is what a Server is made of.
 type ServerConfig struct {
-	Backend  Backend
-	Witness  Witness
-	Governor Governor // nil: the node answers as a program that knows only rules version 1
-	Adviser  Adviser  // nil: the node answers as a release without advisories
-	Logger   *slog.Logger
+	Backend    Backend
+	Witness    Witness
+	Governor   Governor   // nil: the node answers as a program that knows only rules version 1
+	Adviser    Adviser    // nil: the node answers as a release without advisories
+	Summarizer Summarizer // nil: as a release without summaries
+	Logger     *slog.Logger
 }
 
 // Serve answers on the gRPC connections of a peer port until Stop.
@@ -117,6 +118,9 @@ func Serve(listener net.Listener, c ServerConfig) *Server {
 	custodyv1.RegisterAuditServiceServer(s.grpc, proofs{backend: c.Backend})
 	if c.Governor != nil {
 		custodyv1.RegisterPeerGovernanceServiceServer(s.grpc, governance{governor: c.Governor})
+	}
+	if c.Summarizer != nil {
+		custodyv1.RegisterSummaryPeerServiceServer(s.grpc, summaryService{summarizer: c.Summarizer})
 	}
 	if c.Adviser != nil {
 		custodyv1.RegisterAdvisoryPeerServiceServer(s.grpc, advice{adviser: c.Adviser})

@@ -9,6 +9,7 @@ var folders = []string{".ci", ".git", "cmd", "consensus", "deploy", "docs", "led
 // that fits a package is its row.
 var rows = []string{
 	"proto/custody/v1",
+	"proto/custody/summary/v1",
 	"deploy/policies",
 	"ledger/strict",
 	"ledger/durable",
@@ -44,6 +45,7 @@ var rows = []string{
 	"node/version",
 	"node/tracing",
 	"node/advisories",
+	"node/summaries",
 	"node/access",
 	"node/roster",
 	"node/share",

@@ -2142,7 +2142,7 @@ type ItemView struct {
 	Terms []*Term `protobuf:"bytes,9,rep,name=terms,proto3" json:"terms,omitempty"`
 	// Another live item claims one of the same outside ids.
 	Contested bool `protobuf:"varint,10,opt,name=contested,proto3" json:"contested,omitempty"`
-	// The registration as signed: where the record begins. Absent for an item that a
+	// The registration as signed, or as last amended. Absent for an item that a
 	// change of matter or an acceptance made.
 	Registration *ItemRegister `protobuf:"bytes,11,opt,name=registration,proto3" json:"registration,omitempty"`
 	// Empty, as is created_by, where it would tell a holder without title of an earlier business.
@@ -2150,7 +2150,7 @@ type ItemView struct {
 	RegisteredAtMs uint64 `protobuf:"varint,13,opt,name=registered_at_ms,json=registeredAtMs,proto3" json:"registered_at_ms,omitempty"`
 	// What it is now.
 	Matter *MatterView `protobuf:"bytes,14,opt,name=matter,proto3" json:"matter,omitempty"`
-	// The output as signed, of an item that a change of matter made.
+	// The output as signed or as last amended, of an item that a change of matter made.
 	Output *Output `protobuf:"bytes,15,opt,name=output,proto3" json:"output,omitempty"`
 	// The piece that it is set in; it moves with that. Custody and title are the piece's.
 	Within   []byte   `protobuf:"bytes,16,opt,name=within,proto3" json:"within,omitempty"`

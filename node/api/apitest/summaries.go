@@ -1,0 +1,28 @@
+package apitest
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/summaries"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Summaries implements api.SummarySigner.
+func (s advisorySigner) Summaries(ctx context.Context, request *custodyv1.GatherSummariesRequest) (*custodyv1.GatherSummariesResponse, error) {
+	if final, _ := s.World.Backend.Final(); final.Size < request.AtLeastSize {
+		s.World.Finalize()
+	}
+	response := &custodyv1.GatherSummariesResponse{}
+	_, err := s.state(ctx, request.AtLeastSize, signed.PayloadType, func(snapshot *store.Snapshot, final store.Final, at uint64) ([]byte, error) {
+		head := signed.Head{Ledger: s.World.Ledger, Size: final.Size, Root: final.Root, At: at}
+		payloads, err := summaries.New(s.World.Genesis, s.index).Payloads(ctx, snapshot, head, request.Subjects)
+		response.Note = final.Note
+		for _, payload := range payloads {
+			response.Summaries = append(response.Summaries, &custodyv1.FinalStatement{Payload: payload, Signatures: s.sign(signed.PayloadType, payload)})
+		}
+		return nil, err
+	})
+	return response, err
+}

@@ -1,0 +1,55 @@
+package cosign
+
+import (
+	"context"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Summarize returns the payload of each subject's summary under a head.
+type Summarize func(context.Context, *store.Snapshot, signed.Head, []*custodyv1.SummarySubject) ([][]byte, error)
+
+// Summaries gathers a quorum's signatures on the summary of each subject, all at one final size.
+// Errors are as those of Statements, or contract.ErrNoSummaries.
+func (s *Cosigner) Summaries(ctx context.Context, request *custodyv1.GatherSummariesRequest) (*custodyv1.GatherSummariesResponse, error) {
+	note, summaries, err := s.gatherBatch(ctx, s.summaryBatch(request.Version, request.Subjects), max(request.AtLeastSize, 1))
+	if err != nil {
+		return nil, err
+	}
+	return &custodyv1.GatherSummariesResponse{Note: note, Summaries: summaries}, nil
+}
+
+// SignSummaries answers another node.
+func (s *Cosigner) SignSummaries(ctx context.Context, request *custodyv1.SignSummariesRequest) ([][]byte, error) {
+	if request.Version != signed.Version {
+		return nil, status.Error(codes.Unimplemented, contract.ErrNoSummaries.Error())
+	}
+	return s.signBatch(ctx, s.summaryBatch(request.Version, request.Subjects), request.Size, request.Digest)
+}
+
+func (s *Cosigner) summaryBatch(version uint32, subjects []*custodyv1.SummarySubject) batch {
+	return batch{
+		name: "summaries", payloadType: signed.PayloadType, unsupported: contract.ErrNoSummaries,
+		compute: func(ctx context.Context, size uint64) ([][]byte, error) {
+			if s.config.Summarize == nil || version != signed.Version {
+				return nil, contract.ErrNoSummaries
+			}
+			snapshot := s.config.Snapshot()
+			defer snapshot.Close()
+			head, err := s.headAt(snapshot, size)
+			if err != nil {
+				return nil, err
+			}
+			return s.config.Summarize(ctx, snapshot, signed.Head{Ledger: s.config.LedgerID, Size: size, Root: head.Root, At: head.at}, subjects)
+		},
+		ask: func(ctx context.Context, node string, size uint64, digest []byte) ([][]byte, error) {
+			return s.config.SignSummaries(ctx, node, &custodyv1.SignSummariesRequest{Version: version, Subjects: subjects, Size: size, Digest: digest})
+		},
+	}
+}

@@ -1,0 +1,134 @@
+package summaries
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// selection has the full histories of the items that can affect some summaries.
+type selection struct {
+	Source
+	histories map[ledger.ItemID][]uint64
+	events    map[uint64]*ledger.Event
+}
+
+// selectEntries returns all entries on the subjects, their ancestors, the pieces that any of them was set in, and
+// the rest of each lot that its registrant corrected.
+func (s Source) selectEntries(ctx context.Context, subjects []signed.Subject) ([]uint64, error) {
+	c := selection{s, map[ledger.ItemID][]uint64{}, map[uint64]*ledger.Event{}}
+	var open []ledger.ItemID
+	for _, subject := range subjects {
+		open = append(open, subject.Item)
+	}
+	followed := map[uint64]bool{}
+	for ; len(open) > 0; open = open[1:] {
+		history, err := c.history(ctx, open[0])
+		if err != nil {
+			return nil, err
+		}
+		for n, index := range history {
+			event := c.events[index]
+			if followed[index] || n > 0 && !setsParts(event) {
+				continue
+			}
+			followed[index] = true
+			open = append(open, event.Names()...)
+			if setsParts(event) {
+				open = append(open, event.Outputs()...)
+			}
+			if _, registered := event.Body.(*custodyv1.ItemRegister); registered {
+				if err := c.addLot(ctx, open[0]); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+	return slices.Collect(maps.Keys(c.events)), nil
+}
+
+func setsParts(event *ledger.Event) bool {
+	body, _ := event.Body.(*custodyv1.Transform)
+	return body.GetProcess() == custodyv1.Process_PROCESS_ASSEMBLE || body.GetProcess() == custodyv1.Process_PROCESS_REWORK
+}
+
+// history selects and returns the entries on an item.
+func (c selection) history(ctx context.Context, item ledger.ItemID) ([]uint64, error) {
+	history, known := c.histories[item]
+	if known {
+		return history, nil
+	}
+	err := c.Log.ItemEntries(item, 0, func(index uint64, raw []byte) (bool, error) {
+		if index >= c.Head.Size {
+			return false, nil
+		}
+		history = append(history, index)
+		return true, c.add(ctx, index, raw)
+	})
+	c.histories[item] = history
+	return history, err
+}
+
+func (c selection) add(ctx context.Context, index uint64, raw []byte) error {
+	if c.events[index] != nil {
+		return nil
+	}
+	if len(c.events) >= bundle.EntriesMax {
+		return fmt.Errorf("%w: more than %d entries; ask for fewer items", bundle.ErrTooLarge, bundle.EntriesMax)
+	}
+	applied, err := decode(raw)
+	if err != nil {
+		return err
+	}
+	c.events[index] = applied.Event
+	return ctx.Err()
+}
+
+// addLot selects the registrant's corrections of a lot, and what became of the lot until the last of them or until
+// its first sale to a member. That shows whether anybody can have relied on the wrong record.
+func (c selection) addLot(ctx context.Context, registered ledger.ItemID) error {
+	var until uint64
+	for _, until = range c.View.LotCorrections(registered) {
+		raw, err := c.Log.Entry(until)
+		if err == nil {
+			err = c.add(ctx, until, raw)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	followed := map[uint64]bool{}
+	sales := map[ledger.EventID]bool{}
+	for open := []ledger.ItemID{registered}; len(open) > 0 && until > 0; open = open[1:] {
+		history, err := c.history(ctx, open[0])
+		if err != nil {
+			return err
+		}
+		for _, index := range history[1:] {
+			if index > until || followed[index] {
+				continue
+			}
+			followed[index] = true
+			event := c.events[index]
+			open = append(open, event.Outputs()...)
+			switch body := event.Body.(type) {
+			case *custodyv1.Offer:
+				sales[event.ID] = rules.Offer{Mode: body.Mode}.MovesTitle()
+			case *custodyv1.Accept:
+				if sales[ledger.EventID(body.Offer)] {
+					until = index
+				}
+			case *custodyv1.Transform:
+				open = append(open, event.Items[0].Item) // the piece of a rework
+			}
+		}
+	}
+	return nil
+}

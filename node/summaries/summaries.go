@@ -1,0 +1,137 @@
+// Package summaries computes the summaries that a node signs.
+//
+// By definition a summary is computed from the whole log. This package replays only the entries that can affect it,
+// once for all subjects of a request.
+package summaries
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/advisories"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Log is a ledger's entries; *store.Snapshot is one.
+type Log interface {
+	Entry(index uint64) ([]byte, error)
+	ItemEntries(item ledger.ItemID, from uint64, use func(index uint64, entry []byte) (more bool, err error)) error
+	GovernanceEntries(size uint64) ([]uint64, error)
+}
+
+// Source is a ledger at one size.
+type Source struct {
+	Genesis *ledger.Genesis
+	Log     Log
+	View    *advisories.View // of Head.Size
+	Head    signed.Head      // without a subject
+}
+
+// Payloads returns the summary of each subject.
+func (s Source) Payloads(ctx context.Context, subjects []signed.Subject) ([][]byte, error) {
+	chosen, err := s.selectEntries(ctx, subjects)
+	if err != nil {
+		return nil, err
+	}
+	g, err := s.graph(ctx, chosen)
+	if err != nil {
+		return nil, err
+	}
+	payloads := make([][]byte, len(subjects))
+	for i, subject := range subjects {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if payloads[i], err = signed.Compute(g, s.Head.Root, subject); err != nil {
+			return nil, err
+		}
+	}
+	return payloads, nil
+}
+
+// graph replays the chosen entries and all that they link to, and adds the ledger's recalls, dismissals and revocations.
+func (s Source) graph(ctx context.Context, chosen []uint64) (*provenance.Graph, error) {
+	governance, err := s.Log.GovernanceEntries(s.Head.Size)
+	if err != nil {
+		return nil, err
+	}
+	b := provenance.NewBuilder(s.Head.Ledger, s.Genesis)
+	decisions := s.View.Decisions()
+	decideBefore := func(index uint64) error {
+		at, replayed := slices.BinarySearch(decisions, index)
+		err := s.applyDecisions(b, decisions[:at])
+		if replayed {
+			at++
+		}
+		decisions = decisions[at:]
+		return err
+	}
+	read := func(index uint64) ([]byte, error) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		return s.Log.Entry(index)
+	}
+	walk := bundle.Walk{Genesis: s.Genesis, Ledger: s.Head.Ledger, Size: s.Head.Size, Governance: governance, Entry: read}
+	err = walk.From(chosen, func(entry *ledger.Entry, event *ledger.Event, changes rules.Changes) error {
+		if err := decideBefore(entry.Index); err != nil {
+			return err
+		}
+		if event == nil {
+			b.AddParties(changes.Parties...)
+			return nil
+		}
+		return b.Apply(provenance.Applied{Event: event, Index: entry.Index, RecordedAt: entry.RecordedAt, Changes: changes})
+	})
+	if err == nil {
+		err = decideBefore(s.Head.Size)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b.Graph(provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise})
+}
+
+func (s Source) advise(item ledger.ItemID, cutOff uint64) []advisory.Advisory {
+	list, _ := s.View.Advisories(item, cutOff)
+	return list
+}
+
+// applyDecisions adds decisions that are not in the history of any chosen item.
+func (s Source) applyDecisions(b *provenance.Builder, indexes []uint64) error {
+	for _, index := range indexes {
+		raw, err := s.Log.Entry(index)
+		if err != nil {
+			return err
+		}
+		applied, err := decode(raw)
+		if err != nil {
+			return err
+		}
+		if body, ok := applied.Event.Body.(*custodyv1.Dismiss); ok {
+			body.Item = nil // it counts whichever item it names
+		}
+		if err := b.Apply(applied); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func decode(raw []byte) (provenance.Applied, error) {
+	entry, err := ledger.DecodeEntry(raw)
+	if err != nil {
+		return provenance.Applied{}, err
+	}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, entry.Signed)
+	if rejection != nil {
+		return provenance.Applied{}, rejection
+	}
+	return provenance.Applied{Event: event, Index: entry.Index, RecordedAt: entry.RecordedAt}, nil
+}
