@@ -40,7 +40,7 @@ func (x *itemFix) describe() {
 	text := x.Line.Label + ": " + strings.Join(clauses, "; ")
 	x.SayOf("Fix", "Fixed", text)
 	result := dealer.Unregistered(x.wanted).Stone
-	if len(x.Line.View.Matter.GetChildren()) == 0 {
+	if len(x.Line.View.Matter.GetChildren()) == 0 && result != x.Line.Stone {
 		x.Question = x.Line.Label + " becomes: " + result + ". " + x.Question
 	}
 }

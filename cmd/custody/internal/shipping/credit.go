@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -252,8 +253,9 @@ func (s *Service) adviseCredit(p *dealer.Plan) error {
 		}
 		sh, err := s.Shipment(o.Shipment)
 		if err == nil && sh.IsInvoice() {
-			p.Refuse(ledger.OwnGoods, fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
-				p.Line.Title(), sh.Title()).With("shipment", sh.ID[:8]))
+			bought := fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
+				p.Line.Title(), sh.Title()).With("shipment", sh.ID[:8])
+			p.Obstacle = &dealer.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Line.Status}, Fault: bought}
 		}
 		return err
 	}

@@ -1,6 +1,7 @@
 package stocklist
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 
@@ -69,6 +70,9 @@ func (r *reading) cultivatedCell(c *column) (origin *Origin, says bool) {
 	kind, rest := CutCultivation(text)
 	if kind == 0 {
 		kind, _ = CutCultivation(c.text)
+	}
+	if kind == 0 && c == r.column("cultivated") {
+		kind = cmp.Or(CultivationOf(r.Register.Nature), grownIn)
 	}
 	if kind == 0 || c.isEmpty(text) {
 		return nil, kind != 0

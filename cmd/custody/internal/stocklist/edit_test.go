@@ -53,7 +53,7 @@ func FuzzEdit(f *testing.F) {
 func TestListsSayWhereGoodsWereCultivated(t *testing.T) {
 	for content, want := range map[string]string{
 		"Stock,Shape,Carat,Nature,Origin\nA,Round,1,lab grown,grown in India":                        "grown in India",
-		"Stock,Shape,Carat,Nature,Grown in\nA,Round,1,lab grown,India":                               "grown in India",
+		"Stock,Shape,Carat,Nature,Origin,Grown in\nA,Round,1,lab grown,,India":                       "grown in India",
 		"Stock,Shape,Carat,Nature,Origin\nA,Round,1,lab grown,India":                                 "",
 		"SKU,Metal,Stone 1,Stone 1 Origin\nA,14K gold,cultured pearl,farmed in Japan":                "farmed in Japan",
 		"SKU,Metal,Stone,Farmed in\nA,14K gold,cultured pearl,Japan":                                 "farmed in Japan",

@@ -49,6 +49,7 @@ var fields = []*field{
 	{name: "total-price", label: "total price (private)", fits: isPrice},
 	{name: "price-per-carat", label: "price per carat (private)", fits: isPrice},
 	{name: "currency", label: "currency"},
+	{name: "cultivated", label: "farmed or grown in", fits: readBy(parse.Countries)},
 	{name: "origin", label: "mining country", fits: readBy(parse.Countries)},
 	{name: "treatment", label: "treatments", many: true},
 	{name: "stage", label: "rough or polished", fits: func(s string) bool { return isYesNo(s) || isStage(s) }, many: true},

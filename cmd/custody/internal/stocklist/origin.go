@@ -88,6 +88,10 @@ func (r *reading) readOrigin() {
 	if c := r.column("origin"); c != nil {
 		origin = cmp.Or(r.statedOrigin(c), origin)
 	}
+	if c := r.column("cultivated"); c != nil {
+		stated, _ := r.cultivatedCell(c)
+		origin = cmp.Or(stated, origin)
+	}
 	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
 	r.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
 }
