@@ -38,8 +38,8 @@ func TestBenchWorkOnThePage(t *testing.T) {
 
 	wantText(t, submit("take", "MEL", "take=200"), "has 200: expected fewer")
 	wantText(t, submit("take", "MEL", "take=0.2ct/10"), "Took 10 stones of 0.20 ct")
-	wantText(t, submit("assemble", "D-1", "take=MEL 12"), "such as MEL=12")
-	wantText(t, submit("assemble", "D-1", "take=MEL=12", "add=gold 18k 4g", "stock=R-1"), "Made one piece of D-1", "12 out of MEL")
+	wantText(t, submit("assemble", "D-1", "parts=MEL=some"), "expected a number of stones")
+	wantText(t, submit("assemble", "D-1", "parts=MEL=12", "add=gold 18k 4g", "stock=R-1"), "Made one piece of D-1", "12 stones of 0.24 ct out of MEL")
 	wantText(t, shop.says("list"), "178 round diamonds 3.56 ct G VS2")
 
 	wantText(t, submit("to-setter", "R-1", "to=Example Setter", "until=2020-01-01"), "in the past")
@@ -53,6 +53,22 @@ func TestBenchWorkOnThePage(t *testing.T) {
 	wantText(t, submit("rework", "R-1"), "Say what was added")
 	wantText(t, submit("rework", "R-1", "add=gold 18k 0.2g"), "Added gold 18k 0.2g to R-1")
 	wantText(t, submit("hand-back", "R-1"), "Handed R-1")
+
+	wantText(t, submit("add-metal", "", "is=gold 14k 60g", "origin=recycled", "stock=G", "acquired=bought-from-non-member"), ">Done<")
+	wantText(t, submit("sell", "G", "pieces=18in"), `name="spool"`)
+	wantText(t, submit("sell", "G", "pieces=18in", "spool=30ft"), "Sold G.1", "57.00 g")
+	wantText(t, submit("cut-length", "G", "length=6in"), "56.00 g")
+	wantText(t, submit("assemble", "G", "amount=3g", "parts=MEL=5", "count=3", "stock=B-09"), "3 pieces, B-09 to B-11")
+	wantText(t, submit("size", "B-09", "less=0.2g", "size=6"), "Sized B-09 to 6")
+	wantText(t, submit("melt", "B-09", "parts=B-10", "mass=5.7g", "stock=BAR"), "into BAR")
+	wantText(t, submit("border", "BAR", "with=B-11", "from=BE", "to=US"), "of 2 items")
+	wantText(t, shop.says("border BAR B-11 --from US --to BE"), "of 2 items")
+	wantText(t, shop.says("transform replace-stone B-11 --take MEL=1 --old broken --dry-run"), "Replace 1 of")
+	shop.says("transform disassemble B-11 --dry-run")
+	wantText(t, shop.says("sell G --part 12in --yes"), "45.00 g")
+	shop.types("register", "--stock=U", "--is=form=piece", "--bill=gold 14k", "--acquired=stock-before-joining")
+	wantText(t, submit("take-apart", "U"), `name="line-1"`)
+	wantText(t, submit("take-apart", "U", "line-1=2 g"), "U.1 (14 k gold 2.00 g)")
 
 	// A correction of one grade keeps the others.
 	wantText(t, submit("fix", "D-2", "colour=G", "origin=Botswana/Canada"), ">Done<")

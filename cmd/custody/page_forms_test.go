@@ -76,6 +76,7 @@ func TestPageRecordsOriginAndSells(t *testing.T) {
 	shop := newPageDealer(t, d.net, 0, "North Gems")
 	shop.types("contact", "add", "Corner Shop", newPageDealer(t, d.net, 0, "Corner Shop").author.Party().String())
 	shop.stone("D-2")
+	shop.registers("MEL", "--carat 4 --pieces 200 --nature natural")
 	shop.types("register", "--is=mass=5ct material=diamond nature=natural stage=rough origin=BW", "--acquired=produced", "--name=crystal")
 	shop.open("--passphrase-file=passphrase")
 
@@ -114,10 +115,36 @@ func TestPageRecordsOriginAndSells(t *testing.T) {
 	d.Click("D-1", "Make a piece")
 	d.fill("Other parts", "D-9", "Metal", "gold 18k 4.2g; platinum 950 1g", "Made in", "Belgium", "What you", "ring", "Your stock", "R-1")
 	d.Click("Continue")
-	d.refuses("D-9")
-	d.Inspect("shop-piece")
-	d.Fill("Other parts", "D-2")
-	d.Click("Continue", "Yes", "Sell")
+	d.Shows("Not done", "D-9")
+	press := func(selector string) {
+		browsertest.Eval[bool](d.Browser, `selector => (document.querySelector(selector).click(), true)`, selector)
+	}
+	await := func(selector string) {
+		deadline := time.Now().Add(time.Minute)
+		for !browsertest.Eval[bool](d.Browser, `selector => document.querySelector(selector) !== null`, selector) {
+			if time.Now().After(deadline) {
+				t.Fatalf("no %s on the page:\n%s", selector, d.Text())
+			}
+		}
+	}
+	press(".picked button")
+	d.Type("D-2\r") // as a scanner does
+	await(".picked li")
+	d.Click("Continue", "Yes", "Ring", "Replace a stone")
+	press("#f-parts")
+	await(".found button")
+	d.Shows("MEL (", "crystal")
+	d.Inspect("shop-picker")
+	d.Fill("New stone", "mel")
+	press("#f-parts")
+	await(".found button:only-child")
+	press(".found button")
+	d.Type("2")
+	d.fill("Which stone", "oval diamond 0.72 ct (D-1)", "The old stone", "broken")
+	d.Inspect("shop-picked")
+	d.Click("Continue", "Yes")
+	d.Shows("Replaced the oval diamond", "MEL.1 (2 diamonds")
+	d.Click("Sell")
 
 	d.fill("Customer", "Corner Shop", "Price", "4500 EUR", "Day", "2099-01-01")
 	d.Click("Continue")

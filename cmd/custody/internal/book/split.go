@@ -21,7 +21,7 @@ const Grades Kind = "grades"
 type Split struct {
 	From  ledger.ItemID
 	Entry uint64
-	// Sent is the part's weight in micrograms if it went to another party while From lived on; else 0.
+	// Sent is the part's weight in micrograms if From lived on, as when the part went to another party; else 0.
 	Sent uint64
 }
 

@@ -49,7 +49,9 @@ func (p *Plan) verb() (book.Verb, book.ActionKind) {
 	case *custodyv1.Transform:
 		switch body.Process {
 		case custodyv1.Process_PROCESS_ASSEMBLE:
-			return book.Assembled, book.AssemblyAction
+			if !p.change.IsRest { // a spool that is prepared for cutting is no new piece
+				return book.Assembled, book.AssemblyAction
+			}
 		case custodyv1.Process_PROCESS_SPLIT:
 			return book.Parted, ""
 		}

@@ -2,7 +2,7 @@ package dealer
 
 import (
 	"bytes"
-	"slices"
+	"cmp"
 
 	"google.golang.org/protobuf/proto"
 
@@ -23,6 +23,37 @@ func (c chain) advance(p *Plan, event ledger.EventID) {
 	for _, item := range p.items() {
 		c[item] = newRef(item, event)
 	}
+	if p.placeholder == (ledger.EventID{}) {
+		return
+	}
+	for i := range uint32(wire.Outputs(p.body)) {
+		c.bind(ledger.NewItemID(p.placeholder, i), ledger.NewItemID(event, i), event)
+	}
+}
+
+// bind has a placeholder stand for an item that an event has made.
+func (c chain) bind(placeholder, item ledger.ItemID, event ledger.EventID) {
+	c[item] = newRef(item, event)
+	c[placeholder] = c[item]
+}
+
+// resolve returns the item that a placeholder stands for, and any other item as it is.
+func (c chain) resolve(item ledger.ItemID) ledger.ItemID {
+	if ref := c[item]; ref != nil {
+		return wire.ItemID(ref.Item)
+	}
+	return item
+}
+
+// refsOf returns the items that a body advances.
+func refsOf(body proto.Message) []*custodyv1.ItemRef {
+	switch body := body.(type) {
+	case interface{ GetItem() *custodyv1.ItemRef }:
+		return []*custodyv1.ItemRef{body.GetItem()}
+	case *custodyv1.Transform:
+		return transformRefs(body)
+	}
+	return nil
 }
 
 // continued returns a copy of a plan that builds on the events signed so far.
@@ -32,18 +63,9 @@ func (c chain) continued(p *Plan) *Plan {
 	}
 	next := *p
 	next.body = proto.Clone(p.body)
-	var refs []*custodyv1.ItemRef
-	switch body := next.body.(type) {
-	case interface{ GetItem() *custodyv1.ItemRef }:
-		refs = append(refs, body.GetItem())
-	case *custodyv1.Transform:
-		refs = slices.Clone(body.Inputs)
-		for _, filing := range body.Filings {
-			refs = append(refs, filing.Item)
-		}
-	}
+	refs := refsOf(next.body)
 	for _, ref := range refs {
-		if last := c[wire.ItemID(ref.Item)]; last != nil {
+		if last := c[c.resolve(wire.ItemID(ref.Item))]; last != nil {
 			ref.Item, ref.Prev = last.Item, last.Prev
 		}
 	}
@@ -52,14 +74,15 @@ func (c chain) continued(p *Plan) *Plan {
 }
 
 // addSteps signs the plans that go before or after another one.
-func (r *request) addSteps(by Signer, last chain, steps []*Plan, openings *[]book.Opening) error {
+func (r *request) addSteps(by Signer, last chain, title string, steps []*Plan, openings *[]book.Opening) error {
 	for _, p := range steps {
 		p = last.continued(p)
-		e, err := by.sign(p)
+		e, err := r.signNext(by, p)
 		if err != nil {
 			return err
 		}
 		e.Auxiliary = true
+		e.Title = cmp.Or(e.Title, title)
 		r.Events = append(r.Events, e)
 		for _, item := range p.items() {
 			if last[item] == nil {

@@ -28,6 +28,10 @@ type Change struct {
 	IsRest bool `json:"is_rest,omitzero"`
 	// Continues is the lot whose purchase, files and tag the first new item inherits, if the event is no split.
 	Continues ledger.ItemID `json:"continues,omitzero"`
+	// CutOff is the weight of the first new item, if that is a part of the event's item, which lives on.
+	CutOff uint64 `json:"cut_off,omitzero"`
+	// Labels are those of the event's new items, by output.
+	Labels []Label `json:"labels,omitzero"`
 	// PaidUnder is the event under which Trade's payments were noted while it waited.
 	PaidUnder ledger.EventID `json:"paid_under,omitzero"`
 	// OfferedPart is the part that an accepted offer was of.
@@ -59,7 +63,7 @@ func (c Change) isPrivate() bool {
 	if t := c.Trade; t != nil && (t.Name+t.Address+t.Price.String()+t.Invoice+t.Note != "" || len(t.Payments) > 0 || !t.At.IsZero()) {
 		return true
 	}
-	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes) > 0 || c.Replaces != nil
+	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes)+len(c.Labels) > 0 || c.Replaces != nil
 }
 
 func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {
@@ -86,6 +90,9 @@ func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	if c.Continues != (ledger.ItemID{}) {
 		tx.AddSplit(item, book.Split{From: c.Continues, Entry: receipt.Index})
 	}
+	if c.CutOff > 0 {
+		tx.AddSplit(ledger.NewItemID(receipt.Event, 0), book.Split{From: item, Entry: receipt.Index, Sent: c.CutOff})
+	}
 	if c.IsRest {
 		tx.SetNote(book.Rest, item.String(), "yes")
 	}
@@ -98,6 +105,11 @@ func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, s
 	}
 	if !c.Taken.Empty() {
 		c.Taken.write(tx, ledger.NewItemID(receipt.Event, TakenOutput))
+	}
+	for i, label := range c.Labels {
+		if !label.Empty() {
+			label.write(tx, ledger.NewItemID(receipt.Event, uint32(i)))
+		}
 	}
 	// A sync may have come first, and has then missed the description, or the return of what was sold.
 	if c.Sealed != "" {
@@ -134,15 +146,27 @@ type Numbered struct {
 	Stock string        `json:"stock"`
 }
 
-// appendNumbered adds the stock numbers that apply writes. A number that moves to a new item is listed once.
+// appendNumbered adds the stock numbers that apply writes.
 func (c Change) appendNumbered(all []Numbered, item ledger.ItemID, event ledger.EventID) []Numbered {
 	if c.OfOutput {
 		item = ledger.NewItemID(event, 0)
 	}
-	for _, n := range []Numbered{{item, c.Label.Stock}, {ledger.NewItemID(event, TakenOutput), c.Taken.Stock}} {
-		if n.Stock != "" {
-			all = append(slices.DeleteFunc(all, func(old Numbered) bool { return old.Stock == n.Stock }), n)
-		}
+	all = append(all, Numbered{item, c.Label.Stock}, Numbered{ledger.NewItemID(event, TakenOutput), c.Taken.Stock})
+	for i, label := range c.Labels {
+		all = append(all, Numbered{ledger.NewItemID(event, uint32(i)), label.Stock})
 	}
 	return all
+}
+
+// lastNumbered lists each stock number once, with the item that got it last.
+func lastNumbered(all []Numbered) (last []Numbered) {
+	seen := map[string]bool{"": true}
+	for _, n := range slices.Backward(all) {
+		if !seen[n.Stock] {
+			last = append(last, n)
+		}
+		seen[n.Stock] = true
+	}
+	slices.Reverse(last)
+	return last
 }

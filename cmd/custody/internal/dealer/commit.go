@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -184,8 +183,8 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 
 // readRefs returns the items that the plan advances, each with its last event at the time of planning.
 func (p *Plan) readRefs() []*custodyv1.ItemRef {
-	if p.item == nil {
-		return nil
+	if p.item == nil || p.reads != nil {
+		return p.reads
 	}
 	switch body := p.body.(type) {
 	case *custodyv1.Transform:
@@ -209,6 +208,12 @@ func (p *Plan) items() (items []ledger.ItemID) {
 	if p.received != nil {
 		return p.received.Event.Names()
 	}
+	if p.reads != nil {
+		for _, ref := range p.reads {
+			items = append(items, wire.ItemID(ref.Item))
+		}
+		return items
+	}
 	if p.Item != (ledger.ItemID{}) {
 		items = append(items, p.Item)
 	}
@@ -224,18 +229,14 @@ func (p *Plan) items() (items []ledger.ItemID) {
 }
 
 func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error) {
-	if count := len(eventPlans(plans)); count > 1 {
-		group, err := client.NewGroup(rand.Reader, count)
-		if err != nil {
-			return nil, err
-		}
-		by.Author = by.Author.In(group)
-	}
 	r := &request{Key: op.Key, SignedAt: s.Now()}
+	if err := r.formGroups(by.Author, eventPlans(plans)); err != nil {
+		return nil, err
+	}
 	var openings []book.Opening
 	for _, p := range plans {
 		for _, taking := range p.splits {
-			split, err := by.sign(taking)
+			split, err := r.signNext(by, taking)
 			if err != nil {
 				return nil, err
 			}
@@ -245,10 +246,10 @@ func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error)
 			p = p.after(taking.Item, split.Event.ID())
 		}
 		last := chain{}
-		if err := r.addSteps(by, last, p.before, &openings); err != nil {
+		if err := r.addSteps(by, last, p.Title, p.before, &openings); err != nil {
 			return nil, err
 		}
-		e, err := by.sign(last.continued(p))
+		e, err := r.signNext(by, last.continued(p))
 		if err != nil {
 			return nil, err
 		}
@@ -262,8 +263,11 @@ func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error)
 		r.Locks = append(r.Locks, slices.DeleteFunc(p.items(), func(item ledger.ItemID) bool { return last[item] != nil })...)
 		openings = append(openings, book.Openings(e.Event.ID(), e.Item, e.Change.Openings)...)
 		last.advance(p, e.Event.ID())
-		last[ledger.ItemID{}] = newRef(ledger.NewItemID(e.Event.ID(), 0), e.Event.ID())
-		if err := r.addSteps(by, last, p.then, &openings); err != nil {
+		last.bind(ledger.ItemID{}, ledger.NewItemID(e.Event.ID(), 0), e.Event.ID())
+		for i, item := range e.Products {
+			e.Products[i] = last.resolve(item)
+		}
+		if err := r.addSteps(by, last, p.Title, p.then, &openings); err != nil {
 			return nil, err
 		}
 	}
@@ -275,6 +279,7 @@ func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error)
 
 func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 	e = signedPlan{Summary: p.Summary, Change: p.change}
+	e.Products = slices.Clone(p.Products)
 	e.Accepted = coded(p.Warnings)
 	if p.received != nil {
 		e.Event, err = p.received.Draft.Signed()
@@ -303,7 +308,7 @@ func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 // explainFailure adds to a refusal what happened to the item at fault.
 func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
-	if !ok || refused.Event < 0 || refused.Event >= len(plans) {
+	if !ok || refused.Event < 0 || refused.Event >= len(plans) || fault.CodeOf(err) == PartlyRecorded {
 		return err
 	}
 	p := plans[refused.Event]
@@ -330,8 +335,11 @@ func (by Signer) register(goods *custodyv1.ItemRegister, number string, private 
 	return by.Author.Register(goods, private...)
 }
 
-// Made returns the items that a transformation made.
+// Made returns the items that a transformation made, or the Products of several steps.
 func (r *Result) Made() (items []ledger.ItemID) {
+	if r.Products != nil {
+		return r.Products
+	}
 	for i := range r.Outputs {
 		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
 	}
@@ -340,7 +348,7 @@ func (r *Result) Made() (items []ledger.ItemID) {
 
 // explainDueDates returns a Refusal if one sender's goods were refused for their different due dates, or else nil.
 func explainDueDates(inputs []*custodyv1.ItemView, refused *client.Refused) error {
-	if refused.Reason != ledger.TitleDiffers {
+	if refused.Reason != ledger.TitleDiffers || len(inputs) == 0 {
 		return nil
 	}
 	term := wire.LastTerm(inputs[0])

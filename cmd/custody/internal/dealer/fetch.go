@@ -27,7 +27,14 @@ type Fetched struct {
 }
 
 // Fetch asks for an item, unless its view is given, and for what is set in it.
-func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (f *Fetched, err error) {
+func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (*Fetched, error) {
+	return s.fetchListed(ctx, id, view, depth, nil)
+}
+
+// fetchListed is like Fetch, but does not ask for the views of parts that a list has just given.
+func (s *Service) fetchListed(
+	ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed map[ledger.ItemID]*custodyv1.ItemView,
+) (f *Fetched, err error) {
 	if view == nil {
 		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
 		if err != nil {
@@ -46,7 +53,11 @@ func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.I
 		if depth == wire.NestingMax {
 			break
 		}
-		part, err := s.Fetch(ctx, wire.ItemID(child), nil, depth+1)
+		known := listed[wire.ItemID(child)]
+		if wire.ItemID(known.GetWithin()) != id { // it was set in after it was listed
+			known = nil
+		}
+		part, err := s.fetchListed(ctx, wire.ItemID(child), known, depth+1, listed)
 		if wire.RefusedFor(err, contract.ReasonNotFound) {
 			continue
 		}

@@ -25,11 +25,14 @@ type request struct {
 	SignedAt time.Time       `json:"signed_at"`
 	Events   []signedPlan    `json:"events"`
 	Locks    []ledger.ItemID `json:"locks"`
+	// Breaks has the index of the first event of each further group; see Plan.AllowGroups.
+	Breaks []int `json:"breaks,omitzero"`
 	// Enclosures come from Hooks.Enclose. Their JSON name is that of the released outbox.
 	Enclosures []json.RawMessage `json:"manifests,omitzero"`
 	Action     *book.Action      `json:"action,omitzero"`
 
-	stored bool // it is in the outbox
+	stored  bool             // it is in the outbox
+	authors []*client.Author // of each event, while signing
 }
 
 type signedPlan struct {
@@ -80,6 +83,9 @@ func (s *Service) send(ctx context.Context, r *request, waitFinal bool) ([]*Resu
 	if err == nil {
 		return s.settle(r, receipts, proofs), nil
 	}
+	if len(receipts) > 0 && isFailure(err) { // its first groups are recorded
+		return s.resend(ctx, r, waitFinal)
+	}
 	if r.stored && isFailure(err) {
 		if dropErr := s.drop(r, nil); dropErr != nil { // it will be sent again, so it has not failed
 			return nil, &client.OutcomeUnknown{Event: r.id(), Cause: dropErr}
@@ -106,10 +112,14 @@ func (s *Service) resend(ctx context.Context, r *request, waitFinal bool) ([]*Re
 	receipts, proofs, err := s.append(ctx, r, waitFinal)
 	if refused, ok := errors.AsType[*client.Refused](err); ok && isFailure(err) {
 		// A node may refuse, say for a revoked key, before it sees that it has the event.
-		if receipts, err = s.receipts(ctx, r); err == nil && receipts == nil {
+		if receipts, err = s.receipts(ctx, r); err == nil && len(receipts) < len(r.Events) {
 			err = refused
 			// Only the rules end a request; a node's own trouble does not.
-			if slices.Contains(ledger.Reasons, refused.Reason) && s.drop(r, refused) == nil {
+			ended := slices.Contains(ledger.Reasons, refused.Reason)
+			if ended && len(receipts) > 0 {
+				return nil, s.settlePart(r, receipts, refused)
+			}
+			if ended && s.drop(r, refused) == nil {
 				return nil, refused
 			}
 		}
@@ -123,9 +133,29 @@ func (s *Service) resend(ctx context.Context, r *request, waitFinal bool) ([]*Re
 	return nil, &client.OutcomeUnknown{Event: r.id(), Cause: err}
 }
 
-func (s *Service) append(ctx context.Context, r *request, waitFinal bool) ([]ledger.Receipt, []*client.Proof, error) {
-	writes := make([]client.Write, len(r.Events))
-	for i, e := range r.Events {
+// append sends the groups of a request in order. With an error, it returns the receipts of the earlier groups.
+func (s *Service) append(ctx context.Context, r *request, waitFinal bool) (all []ledger.Receipt, _ []*client.Proof, _ error) {
+	for _, end := range r.Breaks {
+		receipts, _, err := s.appendGroup(ctx, r.Events[len(all):end], false)
+		if err != nil {
+			return all, nil, err
+		}
+		all = append(all, receipts...)
+		s.Step("group")
+	}
+	receipts, proofs, err := s.appendGroup(ctx, r.Events[len(all):], waitFinal)
+	if err != nil {
+		return all, nil, err
+	}
+	if proofs != nil {
+		proofs = append(make([]*client.Proof, len(all)), proofs...)
+	}
+	return append(all, receipts...), proofs, nil
+}
+
+func (s *Service) appendGroup(ctx context.Context, events []signedPlan, waitFinal bool) ([]ledger.Receipt, []*client.Proof, error) {
+	writes := make([]client.Write, len(events))
+	for i, e := range events {
 		writes[i].Event = e.Event
 	}
 	switch {
@@ -142,12 +172,12 @@ func (s *Service) append(ctx context.Context, r *request, waitFinal bool) ([]led
 	return []ledger.Receipt{receipt}, nil, err
 }
 
-// receipts returns nil if the request is not recorded.
+// receipts returns those of the request's events, up to the first that is not recorded.
 func (s *Service) receipts(ctx context.Context, r *request) (receipts []ledger.Receipt, err error) {
 	for _, e := range r.Events {
 		receipt, _, err := s.Client.Receipt(ctx, e.Event.ID(), client.Linearizable)
 		if receipt == nil || err != nil {
-			return nil, err
+			return receipts, err
 		}
 		receipts = append(receipts, *receipt)
 	}
@@ -163,7 +193,7 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 		if e.Auxiliary {
 			continue
 		}
-		result := &Result{Summary: e.Summary, Receipt: receipts[i], Numbered: numbered}
+		result := &Result{Summary: e.Summary, Receipt: receipts[i], Numbered: lastNumbered(numbered)}
 		numbered = nil
 		if proofs != nil {
 			result.Proof = proofs[i]
@@ -266,7 +296,8 @@ func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
 		}
 		switch _, err := s.resend(ctx, r, false); {
 		case err == nil:
-			return fault.New(ItemChanged, "", "nothing was signed, because an earlier request has just been recorded: %s", r.Events[0].Text)
+			return fault.New(ItemChanged, "", "nothing was signed, because an earlier request has just been recorded: %s",
+				cmp.Or(r.Events[0].Text, r.Events[0].Title))
 		case errors.Is(err, client.ErrOutcomeUnknown):
 			return fault.New(ItemPending, "", "nothing was signed, because an earlier request is not confirmed yet: %s", r.Events[0].Title)
 		}
@@ -289,7 +320,7 @@ func (s *Service) Unsettled() ([]string, error) {
 	}
 	others, othersErr := s.hooks.Notices()
 	rulings, rulingsErr := s.RulingNotices()
-	return slices.Concat(notices, rulings, others), cmp.Or(failuresErr, err, rulingsErr, othersErr)
+	return slices.Concat(slices.Compact(notices), rulings, others), cmp.Or(failuresErr, err, rulingsErr, othersErr)
 }
 
 // PendingRequest describes a request whose outcome is unknown.

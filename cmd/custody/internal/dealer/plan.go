@@ -53,6 +53,10 @@ type Plan struct {
 	attachment any         // for Hooks.Enclose
 	reserved   bool        // see UseReservation
 
+	placeholder ledger.EventID       // see Output
+	reads       []*custodyv1.ItemRef // the existing items of all steps; see SetSteps
+	mayDivide   bool                 // see AllowGroups
+
 	cosigners *cosigners     // nil if the party signs alone
 	received  *ReceivedDraft // signed by all; replaces body
 }
@@ -75,6 +79,8 @@ type Summary struct {
 	// Outputs counts the items that a transformation makes, and Lost describes what it loses.
 	Outputs int      `json:"outputs,omitzero"`
 	Lost    []string `json:"lost,omitzero"`
+	// Products are the goods that a plan of several steps leaves, the main one first. Signing resolves placeholders.
+	Products []ledger.ItemID `json:"products,omitzero"`
 	// Claims are those of a document, with their levels. Notes are sentences on how it is recorded; Text ends with them.
 	Claims string   `json:"claims,omitzero"`
 	Notes  []string `json:"notes,omitzero"`

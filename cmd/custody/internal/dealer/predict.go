@@ -118,7 +118,7 @@ func (p *Plan) predict(ctx context.Context, s *Service) (ledger.ItemID, ledger.R
 	if _, isNew := p.body.(*custodyv1.ItemRegister); isNew {
 		return predictRegistration(s, p.change.Label.Stock)
 	}
-	if p.item == nil {
+	if p.item == nil || p.reads != nil {
 		return p.Item, "", nil
 	}
 	switch body := p.body.(type) {
@@ -151,7 +151,7 @@ func predictTransform(ctx context.Context, s *Service, t *custodyv1.Transform) (
 		if err != nil {
 			return item, "", err
 		}
-		if i >= len(t.Inputs) { // the event takes it out of its piece
+		if i >= len(t.Inputs) || i > 0 && t.Process == custodyv1.Process_PROCESS_DISASSEMBLE { // the event takes it out of its piece
 			now.Item.Within = nil
 		}
 		if reason := Blocked(now.Item, Altering); reason != "" {

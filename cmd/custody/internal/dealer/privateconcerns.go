@@ -219,27 +219,45 @@ func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error)
 			}
 		}
 	}
+	numbers, err := p.service.Book.LineNumbers()
+	if err != nil {
+		return nil, err
+	}
 	for place, said := range p.objections {
 		summaries, err := p.service.Summaries(heirs[place.Item]...)
 		if err != nil {
 			return nil, err
 		}
 		for item, found := range summaries {
-			all[item] = summary.List(append(all[item], unrecordedAnswers(found, heirs[place.Item], place.Line, said)...)...)
+			all[item] = summary.List(append(all[item], unrecordedAnswers(found, numbers, heirs[place.Item], place.Line, said)...)...)
 		}
 	}
 	return all, nil
 }
 
 // unrecordedAnswers returns the concerns of an objection to a line of some items, unless the record has come to agree.
-func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, said string) (list summary.Concerns) {
+// The line has its stable number.
+func unrecordedAnswers(
+	found *ItemSummary, numbers book.LineNumbers, items []ledger.ItemID, line uint32, said string,
+) (list summary.Concerns) {
 	c := summary.Concern{Code: summary.AnswerUnrecorded}
 	if said == book.SaidGrown {
 		c.Found.Nature = "lab-grown"
 	}
 	placed := false
+	var heirs, ruledOut int // parts of the items, and those that are known to be of another line
 	for i, part := range found.Parts {
-		if at := found.Places[i]; at.Line != line || !slices.Contains(items, at.Item) {
+		at := found.Places[i]
+		if !slices.Contains(items, at.Item) {
+			continue
+		}
+		heirs++
+		removed := numbers.Removed(at.Item)
+		was := numbers.MadeOf(at.Item)
+		if removed.Stable(at.Line) != line && (was == 0 || was != line) {
+			if line != 0 && (was != 0 || slices.Contains(removed, line)) {
+				ruledOut++
+			}
 			continue
 		}
 		if placed = true; len(found.Parts) > 1 {
@@ -250,7 +268,7 @@ func unrecordedAnswers(found *ItemSummary, items []ledger.ItemID, line uint32, s
 			list = append(list, c)
 		}
 	}
-	if !placed {
+	if !placed && (heirs == 0 || ruledOut < heirs) {
 		return summary.Concerns{c}
 	}
 	return list

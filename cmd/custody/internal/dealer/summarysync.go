@@ -80,6 +80,8 @@ func (s *Service) UpdateSummaries(ctx context.Context) error {
 	if behind, _ := s.Book.AdvisoriesBehind(); err != nil || behind {
 		return err
 	}
+	// Goods that were made together have the same ancestors, which their bundle then has once.
+	slices.SortStableFunc(rows, func(a, b *book.Row) int { return cmp.Compare(a.View.GetRegisteredIndex(), b.View.GetRegisteredIndex()) })
 	for batch := range slices.Chunk(rows, syncBatch) {
 		found, err := s.readSummaries(ctx, setup, batch)
 		if err = cmp.Or(err, s.storeSummaries(found), ctx.Err()); err != nil || len(found) < len(batch) {

@@ -134,6 +134,7 @@ type update struct {
 	sold       bool                                  // a history has a sale to a member
 	size       uint64                                // of the ledger before any item was asked for
 	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+	copied     map[uint64]bool                       // the entries that the present transaction has seen
 	beyondMark bool                                  // an item has an entry that is newer than the mark
 }
 
@@ -230,6 +231,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 	}
 	u.screens = under != unscreened()
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
+	ids = slices.DeleteFunc(ids, u.comesWithPiece)
 	for {
 		batch := ids[:min(len(ids), syncBatch)]
 		ids = ids[len(batch):]
@@ -238,6 +240,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			return err
 		}
 		err = u.Book.UpdateCopy(func(t *book.Tx) error {
+			u.copied = map[uint64]bool{}
 			for _, f := range found {
 				u.keep(t, f)
 			}
@@ -257,8 +260,19 @@ func (u *update) save(ctx context.Context, since uint64) error {
 	}
 }
 
-func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (*Fetched, error) {
-	f, err := u.FetchWhole(ctx, id, u.stale[id])
+// comesWithPiece reports whether an item is fetched anyway, as a part of a stale piece.
+func (u *update) comesWithPiece(id ledger.ItemID) bool {
+	piece := u.stale[wire.ItemID(u.stale[id].GetWithin())]
+	return len(piece.GetWithin()) == 0 &&
+		slices.ContainsFunc(piece.GetMatter().GetChildren(), func(child []byte) bool { return bytes.Equal(child, id[:]) })
+}
+
+func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (f *Fetched, err error) {
+	if view := u.stale[id]; view != nil && len(view.Within) == 0 {
+		f, err = u.fetchListed(ctx, id, view, 0, u.stale)
+	} else {
+		f, err = u.FetchWhole(ctx, id, view)
+	}
 	if wire.RefusedFor(err, contract.ReasonNotFound) {
 		return u.outOfSight(id)
 	}
@@ -300,7 +314,10 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 	var release ledger.EventID // the last one
 	for _, entry := range f.History {
 		t.AddPartner(entry.Event.Party)
-		keepSplits(t, entry)
+		if !u.copied[entry.Index] { // a split is in the history of each of its outputs
+			keepSplits(t, entry)
+		}
+		u.copied[entry.Index] = true
 		t.CopyFiling(entry.Event, entry.Index)
 		u.hooks.CopyEvent(t, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
@@ -322,6 +339,7 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 			}
 		}
 	}
+	t.CopyLineNumbers(f.ID, f.History, u.recovered)
 	t.NoteMissedOffers(f.ID, stillOpen, u.size, u.Now())
 	for _, part := range f.Parts {
 		u.keep(t, part)

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -29,6 +30,7 @@ type Sale struct {
 	Day               time.Time      // for the book, as ParseDay returns it; zero for now
 	Country           string         // ISO 3166-1; empty for the shop's own
 	Count             uint32         // how many of several equal pieces go; 0 for all
+	Cut               *workshop.Cut  // the length that goes, of a spool
 	Due               time.Time      // when goods that are not sold should be back; for the book
 }
 
@@ -61,7 +63,14 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 	}
 	p.Warn(dealer.ForGood)
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: reason, Country: to.Country})
-	if err := s.separate(ctx, p, to.Count); err != nil {
+	whole := p.Line
+	var cutNote string
+	if to.Cut != nil {
+		p.Line, cutNote, err = s.workshop.CutFirst(ctx, p, *to.Cut)
+	} else {
+		err = s.separate(ctx, p, to.Count)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if !wire.IsSale(reason) {
@@ -77,6 +86,10 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 		}
 	} else if err := s.addSale(p, to); err != nil {
 		return nil, err
+	}
+	if to.Cut != nil { // price and wording are of the length, and the checks are of the spool
+		p.Line = whole
+		p.Note(cutNote)
 	}
 	if stock := p.Change().Label.Stock; stock != "" {
 		p.Text += " What went is " + stock + " in your book; the rest keeps its number."

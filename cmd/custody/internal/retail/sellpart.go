@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -24,8 +25,11 @@ func (s *Service) separate(ctx context.Context, p *dealer.Plan, count uint32) er
 		return nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil
-	case !several:
-		return fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or split it first", p.Line.Title())
+	case workshop.MayCut(m):
+		return fault.New(fault.Invalid, "part", "%s is not several equal pieces; for a length of it, add the unit, such as 18in or 3.2g",
+			p.Line.Title())
+	case !several && m.GetMaterial() != custodyv1.Material_MATERIAL_METAL:
+		return fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Line.Title())
 	case count > m.Count:
 		return fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	}

@@ -249,7 +249,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 	switch {
 	case sh == nil || !s.core.Holds(line.Line.View):
 		return nil, fault.New(dealer.NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
-	case sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
+	case sale.Cut != nil, sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
 	waiting, paid, err := s.retail.PlanWaitingSale(ctx, line, l.Offer, sale)

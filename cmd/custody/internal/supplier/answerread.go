@@ -65,7 +65,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	for _, m := range materials {
 		reader.materials[m.id()] = m
 		for _, split := range m.splits { // a row about the whole is checked against a part
-			whole := dealer.PartPlace{Item: split.From, Line: m.Line}
+			whole := dealer.PartPlace{Item: split.From, Line: m.stableLine}
 			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
 		}
 	}
@@ -242,7 +242,7 @@ func (r *answerReader) followSplits(materials []*Material) {
 		inStock[m.id()] = true
 		answered := stated[m.id()] != nil
 		for _, split := range m.splits {
-			whole := stated[dealer.PartPlace{Item: split.From, Line: m.Line}]
+			whole := stated[dealer.PartPlace{Item: split.From, Line: m.stableLine}]
 			if whole == nil || split.Entry < whole.size {
 				continue
 			}

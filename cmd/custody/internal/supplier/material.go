@@ -39,6 +39,7 @@ type Material struct {
 	// Concerns are the stops and warnings of the whole item.
 	Concerns []telling.Concern `json:"concerns,omitempty"`
 
+	stableLine uint32 // see book.RemovedLines
 	goods      string // describes the item
 	kind       custodyv1.Material
 	nature     custodyv1.Nature
@@ -51,7 +52,13 @@ type Material struct {
 	part       *summary.Part // nil until loadParts
 }
 
+// id identifies the material in notes and requests, also after an earlier line is removed.
 func (m *Material) id() dealer.PartPlace {
+	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.stableLine}
+}
+
+// place is where the summary has the material.
+func (m *Material) place() dealer.PartPlace {
 	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
 }
 
@@ -67,10 +74,10 @@ func (s *Service) loadParts(materials []*Material) error {
 	}
 	for _, m := range materials {
 		found := summaries[m.Item]
-		if found == nil || !slices.Contains(found.Places, m.id()) {
+		if found == nil || !slices.Contains(found.Places, m.place()) {
 			return errStockChanged
 		}
-		m.part = &found.Parts[slices.Index(found.Places, m.id())]
+		m.part = &found.Parts[slices.Index(found.Places, m.place())]
 	}
 	return nil
 }
@@ -112,17 +119,19 @@ type materialLister struct {
 	supplierStock map[string]string
 	said          map[string]string
 	splits        book.Splits
+	numbers       book.LineNumbers
 	noted         map[ledger.ItemID]summary.Concerns
 	found         []*Material
 }
 
 // load reads what the book has on lines, in a few queries.
 func (l *materialLister) load(lines []*dealer.Line) error {
-	var errs [4]error
+	var errs [5]error
 	l.splits, errs[0] = l.core.Book.Splits()
 	l.supplierStock, errs[1] = l.core.Book.Notes(book.SupplierStock)
 	l.said, errs[2] = l.core.Book.Notes(book.SupplierSaid)
 	l.noted, errs[3] = l.core.NotedConcerns()
+	l.numbers, errs[4] = l.core.Book.LineNumbers()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
@@ -159,15 +168,16 @@ func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 		place := found.Places[i]
 		m := &Material{
 			Item: line.ID, Line: place.Line, Stock: line.Label, Name: materialName(part.Matter), Quantity: quantityOf(part.Matter),
-			Said: l.said[place.String()], Concerns: worded,
+			Concerns: worded, stableLine: l.numbers.Removed(place.Item).Stable(place.Line),
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
 			asked: isAsked(part.Matter), gap: part.HasGap(), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}
 		if place.Item != line.ID {
 			m.Part = place.Item
 		}
+		m.Said = l.said[m.id().String()]
 		for _, split := range m.splits {
-			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{Item: split.From, Line: m.Line}.String()])
+			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{Item: split.From, Line: m.stableLine}.String()])
 		}
 		l.addPurchase(m, &line.Row)
 		l.found = append(l.found, m)

@@ -62,6 +62,7 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 	}
 	pending := map[ledger.ItemID]*Line{}
 	parts := map[ledger.ItemID][]ledger.ItemID{}
+	lotOf := batchLots(lines)
 	var lots []*Line
 	for _, l := range lines {
 		if l.Was != book.Parted {
@@ -71,6 +72,7 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 			kept = append(kept, l)
 			continue
 		}
+		l.Item = cmp.Or(lotOf[l.Item], l.Item)
 		for next, ok := restOf[l.Item]; ok; next, ok = restOf[next] {
 			l.Item = next
 		}
@@ -90,6 +92,17 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 		}
 	}
 	return kept, nil
+}
+
+// batchLots maps the outputs of an action's splits to their lots. A large run splits those outputs again.
+func batchLots(lines []*Line) map[ledger.ItemID]ledger.ItemID {
+	lotOf := map[ledger.ItemID]ledger.ItemID{}
+	for _, l := range lines {
+		for i := range l.step.Outputs {
+			lotOf[ledger.NewItemID(l.Event, uint32(i))] = l.Item
+		}
+	}
+	return lotOf
 }
 
 // rests maps each lot that was split to the item that continues it.

@@ -141,12 +141,7 @@ func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error
 	}
 	kept := outputLike(l, m.Micrograms-mass, custodyv1.MassBasis_MASS_BASIS_CALCULATED, m.Count-count)
 	taken := outputLike(l, mass, basis, cmp.Or(count, m.Count))
-	taken.Composition = stocklist.Composition(stocklist.Proportions(m.Composition), mass)
-	for i, c := range taken.Composition {
-		kept.Composition = append(kept.Composition, &custodyv1.Constituent{
-			Metal: c.Metal, Micrograms: m.Composition[i].Micrograms - c.Micrograms,
-		})
-	}
+	taken.Composition, kept.Composition = drawMetal(m.Composition, mass)
 	return []*custodyv1.Output{dealer.KeptOutput: kept, dealer.TakenOutput: taken}, nil
 }
 
@@ -201,13 +196,18 @@ func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
 
 // PartNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
 func (s *Service) PartNumber(stock string) (string, error) {
+	number, _, err := s.partNumberAfter(stock, 0)
+	return number, err
+}
+
+func (s *Service) partNumberAfter(stock string, last int) (number string, n int, err error) {
 	if stock == "" {
-		return "", nil
+		return "", 0, nil
 	}
-	for n := 1; ; n++ {
+	for n := last + 1; ; n++ {
 		next := fmt.Sprint(stock, ".", n)
 		if rows, err := s.core.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
-			return next, err
+			return next, n, err
 		}
 	}
 }

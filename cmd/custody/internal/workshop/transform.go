@@ -106,7 +106,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question
 		p.Text += " " + split.Text
 	}
-	if err := s.warnOfLostLines(ctx, p, b); err != nil {
+	if err := cmp.Or(s.warnOfLostLines(ctx, p, b), s.checkRefining(ctx, p, b)); err != nil {
 		return nil, err
 	}
 	if err := s.core.FitRules(ctx, b.body); err != nil {

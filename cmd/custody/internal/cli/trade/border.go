@@ -5,17 +5,40 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Border is 'custody border'.
 func Border(a *cli.App) *cobra.Command {
 	var request registry.Crossing
+	var shipment, kimberley string
 	var action cli.Action
 	cmd := &cobra.Command{
-		Use:   "border ITEM --from BW --to BE [--certificate EVENT]",
-		Short: "Say that an item crosses a border; rough diamonds with their Kimberley certificate",
-		RunE: func(_ *cobra.Command, args []string) error {
+		Use:   "border [ITEM...] --from BW --to BE [--shipment NUMBER]",
+		Short: "Say that goods cross a border; rough diamonds with their Kimberley certificate",
+		Long: `Record a crossing for items or for a whole shipment, all or none. The holder signs: the sender
+of a shipment until it is accepted, and then its receiver. Open offers stay open.`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch isSingle := len(args) == 1 && kimberley == ""; {
+			case (len(args) == 0) == (shipment == ""):
+				return cli.Usage(cmd, "expected either items or --shipment")
+			case !isSingle && cmd.Flags().Changed("prev"):
+				return cli.Usage(cmd, "--prev is about one item")
+			case !isSingle:
+				action.Print = func(r *dealer.Result) error { return a.Print(crossed{a.Executed(r, r.Text), r.Products}) }
+				return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+					goods, err := consignment(a, s, args, shipment)
+					if err != nil {
+						return nil, err
+					}
+					goods.Kimberley = documents.DocumentNumber(kimberley)
+					p, err := s.Registry.PlanBorders(cmd.Context(), goods, request)
+					return []*dealer.Plan{p}, err
+				})
+			}
 			planner := func(s *business.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s crosses from "+request.From+" to "+request.To+".")
@@ -26,7 +49,32 @@ func Border(a *cli.App) *cobra.Command {
 	f.StringVar(&request.To, "to", "", "country that it enters")
 	cli.Parsed(cmd, &request.Certificate, cli.EventBytes, "certificate", "`event` id of the attestation of its Kimberley certificate")
 	f.StringVar(&request.HSCode, "hs", "", "customs code of six digits")
+	f.StringVar(&shipment, "shipment", "", "the `number` of a shipment whose goods cross")
+	f.StringVar(&kimberley, "kimberley", "", "the `number` of the Kimberley certificate that is filed on the rough diamonds")
 	cli.Require(cmd, "from", "to")
 	action.Add(cmd)
-	return action.AddRequestFlags(a, cmd)
+	return addYesFlag(a, cmd, &action)
+}
+
+// crossed is the result of a crossing of several items.
+type crossed struct {
+	*cli.Written
+	Items []ledger.ItemID `json:"items"`
+}
+
+func consignment(a *cli.App, s *business.Service, items []string, shipment string) (goods registry.Consignment, err error) {
+	if err := s.SyncCopy(a.Context()); err != nil {
+		return goods, err
+	}
+	if shipment == "" {
+		goods.Items, err = resolveItems(a, items)
+		return goods, err
+	}
+	sh, err := s.Shipping.FindShipment(shipment, nil)
+	if err != nil {
+		return goods, err
+	}
+	goods.Title = "shipment " + sh.Handle()
+	goods.Items, goods.LeftOut, err = s.Shipping.HeldGoods(sh)
+	return goods, err
 }

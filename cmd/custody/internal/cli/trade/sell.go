@@ -26,6 +26,7 @@ func Sell(a *cli.App) *cobra.Command {
 which country: yours, unless you say another. All else goes into your private book.
 
 Of several equal pieces all go, unless --part says how many. The rest keeps its stock number.
+--part 18in cuts a length off a spool, and sells that.
 
 Goods that you have on memo can be sold while their owner is offline. The sale waits in your
 book, and reaches the ledger once the owner has invoiced them. A terminal asks; a script says --from-memo.
@@ -37,7 +38,12 @@ To sell to another member, use 'custody send ITEM --to NAME --mode sale'.`,
 		},
 	}
 	flags.add(a, cmd)
-	cli.Parsed(cmd, &flags.Count, workshop.ParseCount, "part", "the `number` of pieces sold, if not all of several equal ones")
+	parsePart := func(text string) (count uint32, err error) {
+		count, flags.Cut, err = workshop.ParsePart(text)
+		return count, err
+	}
+	cli.Parsed(cmd, &flags.Count, parsePart, "part", "the `amount` sold, if not all: a number of equal pieces, or 18in, 3.2g or 18in/3.2g of chain")
+	cli.Parsed(cmd, &flags.spool, workshop.ParseLength, "spool", "the `length` on the spool before the cut, for a length that is not weighed")
 	cmd.Flags().BoolVar(&flags.fromMemo, "from-memo", false, "the goods are with you on memo: buy them, and let the sale wait for the owner's invoice")
 	cli.FlagAliases(cmd, "to", "customer", "name")
 	return cli.Everyday(flags.AddFlags(a, cmd))
@@ -49,6 +55,7 @@ type saleFlags struct {
 	price    string
 	paid     []string
 	fromMemo bool
+	spool    workshop.Length
 }
 
 func (f *saleFlags) add(a *cli.App, cmd *cobra.Command) {
@@ -84,6 +91,11 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 		}
 		f.Payments = append(f.Payments, payment)
 	}
+	if f.Cut != nil {
+		f.Cut.Spool = f.spool
+	} else if f.spool != (workshop.Length{}) {
+		return cli.Usage(cmd, "--spool goes with a length, such as --part 18in")
+	}
 	if f.fromMemo && len(items) != 1 {
 		return cli.Usage(cmd, "--from-memo is about one item; sell the items one by one")
 	}
@@ -96,7 +108,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 			return s.Shipping.PlanMemoSale(cmd.Context(), item, f.Sale)
 		})
 	}
-	f.TakesPart = f.Count > 0
+	f.TakesPart = f.Count > 0 || f.Cut != nil
 	return f.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.Retail.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})

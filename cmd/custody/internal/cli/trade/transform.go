@@ -39,6 +39,17 @@ func Transform(a *cli.App) *cobra.Command {
   rework       the first item is the piece; the others are set into it, --remove takes
                parts out, --file takes metal off a part, --out says where it went
 
+These tasks record all their steps together, and need no --out. The first item is the piece,
+or one of several equal pieces; other items, --take and --add go into it.
+
+  replace-stone  --old says whether the old stone is kept, broken or lost
+  size           down with --mass or --less, up with metal
+  add            metal, findings or further stones
+  take-apart     every stone and metal becomes an item
+  cut-length     --length off a spool, with --mass or, the first time, --spool
+  melt --mass    metal and pieces into one lot; stones stay in stock
+  assemble --count  a run of equal pieces; amounts are for one, and --stock is the first
+
 What the outputs do not account for is stated as lost, and shown. With --scales the
 difference is stated as one between scales instead; it may be small only.
 
@@ -48,8 +59,16 @@ A line of --out or --add is made of key=value words:
 ` + stocklist.GoodsKeys(),
 		Example: `  custody transform assemble AL-103 --add "gold 18k 4.2g" --stock R-1 --name ring --photo ring.jpg
   custody transform assemble AL-103 M-1 --take MEL=12 --stock R-2
-  custody transform split MEL --take 0.24ct/12`,
+  custody transform split MEL --take 0.24ct/12
+  custody transform replace-stone R-2 --stone MEL.1 --take MEL=1 --old broken
+  custody transform assemble CAST --take MEL=12 --count 50 --stock R-101`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := flags.checkFlags(cmd, args[0]); err != nil {
+				return err
+			}
+			if flags.isTask(args[0]) {
+				return flags.runTask(a, cmd, &action, args[0], args[1:])
+			}
 			process, err := words.Parse[custodyv1.Process](args[0])
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
@@ -59,7 +78,7 @@ A line of --out or --add is made of key=value words:
 				return err
 			}
 			action.TakesPart = (len(flags.take) > 0 || process == custodyv1.Process_PROCESS_SPLIT) && !flags.asksName(a)
-			action.Print = func(r *dealer.Result) error { return a.Print(newTransformed(a, process, r)) }
+			action.Print = func(r *dealer.Result) error { return a.Print(newTransformed(a, words.Of(process), r)) }
 			return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
 					return nil, err
@@ -76,7 +95,7 @@ A line of --out or --add is made of key=value words:
 				return []*dealer.Plan{plan}, err
 			})
 		},
-		ValidArgs: words.All[custodyv1.Process](),
+		ValidArgs: append(words.All[custodyv1.Process](), "replace-stone", "size", "add", "take-apart", "cut-length"),
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&flags.Out, "out", nil, "a `line` that describes what was made; may be repeated")
@@ -87,6 +106,7 @@ A line of --out or --add is made of key=value words:
 	cli.Parsed(cmd, &flags.Treatments, stocklist.Treatments, "treatments", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
 	f.StringVar(&flags.Country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.Scales, "scales", false, "what does not add up is a difference between scales, not a loss")
+	flags.benchFlags.add(cmd)
 	flags.label.Add(cmd)
 	action.AddStrict(cmd)
 	return addYesFlag(a, cmd, &action)
@@ -99,6 +119,7 @@ type transformed struct {
 	Outputs []string `json:"outputs,omitempty"`
 	Lost    []string `json:"lost,omitempty"`
 	brief   bool
+	isTask  bool // its text names what was made and lost
 }
 
 func (r *transformed) Text(w io.Writer) {
@@ -106,6 +127,12 @@ func (r *transformed) Text(w io.Writer) {
 		fmt.Fprintln(w, r.Done)
 	} else {
 		r.Written.Text(w)
+	}
+	if r.isTask {
+		if r.brief && r.Final == nil && r.Duplicate {
+			fmt.Fprintln(w, "This was recorded before; nothing was added.")
+		}
+		return
 	}
 	for _, item := range r.Outputs {
 		fmt.Fprintf(w, "  made   %s\n", item)
@@ -115,8 +142,8 @@ func (r *transformed) Text(w io.Writer) {
 	}
 }
 
-func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *transformed {
-	result := &transformed{Written: a.Executed(r, r.Text), Process: words.Of(process), Lost: r.Lost, brief: !a.ShowsIDs()}
+func newTransformed(a *cli.App, process string, r *dealer.Result) *transformed {
+	result := &transformed{Written: a.Executed(r, r.Text), Process: process, Lost: r.Lost, brief: !a.ShowsIDs()}
 	for _, item := range r.Made() {
 		result.Outputs = append(result.Outputs, item.String())
 	}
@@ -125,6 +152,7 @@ func newTransformed(a *cli.App, process custodyv1.Process, r *dealer.Result) *tr
 
 type transformFlags struct {
 	workshop.Transformation
+	benchFlags
 	remove, file, take []string
 	label              cli.LabelFlags
 }

@@ -17,10 +17,9 @@ import (
 )
 
 var (
-	stockParts  = site.Field{Name: "parts", Label: "Other parts from your stock, by number", Example: "D-102, M-1", Wide: true}
-	parcelParts = site.Field{Name: "take", Label: "Stones or metal out of a parcel", Example: "MEL=12; G-1=4g", Wide: true}
-	addedMetal  = site.Field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
-	recognised  = site.Field{
+	stockParts = picker("parts", "Other parts from your stock", pickAny)
+	addedMetal = site.Field{Name: "add", Label: "Metal that is not in your stock", Example: "gold 18k 4.2g; platinum 950 1g", Wide: true}
+	recognised = site.Field{
 		Name: "identity", Label: "How you know that it is the same", Choices: words.All[custodyv1.Identity](), Wide: true,
 	}
 	weightNow   = site.Field{Name: "mass", Label: "Weight now, if you have weighed it", Example: "4.30g", Wide: true}
@@ -28,14 +27,6 @@ var (
 )
 
 var benchForms = []*form{
-	{Name: "assemble", Title: "Make a piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_ASSEMBLE), scope: itemSeen,
-		Note: "Each part keeps its origin in the piece. Name, number, price and photo stay in your own book.",
-		Fields: []site.Field{
-			stockParts, parcelParts, addedMetal, {Name: "country", Label: "Made in", Example: "Belgium", Wide: true}, ownName, number, price, photo,
-		}},
-	{Name: "rework", Title: "Add to the piece", Button: "Continue", plan: planWork(custodyv1.Process_PROCESS_REWORK), scope: itemSeen,
-		Note:   "For a replaced stone, or metal that sizing or a repair has added.",
-		Fields: []site.Field{stockParts, parcelParts, addedMetal}},
 	{Name: "take", Title: "Take some out", Button: "Continue", plan: planTake, scope: itemSeen,
 		Note: "The rest keeps its number, grades and share of price and cost.",
 		Fields: []site.Field{
@@ -47,7 +38,7 @@ var benchForms = []*form{
 		Fields: []site.Field{
 			{Name: "to", Label: "Setter or workshop", Required: true, Wide: true}, {Name: "until", Label: "Due back", Type: "date"},
 			{Name: "country", Label: "Country, if it goes abroad"},
-			{Name: "with", Label: "What goes with it, by stock number", Example: "M-1, MEL.1", Wide: true},
+			picker("with", "What goes with it", pickWhole),
 		}},
 	{Name: "come-back", Title: "It is back", Button: "Sign", plan: planTakeBack, scope: anItem,
 		Note:   "It comes back into your stock, with its history. If a piece is lighter, you see the loss before you sign.",
@@ -55,87 +46,12 @@ var benchForms = []*form{
 	{Name: "set-outside", Title: "Back in a new piece", Button: "Continue", plan: planSetOutside, scope: anItem,
 		Note: "For goods that a setter has made into one piece. Each part keeps its origin. If it is lighter than its parts, you see the loss before you sign.",
 		Fields: []site.Field{
-			{Name: "with", Label: "Your other goods in it, by stock number", Example: "M-1, MEL.1", Wide: true},
+			picker("with", "Your other goods in it", pickOut),
 			{Name: "add", Label: "Metal that the setter added", Example: addedMetal.Example, Wide: true},
 			recognised, weightNow, workedMetal, ownName, number, price, photo,
 		}},
 	{Name: "repair", Title: "Take in for repair", Button: "Sign", plan: planRepair(false), scope: anItem, Note: "It stays your customer's."},
 	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
-}
-
-// planWork plans making a piece of parts, or adding parts to one.
-func planWork(process custodyv1.Process) planner {
-	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
-		if err := t.Dealer.Sync(t.Ctx); err != nil { // parts are looked up in the book
-			return nil, err
-		}
-		r := workshop.Transformation{
-			Process: process, Items: []ledger.ItemID{item.Item}, Take: map[ledger.ItemID]*custodyv1.Portion{},
-			Add: site.SplitList(t.Values["add"], ";"), Country: t.Values["country"], Label: t.label(),
-		}
-		parts, err := t.addParts(&r)
-		if err != nil {
-			return nil, err
-		}
-		parts = append(parts, r.Add...)
-		if process == custodyv1.Process_PROCESS_REWORK && len(parts) == 1 {
-			return nil, fault.New(fault.Missing, "add", "say what was added")
-		}
-		plan, err := t.Dealer.Workshop.PlanTransform(t.Ctx, r)
-		if err != nil {
-			return nil, err
-		}
-		what := "one piece of " + telling.List(parts, "and")
-		plan.Question, plan.Text = "Make "+what+"?", "Made "+what+"."
-		if process == custodyv1.Process_PROCESS_REWORK {
-			what = telling.List(parts[1:], "and") + " to " + parts[0]
-			plan.Question, plan.Text = "Add "+what+"?", "Added "+what+"."
-		}
-		plan.Warnings = append(plan.Warnings, permanent)
-		return plan, nil
-	}
-}
-
-// addParts adds the form's stock numbers to a request, and names each of its items.
-func (t *task) addParts(r *workshop.Transformation) (names []string, err error) {
-	taken := map[ledger.ItemID]string{}
-	add := func(name string) (ledger.ItemID, error) {
-		id, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), dealer.InStock)
-		if err == nil && !slices.Contains(r.Items, id) {
-			r.Items = append(r.Items, id)
-		}
-		return id, err
-	}
-	for _, name := range site.SplitList(t.Values["parts"], ",;") {
-		if _, err := add(name); err != nil {
-			return nil, fault.At("parts", err)
-		}
-	}
-	for _, text := range site.SplitList(t.Values["take"], ";") {
-		name, part, ok := strings.Cut(text, "=")
-		if !ok {
-			return nil, fault.New(fault.Invalid, "take", "%.40q: expected a stock number and how much, such as MEL=12", text)
-		}
-		id, err := add(name)
-		if err != nil {
-			return nil, fault.At("take", err)
-		}
-		if taken[id] != "" {
-			return nil, fault.New(fault.Invalid, "take", "%.40q is named twice; add the parts up", name)
-		}
-		taken[id] = strings.TrimSpace(part)
-		if r.Take[id], err = workshop.ParseTake(taken[id]); err != nil {
-			return nil, fault.At("take", err)
-		}
-	}
-	for _, id := range r.Items {
-		line, err := t.Dealer.Item(id)
-		if err != nil {
-			return nil, fault.At("parts", err)
-		}
-		names = append(names, words.Join(" out of ", taken[id], line.Title()))
-	}
-	return names, nil
 }
 
 func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
@@ -196,12 +112,20 @@ func planRepair(handBack bool) planner {
 func (p *itemPage) BenchWork() (fitting []*form) {
 	m := p.View.GetMatter()
 	isPiece := m.GetForm() == custodyv1.Form_FORM_PIECE
+	atBench := isPiece && (p.MayWork() || p.State == dealer.InRepair)
+	hasStones := len(m.GetChildren()) > 0 ||
+		slices.ContainsFunc(m.GetBill(), func(line *custodyv1.BillLine) bool { return telling.IsStone(line.Material) })
 	for _, choice := range []struct {
 		name string
 		fits bool
 	}{
 		{"assemble", p.MayWork()},
-		{"rework", isPiece && m.Count <= 1 && (p.MayWork() || p.State == dealer.InRepair)},
+		{"replace-stone", atBench && hasStones},
+		{"size", atBench},
+		{"rework", atBench},
+		{"take-apart", atBench},
+		{"cut-length", p.MayWork() && workshop.MayCut(m)},
+		{"melt", p.MayWork() && (isPiece || workshop.IsMetal(m.GetMaterial()))},
 		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
 		{"to-setter", p.State == dealer.InStock},
 		{"reweigh", p.State == dealer.InStock && m.GetMicrograms() > 0},

@@ -55,7 +55,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 
 func (f *filled) suggest(d shopdata.Data) error {
 	switch f.Name {
-	case "assemble", "rework", "set-outside": // the piece is a new item
+	case "set-outside": // the piece is a new item
 		clear(f.Values)
 	case "business":
 		own, err := d.Settings.Letterhead()

@@ -81,6 +81,7 @@ var (
 	saleFields = []site.Field{
 		price, invoice,
 		{Name: "pieces", Label: "How many, if not all of several equal pieces", Example: "1", Wide: true},
+		{Name: "spool", Label: spoolLabel, Example: "50ft", Wide: true, OnRequest: true},
 		{Name: "to", Label: "Customer", Wide: true}, {Name: "address", Label: "Address", Wide: true},
 		{Name: "paid", Label: "Paid by", Choices: append([]string{""}, retail.Means...)},
 		{Name: "part", Label: "Amount, if a part", Example: "500", Money: true},
@@ -104,7 +105,7 @@ var forms = []*form{
 		Fields: []site.Field{cost, invoice, number}},
 	{Name: "decline", Title: "Not wanted", Button: "Sign", plan: planDecline, scope: itemSeen,
 		Fields: []site.Field{{Name: "reason", Label: "Why", Choices: words.All[custodyv1.DeclineReason](), Wide: true}}},
-	{Name: "sell", Title: "Sell", Button: "Continue", plan: planSale, scope: itemSeen,
+	{Name: "sell", Title: "Sell", Button: "Continue", plan: planSale, scope: itemSeen, fit: fitToSpool,
 		Note: "You sign that it is sold to a private customer. Name, price and invoice stay in your own book.", Fields: saleFields},
 	{Name: "memo", Title: "Send on memo", Button: "Sign and send", plan: planOffer(custodyv1.Mode_MODE_MEMO), scope: itemSeen,
 		Note:   "It stays yours.",
@@ -157,12 +158,6 @@ var forms = []*form{
 			{Name: "producer", Label: "Producer that it names"}, {Name: "treatments", Label: "Treatment codes", Example: "H+O@2020"},
 			{Name: "quantity", Label: "Weight that it covers", Example: "10ct"}, {Name: "drawn", Label: "Of that, these goods", Example: "1.05ct"},
 		}},
-	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen,
-		Note: "For rough diamonds, add the Kimberley certificate as a document first.",
-		Fields: []site.Field{
-			{Name: "from", Label: "From", Example: "Botswana", Required: true}, {Name: "to", Label: "To", Example: "Belgium", Required: true},
-			{Name: "certificate", Label: "Kimberley certificate number"}, {Name: "hs", Label: "Customs code", Example: "710239"},
-		}},
 
 	{Name: "certificate", Title: "Certificate", Button: "Make it", run: printCertificate, scope: anItem, paper: true,
 		Note: "Once the piece is sold to a customer, its QR code works for ten years. " + format.LinkReveals, Fields: []site.Field{buyer}},
@@ -213,7 +208,8 @@ func tradeForm(kind paper.Kind, title string) *form {
 }
 
 func allForms() []*form {
-	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms, benchForms, correctionForms, jewelryForms, noticeForms, draftForms, undoForms)
+	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms,
+		benchForms, benchTaskForms, borderForms, correctionForms, jewelryForms, noticeForms, draftForms, undoForms)
 }
 
 // formNamed gives nil for an unknown name.

@@ -2,16 +2,12 @@ package shop
 
 import (
 	"crypto/sha256"
-	"errors"
-	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -44,26 +40,4 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 		plan.Warnings = append(plan.Warnings, notSealed)
 	}
 	return plan, err
-}
-
-func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.Registry.PlanBorder(t.Ctx, item, registry.Crossing{
-		From: t.Values["from"], To: t.Values["to"], HSCode: documents.DocumentNumber(t.Values["hs"]),
-		Certificate: site.Parsed(t, "certificate", t.kimberleyFiling),
-	})
-}
-
-// kimberleyFiling returns the event that filed the item's Kimberley certificate with a number.
-func (t *task) kimberleyFiling(number string) ([]byte, error) {
-	_, g, err := proof.UpstreamGraph(t.Ctx, t.Dealer.Client, t.Line.ID)
-	if err != nil {
-		return nil, err
-	}
-	for _, a := range slices.Backward(g.Subjects[0].Papers()) {
-		isKimberley := a.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
-		if isKimberley && a.Withdrawn == nil && a.Attest.Number == documents.DocumentNumber(number) {
-			return a.ID[:], nil
-		}
-	}
-	return nil, errors.New("these goods have no Kimberley certificate with this number; add it as a document first")
 }

@@ -115,7 +115,7 @@ func (v *visit) showStockTakeResult() error {
 	return v.Render("stock-take-result", "Result of the stock-take", map[string]any{"Result": result, "Lists": lists})
 }
 
-func (v *visit) sendScanScript() error {
-	script, err := assets.ReadFile("assets/scan.js")
+func (v *visit) sendShopScript() error {
+	script, err := assets.ReadFile("assets" + v.R.URL.Path)
 	return cmp.Or(err, v.Send("text/javascript", script))
 }

@@ -40,7 +40,13 @@ func (t *task) sale() (retail.Sale, error) {
 		Price:   site.Parsed(t, "price", t.parsePrice),
 		Day:     site.Parsed(t, "date", retail.ParseDay),
 		Country: site.Parsed(t, "country", stocklist.CountryCode),
-		Count:   site.Parsed(t, "pieces", workshop.ParseCount),
+	}
+	var err error
+	if sale.Count, sale.Cut, err = workshop.ParsePart(t.Values["pieces"]); err != nil {
+		return sale, fault.At("pieces", err)
+	}
+	if sale.Cut != nil {
+		sale.Cut.Spool = site.Parsed(t, "spool", workshop.ParseLength)
 	}
 	payment := book.Payment{Means: t.Values["paid"], Amount: site.Parsed(t, "part", retail.ParseAmount)}
 	if payment.Means != "" {

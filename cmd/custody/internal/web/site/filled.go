@@ -53,7 +53,7 @@ func (f Filled) Lines(name string) []string {
 func (f Filled) Entered() (facts look.Facts) {
 	for _, field := range f.Fields {
 		if field.Label != "" {
-			facts.Add(field.Label, f.Values[field.Name])
+			facts.Add(field.Label, cmp.Or(field.Names[f.Values[field.Name]], f.Values[field.Name]))
 		}
 	}
 	return facts

@@ -26,6 +26,9 @@ type Field struct {
 	Linked         bool // a link to the form may fill it in
 	Verbatim       bool // its choices are names
 	Long           bool // it holds the ids of a selection
+
+	Names map[string]string // how some of the choices read
+	Picks string            // makes it a picker of that kind of stock; only the shop's page has those
 }
 
 func (f Field) bytesMax() int {
@@ -37,6 +40,9 @@ func (f Field) bytesMax() int {
 
 // Shown is how a choice reads.
 func (f Field) Shown(choice string) string {
+	if name, ok := f.Names[choice]; ok {
+		return name
+	}
 	if f.Verbatim {
 		return choice
 	}

@@ -1,0 +1,81 @@
+package book
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Notes by item, copied from the ledger.
+const (
+	linesRemoved Kind = "lines removed" // JSON: the stable numbers of the lines that a piece has lost, ascending
+	madeOfLine   Kind = "made of line"  // the stable number of the line that the item was
+)
+
+// RemovedLines has the stable numbers of the lines that were removed from a piece, ascending. The ledger renumbers
+// later lines at a removal. A stable number counts removed lines too, so notes and requests to suppliers use it.
+type RemovedLines []uint32
+
+// Stable returns the stable number of a present line, or 0 for 0.
+func (r RemovedLines) Stable(line uint32) uint32 {
+	for _, removed := range r {
+		if removed <= line {
+			line++
+		}
+	}
+	return line
+}
+
+// CopyLineNumbers notes what a piece's history did to its lines. With reset, it also clears removals that the ledger lost.
+func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset bool) {
+	var removed RemovedLines
+	for _, entry := range history {
+		body, ok := entry.Event.Body.(*custodyv1.Transform)
+		if !ok || len(body.Inputs) == 0 || !bytes.Equal(body.Inputs[0].Item, piece[:]) {
+			continue
+		}
+		for i, o := range body.Outputs {
+			if o.BillLine != 0 {
+				t.SetNote(madeOfLine, ledger.NewItemID(entry.Event.ID, uint32(i)).String(), JSONText(removed.Stable(o.BillLine)))
+			}
+		}
+		if r := body.LineRemoval; r != nil && r.Count == 0 && r.Micrograms == 0 {
+			removed = append(removed, removed.Stable(r.BillLine))
+			slices.Sort(removed)
+		}
+	}
+	if removed != nil {
+		t.SetNote(linesRemoved, piece.String(), JSONText(removed))
+	} else if reset {
+		t.exec(`UPDATE notes SET value = '[]', changed_at = changed_at + 1 WHERE kind = ? AND subject = ? AND value != '[]'`,
+			string(linesRemoved), piece.String())
+	}
+}
+
+// LineNumbers has what CopyLineNumbers noted.
+type LineNumbers struct {
+	removed map[string]RemovedLines
+	madeOf  map[string]uint32
+}
+
+// LineNumbers returns those of all items.
+func (b *Book) LineNumbers() (LineNumbers, error) {
+	removed, removedErr := JSONNotes[RemovedLines](b, linesRemoved)
+	madeOf, err := JSONNotes[uint32](b, madeOfLine)
+	return LineNumbers{removed, madeOf}, cmp.Or(removedErr, err)
+}
+
+// Removed returns the lines that a piece has lost.
+func (n LineNumbers) Removed(piece ledger.ItemID) RemovedLines {
+	if len(n.removed) == 0 {
+		return nil
+	}
+	return n.removed[piece.String()]
+}
+
+// MadeOf returns the stable number of the line that an item was, or 0.
+func (n LineNumbers) MadeOf(item ledger.ItemID) uint32 { return n.madeOf[item.String()] }

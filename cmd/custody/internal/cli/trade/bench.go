@@ -1,0 +1,137 @@
+package trade
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// benchFlags are the flags of 'custody transform' that only its tasks have.
+type benchFlags struct {
+	count             uint32
+	mass, less        *custodyv1.Mass
+	stone, old, metal string
+	length, spool     workshop.Length
+	lines             []string
+}
+
+func (f *benchFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	cli.Parsed(cmd, &f.count, workshop.ParseStones, "count", "assemble: the `number` of equal pieces; replace-stone: of old stones, or all")
+	cli.Parsed(cmd, &f.mass, stocklist.Weighed, "mass", "the `weight` of the old stones, the sized piece, the length or the melt")
+	cli.Parsed(cmd, &f.less, stocklist.Weighed, "less", "size: the `weight` of the metal taken off")
+	cli.Parsed(cmd, &f.length, workshop.ParseLength, "length", "cut-length: the `length` cut off, such as 18in")
+	cli.Parsed(cmd, &f.spool, workshop.ParseLength, "spool", "cut-length: the `length` on the spool before the cut")
+	flags.StringVar(&f.stone, "stone", "", "replace-stone: the line or stock `number` of the old stone, if the piece has several kinds")
+	flags.StringVar(&f.old, "old", "", "replace-stone: the old stone's `fate`: kept, broken or lost")
+	flags.StringVar(&f.metal, "metal", "", "size: the line or stock `number` of the metal, if the piece has several")
+	flags.StringArrayVar(&f.lines, "line", nil, "a line's number and the `values` that its record lacks, such as \"1 3.9g\"; may be repeated")
+}
+
+const (
+	labelFlagNames   = " stock name price photo size note model"
+	processFlagNames = "out add take remove file treatments country scales" + labelFlagNames
+)
+
+// taskFlagNames has the flags that describe each task.
+var taskFlagNames = map[string]string{
+	"replace-stone": "stone count mass old take add",
+	"size":          "size mass less metal take add",
+	"add":           "take add",
+	"take-apart":    "line",
+	"cut-length":    "length spool mass line" + labelFlagNames,
+	"melt":          "mass line take add" + labelFlagNames,
+	"assemble":      "count take add country" + labelFlagNames,
+}
+
+// isTask reports whether the command line asks for a task, as opposed to one event of a process.
+func (f *benchFlags) isTask(name string) bool {
+	switch name {
+	case "melt":
+		return f.mass != nil
+	case "assemble":
+		return f.count > 1
+	}
+	return taskFlagNames[name] != ""
+}
+
+// checkFlags refuses a flag of another task, which would be ignored.
+func (f *benchFlags) checkFlags(cmd *cobra.Command, name string) (err error) {
+	allowed := processFlagNames
+	if f.isTask(name) {
+		allowed = taskFlagNames[name]
+	} else if name == "assemble" {
+		allowed += " count"
+	}
+	all := strings.Fields(strings.Join(slices.AppendSeq([]string{processFlagNames}, maps.Values(taskFlagNames)), " "))
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if slices.Contains(all, flag.Name) && !slices.Contains(strings.Fields(allowed), flag.Name) {
+			err = cli.Usage(cmd, "--%s does not go with this use of %s", flag.Name, name)
+		}
+	})
+	return err
+}
+
+func (f *transformFlags) runTask(a *cli.App, cmd *cobra.Command, action *cli.Action, name string, items []string) error {
+	if len(items) > 1 && (name == "take-apart" || name == "cut-length") {
+		return cli.Usage(cmd, "%s takes one item; run it once for each", name)
+	}
+	action.TakesPart = true
+	action.Print = func(r *dealer.Result) error {
+		result := newTransformed(a, name, r)
+		result.isTask = true
+		return a.Print(result)
+	}
+	return action.Commit(cmd.Context(), a, func(s *business.Service) (_ []*dealer.Plan, err error) {
+		if err := f.resolve(a, items); err != nil {
+			return nil, err
+		}
+		if f.Label, err = f.label.Read(a); err != nil {
+			return nil, err
+		}
+		p, err := f.planTask(cmd.Context(), s.Workshop, name)
+		return []*dealer.Plan{p}, err
+	})
+}
+
+func (f *transformFlags) planTask(ctx context.Context, w *workshop.Service, name string) (*dealer.Plan, error) {
+	with := workshop.Supplies{Add: f.Add}
+	for _, item := range f.Items {
+		with.Picks = append(with.Picks, workshop.Pick{Item: item, Take: f.Take[item]})
+	}
+	switch {
+	case name == "assemble":
+		return w.PlanRun(ctx, workshop.Run{Count: f.count, Supplies: with, Country: f.Country, Label: f.Label})
+	case name == "melt":
+		return w.PlanMelting(ctx, workshop.Melting{Supplies: with, Mass: f.mass, Found: f.lines, Label: f.Label})
+	case with.Picks[0].Take != nil:
+		return nil, fault.New(fault.Invalid, "take", "expected the goods that go into the piece and how much, such as MEL=1")
+	}
+	piece := dealer.Target{Item: f.Items[0]}
+	with.Picks = with.Picks[1:]
+	switch name {
+	case "replace-stone":
+		return w.PlanReplacement(ctx, piece, workshop.Replacement{
+			Stone: f.stone, Count: f.count, Mass: f.mass, Old: workshop.Fate(f.old), Supplies: with,
+		})
+	case "size":
+		return w.PlanSizing(ctx, piece, workshop.Sizing{Size: f.label.Size, Mass: f.mass, Less: f.less, Metal: f.metal, Supplies: with})
+	case "take-apart":
+		return w.PlanTakingApart(ctx, piece, f.lines)
+	case "cut-length":
+		return w.PlanCut(ctx, piece, workshop.Cut{Length: f.length, Mass: f.mass, Spool: f.spool, Found: f.lines}, f.Label)
+	}
+	return w.PlanAddition(ctx, piece, with)
+}

@@ -1,0 +1,53 @@
+package shop
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+)
+
+const borderNote = "For rough diamonds, add the Kimberley certificate as a document first."
+
+var borderFields = []site.Field{
+	{Name: "from", Label: "From", Example: "Botswana", Required: true}, {Name: "to", Label: "To", Example: "Belgium", Required: true},
+	{Name: "kimberley", Label: "Kimberley certificate number"}, {Name: "hs", Label: "Customs code", Example: "710239"},
+}
+
+var borderForms = []*form{
+	{Name: "border", Title: "Border crossing", Button: "Sign", plan: planBorder, scope: itemSeen, Note: borderNote,
+		Fields: append(slices.Clone(borderFields), picker("with", "What goes with it", pickWhole))},
+	{Name: "shipment-border", Title: "Border crossing of a shipment", Button: "Sign", plan: planBorder,
+		Note:   "The sender records it until the goods are accepted, and then the receiver. " + borderNote,
+		Fields: append(slices.Clone(borderFields), shipmentID)},
+}
+
+func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
+	if err := t.Dealer.SyncCopy(t.Ctx); err != nil {
+		return nil, err
+	}
+	goods, err := t.consignment(item)
+	if err != nil {
+		return nil, err
+	}
+	goods.Kimberley = documents.DocumentNumber(t.Values["kimberley"])
+	return t.Dealer.Registry.PlanBorders(t.Ctx, goods, registry.Crossing{
+		From: t.Values["from"], To: t.Values["to"], HSCode: documents.DocumentNumber(t.Values["hs"]),
+	})
+}
+
+func (t *task) consignment(item dealer.Target) (goods registry.Consignment, err error) {
+	if t.form.scope != noItem {
+		with, err := t.itemsOf("with", dealer.InStock)
+		return registry.Consignment{Items: slices.Insert(with, 0, item.Item)}, err
+	}
+	sh, err := t.Dealer.Shipping.Shipment(t.Values[shipmentID.Name])
+	if err != nil {
+		return goods, err
+	}
+	goods.Title = "shipment " + sh.Handle()
+	goods.Items, goods.LeftOut, err = t.Dealer.Shipping.HeldGoods(sh)
+	return goods, err
+}
