@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/peer"
 	"github.com/custodyledger/custodyledger/node/replica"
@@ -39,6 +40,7 @@ func (n *Node) startCosigner(identity *Identity, file []byte, folder server, opt
 		Keys: identity.keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		Lists: n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
 		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
+		Endorse: new(access.Cache).Endorse, SignEndorsement: n.calls.SignEndorsement,
 		Rejoining: folder.Origin == originRejoined && !folder.Joined,
 		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.keep, Stop: n.stopProcess,
 		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,

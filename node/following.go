@@ -148,6 +148,7 @@ func (n *Node) follow(identity followerIdentity, listeners listeners) (err error
 	n.serveHTTP(listeners)
 	config := n.apiConfig(identity.TLS)
 	config.Finality, config.StatementSigner = n.follower, n.follower
+	config.SummarySigner = follower.Summaries{Follower: n.follower, Source: custodyv1.NewSummaryFollowerServiceClient(n.source)}
 	config.AdvisorySigner = follower.Advisories{Follower: n.follower, Source: custodyv1.NewAdvisoryFollowerServiceClient(n.source)}
 	if err := n.serveAPI(config, n.follower, listeners); err != nil {
 		return err

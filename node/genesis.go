@@ -19,11 +19,24 @@ import (
 // equal bytes. A quorum of 0 is a majority. The ledger begins on the rules that the parts
 // were made for.
 func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]byte, error) {
+	return Founding{Name: name, Created: created, Quorum: quorum}.Genesis(parts)
+}
+
+// Founding is what the founders choose together.
+type Founding struct {
+	Name         string
+	Created      time.Time
+	Quorum       uint32
+	Confidential bool
+}
+
+// Genesis is NewGenesis with all choices.
+func (f Founding) Genesis(parts []Part) ([]byte, error) {
 	genesis := ledger.Genesis{
-		Format: ledger.GenesisFormat, Name: name, CreatedMs: uint64(created.UnixMilli()),
-		RulesVersion: ledger.RulesVersion1, Quorum: quorum,
+		Format: ledger.GenesisFormat, Name: f.Name, CreatedMs: uint64(f.Created.UnixMilli()),
+		RulesVersion: ledger.RulesVersion1, Quorum: f.Quorum,
 	}
-	if quorum == 0 {
+	if f.Quorum == 0 {
 		genesis.Quorum = uint32(len(parts)/2 + 1)
 	}
 	for _, part := range parts {
@@ -34,6 +47,13 @@ func NewGenesis(name string, created time.Time, quorum uint32, parts []Part) ([]
 	slices.SortFunc(genesis.Nodes, func(a, b ledger.Node) int { return cmp.Compare(a.ID, b.ID) })
 	if err := chooseRules(&genesis, parts); err != nil {
 		return nil, err
+	}
+	if f.Confidential {
+		if genesis.RulesVersion < ledger.RulesVersion4 {
+			return nil, fmt.Errorf("%w: confidential trade needs rules version 4, and the parts are for version %d; "+
+				"all founders must run `custodyd init node --rules 4`", ledger.ErrGenesis, genesis.RulesVersion)
+		}
+		genesis.Format = ledger.GenesisFormat3
 	}
 	if peer := repeatedPeerAddress(genesis.Nodes); peer != "" {
 		return nil, fmt.Errorf("%w: two nodes have the peer address %s", ledger.ErrGenesis, peer)

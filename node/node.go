@@ -468,6 +468,9 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 }
 
 func (n *Node) serveAPI(config api.Config, backend api.Backend, listeners listeners) error {
+	if config.OpenReads && n.store.Governance().ConfidentialFrom() != 0 {
+		return errors.New("open_reads: trade on this ledger is confidential, and this would show it to everybody; set open_reads: false")
+	}
 	server, err := api.New(config, backend)
 	if err != nil {
 		return err

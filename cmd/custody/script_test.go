@@ -40,7 +40,7 @@ func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 //	                           NODE1..3, DATA1..3, and writes guild1.key..guild3.key;
 //	                           one: a single node; rules3, rules4: on that rules version;
 //	                           closed: with local_reads: false, so that every caller
-//	                           sees its own trade only
+//	                           sees its own trade only; confidential: closed, rules4 and confidential trade
 //	stopnetwork                ends the nodes as an operator does
 //	killnode NUMBER            ends one node without warning
 //	startnetwork [NUMBER...]   starts them again; waits until they are ready, unless some are named
@@ -146,6 +146,7 @@ func scriptNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	options := localnet.Options{Dir: ts.MkAbs("network"), Program: filepath.Join(ts.Getenv("PROGRAMS"), "custodyd"), ClosedReads: slices.Contains(args, "closed")}
+	options.Confidential = slices.Contains(args, "confidential")
 	if slices.Contains(args, "rules3") {
 		options.RulesVersion = ledger.RulesVersion3
 	}

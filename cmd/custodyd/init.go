@@ -149,13 +149,16 @@ what it once signed.`,
 func initGenesisCommand() *cobra.Command {
 	var name, out, created string
 	var quorum uint32
+	var confidential bool
 	command := &cobra.Command{
 		Use:   "genesis part.json...",
 		Short: "Put the genesis together from the members' public parts",
 		Long: `Puts the genesis together from the public parts of all founding members. One of
 them does it and gives the file to the others; the same parts, name, quorum and
 time give the same file, in whatever order the parts are named. The ledger begins
-on the rules version that the parts were made for with 'custodyd init node --rules'.`,
+on the rules version that the parts were made for with 'custodyd init node --rules'.
+
+` + confidentialHelp,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, paths []string) error {
 			at := time.Now()
@@ -173,7 +176,7 @@ on the rules version that the parts were made for with 'custodyd init node --rul
 				}
 				parts = append(parts, part)
 			}
-			file, err := node.NewGenesis(name, at, quorum, parts)
+			file, err := node.Founding{Name: name, Created: at, Quorum: quorum, Confidential: confidential}.Genesis(parts)
 			if err != nil {
 				return err
 			}
@@ -188,6 +191,7 @@ on the rules version that the parts were made for with 'custodyd init node --rul
 	flags.StringVar(&out, "out", "genesis.json", "file to write; it must not exist")
 	flags.Uint32Var(&quorum, "quorum", 0, "associations that make a checkpoint final (default a majority)")
 	flags.StringVar(&created, "created", "", "time of the founding in RFC 3339 (default now)")
+	flags.BoolVar(&confidential, "confidential", false, confidentialUsage)
 	command.MarkFlagRequired("name")
 	return command
 }
@@ -220,6 +224,9 @@ func printGenesis(command *cobra.Command, path string, file []byte) error {
 	fmt.Fprintf(&text, "quorum:      %s\n", quorumMeans(genesis.Quorum, len(genesis.Nodes)))
 	if genesis.RulesVersion > ledger.RulesVersion1 {
 		fmt.Fprintf(&text, "rules:       version %d\n", genesis.RulesVersion)
+	}
+	if genesis.RulesVersion >= ledger.RulesVersion4 {
+		fmt.Fprintf(&text, "trade:       %s\n", tradeMeans(genesis.Format == ledger.GenesisFormat3))
 	}
 	for _, a := range genesis.Associations {
 		fmt.Fprintf(&text, "association: %s, %s, party %s\n", a.Name, a.Country, a.AssociationID())

@@ -43,8 +43,10 @@ there. It must point to this machine, with port 443 open. Choose one way to serv
   --agree-to-acme-terms            the node gets its certificate from Let's Encrypt,
                                    whose terms are at https://letsencrypt.org/repository/
   --certificate FILE --key FILE    your own certificate chain and its key
-  --own-web-server                 your web server passes /C/ on (deploy/check.nginx.conf)`,
-		Example: "  custodyd init pilot --host ledger.guild-a.example.org --country US --dir pilot --agree-to-acme-terms",
+  --own-web-server                 your web server passes /C/ on (deploy/check.nginx.conf)
+
+` + confidentialHelp,
+		Example: "  custodyd init pilot --host ledger.guild-a.example.org --country US --dir pilot --confidential --agree-to-acme-terms",
 		Args:    cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			if err := f.complete(command); err != nil {
@@ -87,6 +89,7 @@ there. It must point to this machine, with port 443 open. Choose one way to serv
 	flags.StringVar(&f.SMTP.Security, "smtp-security", f.SMTP.Security, "starttls, tls, or none for a server on this machine")
 	flags.StringVar(&f.SMTP.Username, "smtp-user", "", "`name` to log in with")
 	flags.StringVar(&f.SMTP.PasswordFile, "smtp-password-file", "", "`file` with that user's password")
+	flags.BoolVar(&f.Confidential, "confidential", false, confidentialUsage)
 	command.MarkFlagRequired("host")
 	command.MarkFlagRequired("country")
 	return command
@@ -138,6 +141,7 @@ func printPilot(w io.Writer, p *pilot.Plan, genesis []byte) error {
 	config, office := filepath.Join(p.Dir, pilot.ConfigFile), filepath.Join(p.Dir, pilot.OfficeFolder)
 	_, err := fmt.Fprintf(w, `Founded the ledger of %[1]s on rules version %[2]d.
 Fingerprint: %[3]s
+Trade is %[11]s.
 
 One association alone cannot prove that it has not rewritten its history: it signs every checkpoint
 itself. Dealers' signatures cannot be forged, but entries could be dropped or reordered, and only
@@ -160,6 +164,6 @@ Next:
 5. Check it all:
      custodyd doctor --config %[5]s
 `, p.Host, ledger.RulesVersionNewest, ledger.GenesisID(genesis).Fingerprint(), serving, config, office,
-		node.RecoverySheetFile, pilot.KeyFile, filepath.Join(p.Dir, "identity"), p.Backups.Dir)
+		node.RecoverySheetFile, pilot.KeyFile, filepath.Join(p.Dir, "identity"), p.Backups.Dir, tradeMeans(p.Confidential))
 	return err
 }

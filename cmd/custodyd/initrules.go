@@ -48,3 +48,19 @@ func defaultRules(ask asker) (uint32, error) {
 	}
 	return ledger.RulesVersion1, nil
 }
+
+const (
+	confidentialUsage = "hide sellers' suppliers and other customers from buyers, for good (recommended)"
+	confidentialHelp  = `--confidential is recommended. Buyers then get a summary that the associations sign, in place
+of the history, and cannot screen earlier owners by name. Without it, every offer shows the
+seller's suppliers and other customers. See docs/reference/privacy.md.`
+)
+
+// tradeMeans describes the founders' choice.
+func tradeMeans(confidential bool) string {
+	if confidential {
+		return "confidential: buyers see a signed summary, and no seller's suppliers or other customers"
+	}
+	return "open: buyers see sellers' suppliers and other customers. " +
+		"Recommended: found with --confidential, or vote with 'custody gov propose confidential'"
+}

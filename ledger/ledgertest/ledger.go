@@ -80,6 +80,12 @@ func OnVersion4(g *ledger.Genesis) {
 	g.RulesVersion = ledger.RulesVersion4
 }
 
+// Confidential is like OnVersion4, with confidential trade.
+func Confidential(g *ledger.Genesis) {
+	OnVersion4(g)
+	g.Format = ledger.GenesisFormat3
+}
+
 // Loopback is the edit for tests that may dial the nodes: it keeps them on this machine.
 func Loopback(g *ledger.Genesis) {
 	for i := range g.Nodes {

@@ -14,8 +14,9 @@ const sharedEvents = 16
 // close one costs as much as a lookup, and holds the lock that flushes and compactions need.
 type sharedSnapshot struct {
 	*pebble.Snapshot
-	known *state // what it holds; nil where that must be read
-	users atomic.Int64
+	confidentialFrom atomic.Pointer[uint64] // nil until it is read
+	known            *state                 // what it holds; nil where that must be read
+	users            atomic.Int64
 	// events are those that were read last, by their index: one call asks for the same several times.
 	events [sharedEvents]atomic.Pointer[storedEvent]
 }

@@ -338,3 +338,19 @@ func checkLimit(limit int) error {
 	}
 	return nil
 }
+
+// ConfidentialFrom returns Policy().ConfidentialFrom(), which it caches. After a failed read it returns 1.
+func (s *Snapshot) ConfidentialFrom() uint64 {
+	if s.Err() != nil {
+		return 1
+	}
+	if from := s.taken.confidentialFrom.Load(); from != nil {
+		return *from
+	}
+	from := s.Policy().ConfidentialFrom()
+	if s.Err() != nil {
+		return 1
+	}
+	s.taken.confidentialFrom.Store(&from)
+	return from
+}

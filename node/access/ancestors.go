@@ -9,7 +9,7 @@ import (
 // Ancestors returns a party's standings to the items that others among ids were made of. It walks back from the
 // items that the party may have proven, so the size of a lot does not limit it as it does Standings.
 // It reads no more entries than a bundle holds.
-func Ancestors(l Ledger, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.ItemID]Standing, error) {
+func Ancestors(l *Past, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.ItemID]Standing, error) {
 	var open []uint64 // entries that made items
 	seen := map[uint64]bool{}
 	follow := func(item rules.Item) {
@@ -18,6 +18,9 @@ func Ancestors(l Ledger, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.
 			open = append(open, item.Registered)
 		}
 	}
+	// Goods made under confidential trade lead only to inputs that the party had before.
+	confidential := func(index uint64) bool { return l.ConfidentialFrom() != 0 && index >= l.ConfidentialFrom() }
+	reveals := func(item rules.Item) bool { return confidential(item.Registered) || l.OpenUntil(party, item.ID) > 0 }
 	needed := false
 	for _, id := range ids {
 		item, ok := l.Item(id)
@@ -30,7 +33,7 @@ func Ancestors(l Ledger, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.
 			return nil, err
 		}
 		history := Decide(Member, Items, standings...).History
-		if history > 0 {
+		if history > 0 && reveals(item) {
 			follow(item)
 		}
 		needed = needed || history != Now
@@ -45,11 +48,15 @@ func Ancestors(l Ledger, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.
 			return nil, err
 		}
 		for _, id := range event.Names() {
-			if input, ok := l.Item(id); ok {
+			switch input, ok := l.Item(id); {
+			case !ok:
+			case !confidential(open[0]):
 				ancestors[id] = Standing{DownstreamOwner, max(ancestors[id].Until, open[0])}
+				follow(input)
+			case reveals(input):
 				follow(input)
 			}
 		}
 	}
-	return ancestors, nil
+	return ancestors, l.Err()
 }

@@ -15,8 +15,10 @@ var ErrNotShared = errors.New("the link has expired or shows nothing")
 
 // Shared is what a share link shows.
 type Shared struct {
-	Bundle []byte   // as the link's signer would get it
-	Alerts []string // see Alerts
+	// Summary is the file of the signed summary; nil if no quorum signed it.
+	Summary []byte
+	Bundle  []byte   // nil for confidential goods, or if it is too large
+	Alerts  []string // see Alerts
 	// Advisories is the file of signed lists for the bundle; nil if no quorum signed them.
 	Advisories []byte
 }

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -21,11 +22,12 @@ type Ledger interface {
 	Event(index uint64) ([]byte, *ledger.Entry, *ledger.Event, error)
 	EventIndex(ledger.EventID) (uint64, bool)
 	Head() ledger.Head
+	ConfidentialFrom() uint64
 }
 
 // Standings lists what a party is and was to an item, which is none for an item that
 // does not exist. An error is the ledger's.
-func Standings(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, error) {
+func Standings(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, error) {
 	item, ok := l.Item(id)
 	if !ok {
 		return nil, nil
@@ -34,7 +36,11 @@ func Standings(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, er
 	if err != nil || len(standings) > 0 {
 		return standings, err
 	}
-	return downstream(l, party, id)
+	if from := l.ConfidentialFrom(); from != 0 && item.Registered >= from {
+		return nil, nil
+	}
+	standings, err = downstream(l, party, id)
+	return standings, cmp.Or(err, l.Err())
 }
 
 // Direct is Standings without those that a party has only through what was made of the item.
@@ -138,8 +144,8 @@ func former(l Ledger, party ledger.PartyID, item ledger.ItemID) ([]Standing, err
 }
 
 // downstream looks for items that were made of another one, over whatever steps, and
-// that the party owns or owned.
-func downstream(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, error) {
+// that the party owns or owned. Under confidential trade, only what it had before counts.
+func downstream(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, error) {
 	type made struct {
 		item ledger.ItemID
 		by   uint64 // the entry that first led away from id
@@ -170,7 +176,7 @@ func downstream(l Ledger, party ledger.PartyID, id ledger.ItemID) ([]Standing, e
 			if err != nil {
 				return nil, err
 			}
-			if slices.ContainsFunc(has, func(s Standing) bool { return items[s.Relation].history >= until }) {
+			if slices.ContainsFunc(has, func(s Standing) bool { return items[s.Relation].history >= until }) && l.OpenUntil(party, o.item) > 0 {
 				standings = append(standings, Standing{DownstreamOwner, next.by})
 			}
 			open = append(open, next)

@@ -102,9 +102,13 @@ const Now = math.MaxUint64
 // Sight is how much of something a caller sees. Each field is the index of the last
 // entry that counts: 0 for none, Now for all. Between History and State, the caller sees
 // its own entries and documents that name no supplier.
+//
+// Under confidential trade, History still gives the right to links, news and summaries, but is only a ceiling for entries.
 type Sight struct {
 	State   uint64
 	History uint64
+	// Upstream is as much of History as the caller has through what was made of the item. It is never confidential.
+	Upstream uint64
 }
 
 // Any tells whether there is anything to see.
@@ -134,6 +138,9 @@ func Decide(kind Kind, subject Subject, standings ...Standing) Sight {
 		}
 		sight.State = max(sight.State, shown.state.last(s.Until))
 		sight.History = max(sight.History, shown.history.last(s.Until))
+		if s.Relation == DownstreamOwner {
+			sight.Upstream = max(sight.Upstream, s.Until)
+		}
 	}
 	return sight
 }

@@ -138,8 +138,19 @@ func cutOff(ctx context.Context, snapshot *store.Snapshot, subject *custodyv1.Ad
 		return 0, err
 	}
 	limit := sight.State
-	if subject.CutOff != 0 {
-		limit = min(limit, subject.CutOff)
+	if subject.CutOff != 0 && subject.CutOff < min(limit, item.LastIndex) {
+		v := viewer{callerOf(ctx), snapshot, item.ID, sight}
+		at, err := lastUpTo(snapshot, item, subject.CutOff)
+		shown := !v.confidential()
+		if err == nil && !shown {
+			shown, err = v.shows(at)
+		}
+		if err != nil {
+			return 0, err
+		}
+		if shown {
+			limit = subject.CutOff
+		}
 	}
 	last, err := lastWithin(snapshot, item, limit)
 	if err == nil && subject.CutOff != 0 && subject.CutOff != last {

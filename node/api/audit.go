@@ -117,6 +117,9 @@ func (s *auditService) entries(ctx context.Context, from, to uint64) (chunk []ra
 		return nil, 0, err
 	}
 	err = closing(snapshot, func() (err error) {
+		if err := checkOpenReads(ctx, snapshot); err != nil {
+			return err
+		}
 		chunk, next, err = copyEntries(snapshot, from, to)
 		if err != nil || callerOf(ctx).sees(access.Log) {
 			return err

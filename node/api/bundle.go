@@ -104,12 +104,15 @@ type wanted struct {
 	// lost has the last entry on each item that the caller sees, if there is one that it
 	// has no longer. Associations state only how things are now, so that such a bundle has
 	// no statements.
-	lost map[ledger.ItemID]uint64
+	lost     map[ledger.ItemID]uint64
+	subjects []bundle.Subject // as of the request
+	reader   clearance
+	summary  *custodyv1.SummarySubject // of a link
 }
 
 // bundleItems gives what a request is about, as far as the caller may have it proven.
 func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetBundleRequest) (*wanted, error) {
-	w := &wanted{}
+	w := &wanted{reader: clearance{caller: callerOf(ctx)}}
 	switch {
 	case request.Link != "" && len(request.Items)+len(request.Offer) > 0:
 		return nil, invalid(contract.ReasonInvalidArgument, "link", "name a link alone, without items or an offer")
@@ -136,6 +139,11 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
 		if len(request.Offer) > 0 {
 			var err error
+			if index, ok := snapshot.EventIndex(ledger.EventID(request.Offer)); ok {
+				if err := s.mayHaveReceipt(ctx, snapshot, index, nil); err != nil {
+					return err
+				}
+			}
 			if w.items, err = s.offered(snapshot, ledger.EventID(request.Offer)); err != nil {
 				return err
 			}
@@ -154,7 +162,7 @@ func (s *ledgerService) bundleItems(ctx context.Context, request *custodyv1.GetB
 				return err
 			}
 		}
-		return nil
+		return w.reader.check(ctx, snapshot, w.subjects)
 	})
 	return answer(w, err)
 }
@@ -164,6 +172,9 @@ func (w *wanted) add(ctx context.Context, snapshot *store.Snapshot, id ledger.It
 	item, sight, err := itemFor(ctx, snapshot, id[:], "items")
 	if err != nil {
 		return err
+	}
+	if sight.History == 0 && w.reader.restricted(snapshot) {
+		return errConfidential
 	}
 	if f := mayProve(sight); f != nil {
 		return f
@@ -185,6 +196,11 @@ func (w *wanted) addSeen(snapshot *store.Snapshot, item rules.Item, sight access
 		}
 		w.lost[item.ID] = last
 	}
+	if w.reader.sights == nil {
+		w.reader.sights = map[ledger.ItemID]access.Sight{}
+	}
+	w.reader.sights[item.ID] = sight
+	w.subjects = append(w.subjects, bundle.Subject{Item: item.ID, Last: last})
 	w.least = max(w.least, last+1)
 	return nil
 }
@@ -250,12 +266,12 @@ func (s *ledgerService) makeBundle(ctx context.Context, w *wanted) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	return s.prove(ctx, items, stated)
+	return s.prove(ctx, w, items, stated)
 }
 
 // prove builds the file under the checkpoint of the statements. What happened
 // above its size is not looked at.
-func (s *ledgerService) prove(ctx context.Context, items []ledger.ItemID, stated []*custodyv1.FinalStatement) ([]byte, error) {
+func (s *ledgerService) prove(ctx context.Context, w *wanted, items []ledger.ItemID, stated []*custodyv1.FinalStatement) ([]byte, error) {
 	subjects := make([]bundle.Subject, len(items))
 	for i, id := range items {
 		statement, err := ledger.ParseStatement(stated[i].Payload)
@@ -266,7 +282,7 @@ func (s *ledgerService) prove(ctx context.Context, items []ledger.ItemID, stated
 	}
 	var b *bundle.Bundle
 	err := s.with(ctx, stale, func(snapshot *store.Snapshot) (err error) {
-		if b, err = s.build(ctx, snapshot, stated[0].Note, subjects); err != nil {
+		if b, err = s.build(ctx, snapshot, w, stated[0].Note, subjects); err != nil {
 			return err
 		}
 		for _, final := range stated {
@@ -310,7 +326,7 @@ func (s *ledgerService) proveLost(ctx context.Context, items []ledger.ItemID, w 
 			}
 		}
 		var err error
-		b, err = s.build(ctx, snapshot, final.Note, subjects)
+		b, err = s.build(ctx, snapshot, w, final.Note, subjects)
 		return err
 	})
 	if err != nil {
@@ -320,7 +336,10 @@ func (s *ledgerService) proveLost(ctx context.Context, items []ledger.ItemID, w 
 }
 
 // build makes a bundle without statements under a final checkpoint of the policy in force.
-func (s *ledgerService) build(ctx context.Context, snapshot *store.Snapshot, raw []byte, subjects []bundle.Subject) (*bundle.Bundle, error) {
+func (s *ledgerService) build(ctx context.Context, snapshot *store.Snapshot, w *wanted, raw []byte, subjects []bundle.Subject) (*bundle.Bundle, error) {
+	if err := w.reader.check(ctx, snapshot, subjects); err != nil { // the goods may have moved since the request
+		return nil, err
+	}
 	note, err := checkpoint.ParseNote(raw)
 	if err != nil {
 		return nil, err

@@ -41,6 +41,7 @@ type caller struct {
 	readOnly bool
 	// unchecked is set for a reader whose login was not looked at, and can do that.
 	unchecked *guard
+	cache     *access.Cache
 }
 
 // sees tells whether the caller may ask about a subject at all.
@@ -116,8 +117,8 @@ func withOversight(ctx context.Context) context.Context {
 // identify finds out who is calling. An address is no identity: it counts only where the
 // configuration says so.
 func (g *guard) identify(ctx context.Context) (caller, *fault) {
-	if g.config.OpenReads || g.fromOperator(ctx) {
-		return caller{kind: access.Reader, unchecked: g}, nil
+	if g.openReads() || g.fromOperator(ctx) {
+		return caller{kind: access.Reader, unchecked: g, cache: &g.cache}, nil
 	}
 	return g.judge(ctx, connectionOf(ctx))
 }
@@ -189,6 +190,7 @@ func (g *guard) judge(ctx context.Context, shown *connection) (caller, *fault) {
 	if now.caller, f = g.judgeClaim(ctx, shown.claim); f != nil {
 		return caller{}, f
 	}
+	now.caller.cache = &g.cache
 	shown.verdict.Store(&now)
 	return now.caller, nil
 }

@@ -72,11 +72,31 @@ func (s *ledgerService) changedBy(snapshot *store.Snapshot, c caller, e rawEntry
 		if err != nil {
 			return nil, err
 		}
-		if e.index <= sight.State {
+		changed := e.index <= sight.State
+		if v := (viewer{c, snapshot, item, sight}); changed && v.confidential() {
+			if changed, err = v.notices(e.index); err != nil {
+				return nil, err
+			}
+		}
+		if changed {
 			items = append(items, item[:])
 		}
 	}
 	return items, nil
+}
+
+// notices reports whether the viewer is told of a change under confidential trade. Asking from an early index must
+// not reveal when the goods were traded before it had them.
+func (v viewer) notices(index uint64) (bool, error) {
+	item, _ := v.snapshot.Item(v.item)
+	if index >= item.LastIndex && index >= access.Outermost(v.snapshot, item).LastIndex {
+		return true, nil
+	}
+	past := v.cache.Past(v.snapshot)
+	if then := past.Piece(v.item, index); then.Entitled(v.party) || then.Custody.Is(v.party) {
+		return true, nil
+	}
+	return v.shows(index)
 }
 
 func claimedBy(event *ledger.Event) (ids []*custodyv1.OutsideId) {

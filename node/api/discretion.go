@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node/access"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // discreet gives what a refused write is answered with: no more than a read would tell.
@@ -21,9 +22,9 @@ func (s *ledgerService) discreet(ctx context.Context, submission ledger.Submissi
 	var behind bool
 	judge := func(snapshot *store.Snapshot) error {
 		behind = said.Rejection.Reason != ledger.UnknownItem && namesUnknownItem(snapshot, submission)
-		hidden, err := hiddenFrom(snapshot, submission)
+		hidden, err := s.hiddenFrom(snapshot, submission)
 		if err != nil || len(hidden) == 0 {
-			answer = said
+			answer = withoutValues(snapshot, submission, said)
 			return err
 		}
 		sequencer := rules.NewSequencer(s.config.Ledger, s.config.Genesis.RulesVersion, without{snapshot, hidden}, snapshot.Head())
@@ -34,6 +35,7 @@ func (s *ledgerService) discreet(ctx context.Context, submission ledger.Submissi
 		if answer, _ = sequencer.Append(submission, now); answer.Rejection == nil {
 			answer = ledger.Outcome{At: said.At, Rejection: ledger.Reject(ledger.UnknownItem, "there is no such item")}
 		}
+		answer = withoutValues(snapshot, submission, answer)
 		return nil
 	}
 	err := s.with(ctx, stale, judge)
@@ -41,6 +43,27 @@ func (s *ledgerService) discreet(ctx context.Context, submission ledger.Submissi
 		err = s.with(ctx, nil, judge)
 	}
 	return answer, err
+}
+
+// withoutValues replaces a refusal's message by the general one for its reason, if it could quote weights, dates or
+// entries of others' confidential trade.
+func withoutValues(snapshot *store.Snapshot, submission ledger.Submission, said ledger.Outcome) ledger.Outcome {
+	if snapshot.ConfidentialFrom() == 0 {
+		return said
+	}
+	r := *said.Rejection
+	tells := r.Reason == ledger.PaperSpent || r.Reason == ledger.PaperDiffers || r.Reason == ledger.OccurredBehind
+	for _, candidate := range submission {
+		for _, id := range candidate.Names() {
+			item, ok := snapshot.Item(id)
+			tells = tells || !ok || !access.Has(snapshot, candidate.Party, item) && !access.Owns(snapshot, candidate.Party, item)
+		}
+	}
+	if tells {
+		_, r.Message = r.Reason.Explain()
+		said.Rejection = &r
+	}
+	return said
 }
 
 func namesUnknownItem(snapshot *store.Snapshot, submission ledger.Submission) bool {
@@ -56,15 +79,20 @@ func namesUnknownItem(snapshot *store.Snapshot, submission ledger.Submission) bo
 
 // hiddenFrom lists the items that events name and their party may not see. Who was ever
 // made an offer that still stands, if only in the records, is told what became of it.
-func hiddenFrom(snapshot *store.Snapshot, submission ledger.Submission) (map[ledger.ItemID]bool, error) {
+func (s *ledgerService) hiddenFrom(snapshot *store.Snapshot, submission ledger.Submission) (map[ledger.ItemID]bool, error) {
 	hidden := map[ledger.ItemID]bool{}
 	for _, candidate := range submission {
 		for _, id := range candidate.Names() {
 			item, ok := snapshot.Item(id)
+			// Whether a document fits would tell a prospect or a former owner how much is left.
+			if _, files := candidate.Body.(*custodyv1.Attest); files && ok && snapshot.ConfidentialFrom() != 0 &&
+				!access.Has(snapshot, candidate.Party, item) && !access.Owns(snapshot, candidate.Party, item) {
+				hidden[id] = true
+			}
 			if !ok || offered(item, candidate.Party) {
 				continue
 			}
-			sight, err := sightOfParty(snapshot, caller{kind: access.Member, party: candidate.Party}, id)
+			sight, err := sightOfParty(snapshot, s.guard.member(candidate.Party), id)
 			if err != nil {
 				return nil, err
 			}

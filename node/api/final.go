@@ -42,6 +42,15 @@ func (s *ledgerService) GetAbsence(ctx context.Context, request *custodyv1.GetAb
 	if s.config.StatementSigner == nil {
 		return nil, noStatements()
 	}
+	err := s.with(ctx, stale, func(snapshot *store.Snapshot) error {
+		if index, ok := snapshot.EventIndex(ledger.EventID(request.EventId)); ok && callerOf(ctx).party != (ledger.PartyID{}) {
+			return s.mayHaveReceipt(ctx, snapshot, index, nil) // the refusal names the entry
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
 	absence, err := s.config.StatementSigner.Absence(ctx, ledger.EventID(request.EventId), request.AfterMs)
 	return answer(&custodyv1.GetAbsenceResponse{Absence: absence}, err)
 }
@@ -73,7 +82,11 @@ func (s *ledgerService) finalItem(ctx context.Context, id ledger.ItemID, without
 		if sight.State != access.Now {
 			return gone(sight)
 		}
-		known, err := viewer{callerOf(ctx), snapshot, id, sight}.knowsMakers(item)
+		v := viewer{callerOf(ctx), snapshot, id, sight}
+		if v.missesEntries(v.cache.Past(snapshot)) {
+			return errConfidential
+		}
+		known, err := v.knowsMakers(item)
 		if err != nil {
 			return err
 		}

@@ -158,6 +158,7 @@ func (s *ledgerService) describeFinal(ctx context.Context, response *custodyv1.G
 		return // a node that cannot read still says how it is
 	}
 	defer snapshot.Close()
+	response.ConfidentialFrom = snapshot.ConfidentialFrom()
 	final, ok := snapshot.Final()
 	if !ok {
 		return

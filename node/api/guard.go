@@ -30,6 +30,7 @@ const deadlineTrailer = "custody-deadline-ms"
 // through it have every method served as a stream of frames, also the unary
 // ones, because grpc answers a unary call without a request with INTERNAL.
 type guard struct {
+	cache  access.Cache
 	server *grpc.Server
 	config Config
 	reader reader // for finding out who is calling

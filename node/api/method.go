@@ -63,6 +63,7 @@ var methods = map[string]method{
 	// Registered only with Config.Advisories.
 	custodyv1.AdvisoryService_GetAdvisories_FullMethodName:  {shows: access.Items, long: true},
 	custodyv1.SummaryService_GetSummaries_FullMethodName:    {shows: access.Items, long: true},
+	custodyv1.SummaryService_GetEndorsement_FullMethodName:  {shows: access.Items, long: true},
 	custodyv1.AdvisoryService_ListAdvisories_FullMethodName: {shows: access.Items, long: true},
 	custodyv1.AdvisoryService_Trace_FullMethodName:          {shows: access.Items, long: true},
 
@@ -102,6 +103,7 @@ var methods = map[string]method{
 
 	// Registered only with both.
 	custodyv1.AdvisoryFollowerService_GatherAdvisories_FullMethodName: {shows: access.Log, followers: true, long: true},
+	custodyv1.SummaryFollowerService_GatherEndorsement_FullMethodName: {shows: access.Log, followers: true, long: true},
 	custodyv1.SummaryFollowerService_GatherSummaries_FullMethodName:   {shows: access.Log, followers: true, long: true},
 
 	healthv1.Health_Check_FullMethodName: {shows: access.Public, anyRules: true},

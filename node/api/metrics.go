@@ -7,14 +7,17 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // metrics count calls. Labels are methods, codes and reasons, which are closed
 // lists; never an id.
 type metrics struct {
-	calls   *prometheus.CounterVec
-	seconds *prometheus.HistogramVec
-	writes  *prometheus.CounterVec
+	calls       *prometheus.CounterVec
+	seconds     *prometheus.HistogramVec
+	writes      *prometheus.CounterVec
+	summaries   *prometheus.CounterVec
+	summaryWork prometheus.Counter
 }
 
 func newMetrics(to prometheus.Registerer) (*metrics, error) {
@@ -32,8 +35,16 @@ func newMetrics(to prometheus.Registerer) (*metrics, error) {
 			Name: "custody_api_writes_total",
 			Help: "Events and groups that clients sent, by what became of them: recorded, duplicate, or the reason.",
 		}, []string{"outcome"}),
+		summaries: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "custody_api_summaries_total",
+			Help: "Summaries that readers and share links asked for, by outcome: signed or failed.",
+		}, []string{"outcome"}),
+		summaryWork: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "custody_api_summary_work_seconds_total",
+			Help: "Time spent computing the signed ones.",
+		}),
 	}
-	for _, c := range []prometheus.Collector{m.calls, m.seconds, m.writes} {
+	for _, c := range []prometheus.Collector{m.calls, m.seconds, m.writes, m.summaries, m.summaryWork} {
 		if err := to.Register(c); err != nil {
 			return nil, err
 		}
@@ -57,4 +68,10 @@ func (m *metrics) observeWrite(receipts []ledger.Receipt, f *fault) {
 		outcome = "duplicate"
 	}
 	m.writes.WithLabelValues(outcome).Inc()
+}
+
+func (m *metrics) observeSummaries(asked int, gathered *custodyv1.GatherSummariesResponse) {
+	m.summaries.WithLabelValues("signed").Add(float64(len(gathered.GetSummaries())))
+	m.summaries.WithLabelValues("failed").Add(float64(asked - len(gathered.GetSummaries())))
+	m.summaryWork.Add(float64(gathered.GetWorkMs()) / 1000)
 }

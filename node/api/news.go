@@ -15,7 +15,7 @@ import (
 // news returns the value of ItemView.news.
 func (v viewer) news(id ledger.ItemID) (*custodyv1.ItemNews, error) {
 	item, _ := v.snapshot.Item(id) // as it is now
-	if v.sight.Whole() && access.Owns(v.snapshot, v.party, item) {
+	if v.sight.Whole() && !v.missesEntries(v.cache.Past(v.snapshot)) && access.Owns(v.snapshot, v.party, item) {
 		return nil, nil
 	}
 	news, err := access.News(v.snapshot, item, v.sight)

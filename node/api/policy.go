@@ -33,10 +33,17 @@ func (s *auditService) GetPolicy(ctx context.Context, request *custodyv1.GetPoli
 
 // GetPolicyProof streams a bundle of the policy alone, under the last final checkpoint.
 func (s *auditService) GetPolicyProof(_ *custodyv1.GetPolicyProofRequest, stream custodyv1.AuditService_GetPolicyProofServer) error {
-	ctx := stream.Context()
-	snapshot, err := s.reader.read(ctx, stale)
+	file, err := s.reader.proveMembers(stream.Context(), s.trust)
 	if err != nil {
 		return err
+	}
+	return inChunks(file, func(chunk []byte) error { return stream.Send(&custodyv1.GetPolicyProofResponse{Chunk: chunk}) })
+}
+
+func (r reader) proveMembers(ctx context.Context, trust bundle.Trust) ([]byte, error) {
+	snapshot, err := r.read(ctx, stale)
+	if err != nil {
+		return nil, err
 	}
 	var b *bundle.Bundle
 	err = closing(snapshot, func() error {
@@ -58,13 +65,9 @@ func (s *auditService) GetPolicyProof(_ *custodyv1.GetPolicyProofRequest, stream
 		return tooLarge(err)
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	file, err := sealed(b, s.trust)
-	if err != nil {
-		return err
-	}
-	return inChunks(file, func(chunk []byte) error { return stream.Send(&custodyv1.GetPolicyProofResponse{Chunk: chunk}) })
+	return sealed(b, trust)
 }
 
 func policyMessage(state rules.PolicyState) *custodyv1.GetPolicyResponse {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -24,7 +25,9 @@ func (s *ledgerService) with(ctx context.Context, consistency *custodyv1.Consist
 	if err != nil {
 		return err
 	}
-	err = retryIfFilling(use(snapshot))
+	if err = checkOpenReads(ctx, snapshot); err == nil {
+		err = retryIfFilling(use(snapshot))
+	}
 	if broken := snapshot.Err(); broken != nil {
 		err = broken
 	}
@@ -53,6 +56,9 @@ func (s *ledgerService) GetReceipt(ctx context.Context, request *custodyv1.GetRe
 				response.Status = custodyv1.ReceiptStatus_RECEIPT_STATUS_EXPIRED
 			}
 			return nil
+		}
+		if err := s.mayHaveReceipt(ctx, snapshot, receipt.Index, request.Event); err != nil {
+			return err
 		}
 		response.Receipt, response.Status = receiptMessage(receipt), custodyv1.ReceiptStatus_RECEIPT_STATUS_COMMITTED
 		if request.DisputeEnd {
@@ -93,7 +99,10 @@ func (s *ledgerService) GetItem(ctx context.Context, request *custodyv1.GetItemR
 		}
 		response.AsOfIndex = shown.until
 		v := viewer{callerOf(ctx), snapshot, item.ID, sight}
-		if response.Item, err = s.viewFor(v, shown); err != nil || !request.Proof {
+		if response.Item, err = s.viewFor(v, shown); err != nil {
+			return err
+		}
+		if err := v.addDocuments(response.Item, item); err != nil || !request.Proof || response.Item.LastIndex != shown.LastIndex {
 			return err
 		}
 		if visible, err := v.shows(shown.LastIndex); err != nil || !visible {
@@ -162,23 +171,27 @@ func (s *ledgerService) ItemHistory(ctx context.Context, request *custodyv1.Item
 			return err
 		}
 		response.ReadAt = s.readAt(snapshot)
-		response.Partial = sight.History < sight.State
 		if sight.State < state.LastIndex {
 			response.AsOfIndex = sight.State
 		}
 		v := viewer{callerOf(ctx), snapshot, item, sight}
+		response.Partial = sight.History < sight.State || v.missesEntries(v.cache.Past(snapshot))
 		bytes, read := 0, 0
 		return snapshot.ItemEntries(item, indexOf(position), func(index uint64, entry []byte) (bool, error) {
 			if index > sight.State {
 				return false, nil
+			}
+			shown, err := v.shows(index)
+			if err != nil || !shown && v.confidential() { // a page token would tell its index
+				return err == nil, cmp.Or(err, ctx.Err())
 			}
 			if len(response.Entries) == size || bytes >= PageBytesMax || read >= historyReadMax {
 				response.NextPageToken = query.token(indexPosition(index))
 				return false, nil
 			}
 			read++
-			if shown, err := v.shows(index); err != nil || !shown {
-				return err == nil, err
+			if !shown {
+				return true, nil
 			}
 			bytes += len(entry)
 			response.Entries = append(response.Entries, &custodyv1.RawEntry{Index: index, Entry: entry})
@@ -371,7 +384,7 @@ func (s *ledgerService) GetStatus(ctx context.Context, request *custodyv1.GetSta
 	response.LedgerId = s.config.Ledger[:]
 	response.LedgerName = s.config.Genesis.Name
 	response.RulesVersion = s.config.Governance().RulesVersion()
-	response.OpenReads, response.LocalReads = s.config.OpenReads, s.config.LocalReads
+	response.OpenReads, response.LocalReads = s.guard.openReads(), s.config.LocalReads
 	response.TimeMs = uint64(time.Now().UnixMilli())
 	response.SoftwareVersion = s.config.SoftwareVersion
 	if !request.GetGenesis() {

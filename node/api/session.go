@@ -32,7 +32,7 @@ type session struct {
 func (s *sessions) enter(ctx context.Context, caller caller, end context.CancelCauseFunc) (leave func()) {
 	shown := connectionOf(ctx)
 	// Where a caller reads without a login, one that it shows anyway gives no right that could end.
-	needsNone := caller.kind == access.Reader && (s.guard.config.OpenReads || s.guard.fromOperator(ctx))
+	needsNone := caller.kind == access.Reader && (s.guard.openReads() || s.guard.fromOperator(ctx))
 	if shown == nil || shown.claim == nil || caller.kind == access.Stranger || needsNone {
 		return func() {}
 	}

@@ -15,7 +15,7 @@ import (
 func TestOpenReadsKeepNoSession(t *testing.T) {
 	ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{}, AuthInfo: &connection{claim: &login.Claim{}}})
 	for open, want := range map[bool]int{true: 0, false: 1} {
-		s := sessions{guard: &guard{config: Config{OpenReads: open}}, open: map[*session]struct{}{}}
+		s := sessions{guard: &guard{config: Config{OpenReads: open}.withDefaults()}, open: map[*session]struct{}{}}
 		s.enter(ctx, caller{kind: access.Reader}, nil)
 		if got := len(s.all()); got != want {
 			t.Errorf("open reads %t: %d sessions, expected %d", open, got, want)

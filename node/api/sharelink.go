@@ -31,22 +31,42 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink) (*access
 		shared.Alerts, err = s.service.addLinked(snapshot, link, &w)
 		return err
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case s.config.StatementSigner == nil:
-		shared.Bundle, err = s.service.proveLost(ctx, w.items, &w)
-	default:
-		shared.Bundle, err = s.service.makeBundle(ctx, &w)
 	}
-	if err == nil && s.config.Advisories != nil {
-		// Without lists the page still shows the record, and says that it is not the whole story.
-		var failed error
-		if shared.Advisories, failed = s.service.advisoriesBeside(ctx, shared.Bundle, size); failed != nil {
-			s.config.Logger.Debug("failed to get advisories for a share link", "error", failed)
-		}
+	err = s.service.proveLinked(ctx, &w, size, &shared)
+	if f, _ := errors.AsType[*fault](err); err != nil && (f == nil || f != errConfidential && f.reason != ledger.TooLarge) {
+		return nil, err
+	}
+	if shared.Bundle != nil { // the page can do without a summary
+		ctx, cancel = context.WithTimeout(ctx, linkListsPatience)
+		defer cancel()
+	}
+	if shared.Summary, err = s.service.summaryFile(ctx, w.summary, size); err != nil && shared.Bundle != nil {
+		s.config.Logger.Debug("failed to get the summary for a share link", "error", err)
+		err = nil
 	}
 	return answer(&shared, err)
+}
+
+// proveLinked adds a link's bundle and its advisory lists.
+func (s *ledgerService) proveLinked(ctx context.Context, w *wanted, size uint64, shared *access.Shared) error {
+	err := s.with(ctx, stale, func(snapshot *store.Snapshot) error { return w.reader.check(ctx, snapshot, w.subjects) })
+	switch {
+	case err != nil:
+	case s.config.StatementSigner == nil:
+		shared.Bundle, err = s.proveLost(ctx, w.items, w)
+	default:
+		shared.Bundle, err = s.makeBundle(ctx, w)
+	}
+	if err != nil || s.config.Advisories == nil {
+		return err
+	}
+	// Without lists the page still shows the record, and says that it is not the whole story.
+	if shared.Advisories, err = s.advisoriesBeside(ctx, shared.Bundle, size); err != nil {
+		s.config.Logger.Debug("failed to get advisories for a share link", "error", err)
+	}
+	return nil
 }
 
 func (s *ledgerService) isValid(link ledger.ShareLink) bool {
@@ -78,16 +98,41 @@ func (s *ledgerService) findLinked(ctx context.Context, request *custodyv1.FindC
 func (s *ledgerService) linkedItems(ctx context.Context, token string) (*wanted, error) {
 	w := &wanted{}
 	err := s.with(ctx, nil, func(snapshot *store.Snapshot) error {
-		link, err := ledger.ParseShareLink(token)
-		if err != nil || !s.isValid(link) {
-			return notFound("link", "link", snapshot)
+		if err := s.addToken(snapshot, token, w); err != nil {
+			return err
 		}
-		if _, err = s.addLinked(snapshot, link, w); errors.Is(err, access.ErrNotShared) {
-			return notFound("link", "link", snapshot)
-		}
-		return err
+		return w.reader.check(ctx, snapshot, w.subjects)
 	})
 	return answer(w, err)
+}
+
+// addToken is addLinked for a gRPC call.
+func (s *ledgerService) addToken(snapshot *store.Snapshot, token string, w *wanted) error {
+	link, err := ledger.ParseShareLink(token)
+	if err != nil || !s.isValid(link) {
+		return notFound("link", "link", snapshot)
+	}
+	if _, err = s.addLinked(snapshot, link, w); errors.Is(err, access.ErrNotShared) {
+		return notFound("link", "link", snapshot)
+	}
+	return err
+}
+
+// linkSubject returns what a link's summary is about. A former owner's link stays with the goods that it sold, even
+// if it holds them again or is offered a part of them.
+func linkSubject(snapshot *store.Snapshot, party ledger.PartyID, item rules.Item, sight access.Sight) (*custodyv1.SummarySubject, error) {
+	if !access.SoldBy(access.Outermost(snapshot, item), party) {
+		sight.State = sight.History
+	}
+	subject := access.SummarySubject(snapshot, party, item, sight)
+	if !subject.Portion {
+		return subject, nil
+	}
+	had, err := snapshot.Had(party, item.ID)
+	if had.Owned != 0 {
+		subject = access.SummarySubject(snapshot, party, item, upTo(had.Owned))
+	}
+	return subject, err
 }
 
 // addLinked adds the item of a link and what is set in it, and returns today's alerts.
@@ -108,6 +153,10 @@ func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLin
 	if err != nil {
 		return nil, err
 	}
+	if w.summary, err = linkSubject(snapshot, key.Party, item, sight); err != nil {
+		return nil, err
+	}
+	w.reader = clearance{caller: s.guard.member(key.Party), link: true}
 	w.least = snapshot.Policy().Since + 1
 	ids := append([]ledger.ItemID{item.ID}, piece.matter.Children...)
 	for _, id := range ids[:min(len(ids), bundleItemsMax)] {
@@ -129,7 +178,7 @@ func (s *ledgerService) addLinked(snapshot *store.Snapshot, link ledger.ShareLin
 func (s *ledgerService) linkSight(snapshot *store.Snapshot, key rules.Key, item rules.Item) (access.Sight, error) {
 	party, _ := snapshot.Party(key.Party)
 	if key.Live() && !suspended(snapshot, party) {
-		return sightOfParty(snapshot, caller{kind: access.Member, party: party.ID}, item.ID)
+		return sightOfParty(snapshot, s.guard.member(party.ID), item.ID)
 	}
 	// A suspended party cannot sell, so only a revocation sets a limit.
 	sale, err := s.consumerSale(snapshot, party.ID, item, min(key.Revoked, snapshot.Size()))

@@ -41,12 +41,12 @@ func withAncestors(ctx context.Context, snapshot *store.Snapshot, items []ledger
 	if c.kind != access.Member || len(items) < 2 {
 		return ctx, nil
 	}
-	ancestors, err := access.Ancestors(snapshot, c.party, items)
+	ancestors, err := access.Ancestors(c.cache.Past(snapshot), c.party, items)
 	return context.WithValue(ctx, ancestorsKey{}, ancestors), retryIfFilling(err)
 }
 
 func sightOfParty(snapshot *store.Snapshot, c caller, item ledger.ItemID, more ...access.Standing) (access.Sight, error) {
-	standings, err := access.Standings(snapshot, c.party, item)
+	standings, err := access.Standings(c.cache.Past(snapshot), c.party, item)
 	if err == nil {
 		err = snapshot.Err()
 	}

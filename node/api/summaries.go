@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"google.golang.org/grpc"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/share"
@@ -19,6 +22,8 @@ import (
 type SummarySigner interface {
 	// Summaries returns one summary for each subject, at one final size.
 	Summaries(context.Context, *custodyv1.GatherSummariesRequest) (*custodyv1.GatherSummariesResponse, error)
+	// Endorsement returns one run of an endorsement, with its note.
+	Endorsement(context.Context, *custodyv1.GatherEndorsementRequest) (*custodyv1.FinalStatement, error)
 }
 
 // summaryService is SummaryService and SummaryFollowerService.
@@ -36,24 +41,38 @@ func (s summaryService) GetSummaries(request *custodyv1.GetSummariesRequest, str
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
 	defer cancel()
-	wanted := &custodyv1.GatherSummariesRequest{Version: request.Version}
+	asked := &custodyv1.GatherSummariesRequest{Version: request.Version}
 	err := s.node.with(ctx, nil, func(snapshot *store.Snapshot) (err error) {
-		wanted.AtLeastSize = snapshot.Size()
-		wanted.Subjects, err = summarySubjects(ctx, snapshot, items)
+		asked.AtLeastSize = snapshot.Size()
+		if request.Link == "" {
+			asked.Subjects, err = summarySubjects(ctx, snapshot, items)
+			return err
+		}
+		var linked wanted
+		err = s.node.addToken(snapshot, request.Link, &linked)
+		asked.Subjects = append(asked.Subjects, linked.summary)
 		return err
 	})
-	if err == nil && len(items) > bundleItemsMax {
+	if err == nil {
 		err = readTurn(ctx, s.node.config.Shares, false, float64(len(items))*share.EntryCost)
 	}
-	if err != nil || len(wanted.Subjects) == 0 {
+	if err != nil || len(asked.Subjects) == 0 {
 		return err
 	}
-	signed, err := s.node.gatherSummaries(ctx, wanted)
+	began := time.Now()
+	gathered, err := s.node.gatherSummaries(ctx, asked)
+	work := time.Duration(gathered.GetWorkMs()) * time.Millisecond
+	if f, _ := errors.AsType[*fault](err); ctx.Err() != nil || f != nil && f.reason == ledger.TooLarge {
+		work = time.Since(began) // giving up is not free
+	}
+	if shares := s.node.config.Shares; shares != nil {
+		shares.Charge(clientOf(ctx, callerOf(ctx).party, false), work)
+	}
 	if err != nil {
 		return err
 	}
-	return inResponses(signed.Summaries, func(list []*custodyv1.FinalStatement) error {
-		return stream.Send(&custodyv1.GetSummariesResponse{Note: signed.Note, Summaries: list})
+	return inResponses(gathered.Summaries, func(list []*custodyv1.FinalStatement) error {
+		return stream.Send(&custodyv1.GetSummariesResponse{Note: gathered.Note, Summaries: list})
 	})
 }
 
@@ -63,12 +82,12 @@ func (s summaryService) GatherSummaries(
 ) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), s.node.config.CallTimeMax)
 	defer cancel()
-	signed, err := s.node.gatherSummaries(ctx, request)
+	gathered, err := s.node.gatherSummaries(ctx, request)
 	if err != nil {
 		return err
 	}
-	return inResponses(signed.Summaries, func(list []*custodyv1.FinalStatement) error {
-		return stream.Send(&custodyv1.GatherSummariesResponse{Note: signed.Note, Summaries: list})
+	return inResponses(gathered.Summaries, func(list []*custodyv1.FinalStatement) error {
+		return stream.Send(&custodyv1.GatherSummariesResponse{Note: gathered.Note, Summaries: list, WorkMs: gathered.WorkMs})
 	})
 }
 
@@ -76,15 +95,18 @@ func (s *ledgerService) gatherSummaries(ctx context.Context, request *custodyv1.
 	if s.config.SummarySigner == nil {
 		return nil, contract.ErrNoSummaries
 	}
-	signed, err := s.config.SummarySigner.Summaries(ctx, request)
-	return signed, tooLarge(err)
+	gathered, err := s.config.SummarySigner.Summaries(ctx, request)
+	s.guard.calls.observeSummaries(len(request.Subjects), gathered)
+	return gathered, tooLarge(err)
 }
 
 func summaryItems(request *custodyv1.GetSummariesRequest) (items []ledger.ItemID, f *fault) {
 	switch {
 	case request.Version == 0:
 		return nil, invalid(ledger.MissingField, "version", "name the version of the summaries")
-	case len(request.Items) == 0:
+	case request.Link != "" && len(request.Items) > 0:
+		return nil, invalid(contract.ReasonInvalidArgument, "link", "name items or a link, not both")
+	case request.Link == "" && len(request.Items) == 0:
 		return nil, invalid(ledger.MissingField, "items", fmt.Sprintf("name 1 to %d items", contract.SummarySubjectsMax))
 	case len(request.Items) > contract.SummarySubjectsMax:
 		return nil, invalid(ledger.TooLarge, "items", fmt.Sprintf("%d items, at most %d", len(request.Items), contract.SummarySubjectsMax))
@@ -100,6 +122,9 @@ func summaryItems(request *custodyv1.GetSummariesRequest) (items []ledger.ItemID
 
 // summarySubjects returns the items that the caller may have summarized, each as of the last entry that it sees.
 func summarySubjects(ctx context.Context, snapshot *store.Snapshot, items []ledger.ItemID) (subjects []*custodyv1.SummarySubject, err error) {
+	if ctx, err = withAncestors(ctx, snapshot, items); err != nil {
+		return nil, err
+	}
 	for _, id := range items {
 		item, sight, err := itemFor(ctx, snapshot, id[:], "items")
 		if f := (*fault)(nil); errors.As(err, &f) && f.reason == contract.ReasonNotFound || err == nil && !sight.Advised() {
@@ -108,19 +133,68 @@ func summarySubjects(ctx context.Context, snapshot *store.Snapshot, items []ledg
 		if err != nil {
 			return nil, err
 		}
-		subject := &custodyv1.SummarySubject{Item: id[:], CutOff: sight.State}
-		if sight.State == access.Now {
-			subject.CutOff = max(item.LastIndex, access.Outermost(snapshot, item).LastIndex)
-		}
-		party := callerOf(ctx).party
-		for _, offer := range item.Offers {
-			isStranger := !item.Custody.Is(party) && !access.Owns(snapshot, party, item)
-			if offer.To == party && offer.Part.Micrograms+uint64(offer.Part.Count) > 0 && isStranger {
-				subject.CutOff = offer.Index
-				subject.Portion = true
-			}
-		}
-		subjects = append(subjects, subject)
+		subjects = append(subjects, access.SummarySubject(snapshot, callerOf(ctx).party, item, sight))
 	}
 	return subjects, nil
+}
+
+// summaryFile returns a verified file with one summary, of at least a size.
+func (s *ledgerService) summaryFile(ctx context.Context, subject *custodyv1.SummarySubject, size uint64) ([]byte, error) {
+	if s.config.SummarySigner == nil {
+		return nil, contract.ErrNoSummaries
+	}
+	members, err := reader{s.backend}.proveMembers(ctx, s.trust) // first, since it must be no newer
+	if err != nil {
+		return nil, err
+	}
+	report, err := bundle.Verify(members, s.trust)
+	if err != nil {
+		return nil, err
+	}
+	gathered, err := s.gatherSummaries(ctx, &custodyv1.GatherSummariesRequest{
+		Version: signed.Version, Subjects: []*custodyv1.SummarySubject{subject}, AtLeastSize: max(size, report.Checkpoint.Size),
+	})
+	if err != nil {
+		return nil, err
+	}
+	one, err := contract.SignedSummary(report.Policy, gathered.Summaries[0])
+	if err == nil {
+		_, err = signed.Check(bundle.Statement{Payload: one.Payload, Signatures: one.Signatures}, report)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return signed.EncodeFile(members, []*signed.Summary{one})
+}
+
+// GetEndorsement has a quorum endorse one run of the caller's declaration.
+func (s summaryService) GetEndorsement(ctx context.Context, request *custodyv1.GetEndorsementRequest) (*custodyv1.GetEndorsementResponse, error) {
+	if f := mayList(callerOf(ctx), "declaration.party", request.Declaration.GetParty()); f != nil {
+		return nil, f
+	}
+	if err := readTurn(ctx, s.node.config.Shares, false, float64(len(request.Declaration.Goods))*share.ItemCost); err != nil {
+		return nil, err
+	}
+	asked := &custodyv1.GatherEndorsementRequest{Declaration: request.Declaration}
+	err := s.node.with(ctx, nil, func(snapshot *store.Snapshot) error {
+		asked.AtLeastSize = snapshot.Size()
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	gathered, err := s.GatherEndorsement(ctx, asked)
+	return answer(&custodyv1.GetEndorsementResponse{Endorsement: gathered.GetEndorsement()}, err)
+}
+
+// GatherEndorsement has a quorum endorse one run of any party's declaration.
+func (s summaryService) GatherEndorsement(ctx context.Context, request *custodyv1.GatherEndorsementRequest) (*custodyv1.GatherEndorsementResponse, error) {
+	if _, err := contract.RunOf(request.Declaration); err != nil {
+		return nil, invalid(contract.ReasonInvalidArgument, "declaration", err.Error())
+	}
+	if s.node.config.SummarySigner == nil {
+		return nil, contract.ErrNoSummaries
+	}
+	endorsement, err := s.node.config.SummarySigner.Endorsement(ctx, request)
+	return answer(&custodyv1.GatherEndorsementResponse{Endorsement: endorsement}, err)
 }

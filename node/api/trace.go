@@ -42,6 +42,9 @@ func (s advisoryService) Trace(request *custodyv1.TraceRequest, stream grpc.Serv
 	var readAt *custodyv1.ReadAt
 	err := s.node.with(ctx, request.Consistency, func(snapshot *store.Snapshot) error {
 		readAt = s.node.readAt(snapshot)
+		if err := mayTrace(ctx, snapshot, request); err != nil {
+			return err
+		}
 		return s.node.config.Advisories.Read(ctx, snapshot, snapshot.Size(), func(view *advisories.View) (err error) {
 			found, err = trace(callerOf(ctx), snapshot, view, request, start)
 			return err
@@ -94,6 +97,22 @@ func traceStart(request *custodyv1.TraceRequest) (start advisories.Start, f *fau
 		f = invalid(ledger.MissingField, "from", "name an item, a document, a producer or a party")
 	}
 	return start, f
+}
+
+// mayTrace refuses a dealer's trace from another party, or from goods that it does not see, under confidential trade.
+// The answer would confirm a guess about earlier owners, and a part of it would look like an all-clear.
+func mayTrace(ctx context.Context, snapshot *store.Snapshot, request *custodyv1.TraceRequest) error {
+	switch c := callerOf(ctx); {
+	case !c.restricted(snapshot):
+	case request.GetParty() != nil && ledger.PartyID(request.GetParty()) != c.party:
+		return errConfidential
+	case request.GetItem() != nil:
+		if sight, err := sightOf(ctx, snapshot, ledger.ItemID(request.GetItem())); err != nil || sight.Any() {
+			return err
+		}
+		return errConfidential
+	}
+	return nil
 }
 
 // ownSight returns what a caller sees of an item that it has, had or is offered itself.
@@ -197,16 +216,19 @@ func (s advisoryService) describeOne(v viewer, item rules.Item) (*custodyv1.Trac
 	if goods.Set() {
 		t.Piece = piece.ID[:]
 	}
-	if owner := piece.Owner(); owner.Outside == nil {
-		t.Owner = owner.Party[:]
-	} else {
-		t.SoldBy, t.SoldIndex = owner.Outside.ReleasedBy[:], owner.Outside.Since
+	if t.Item, err = s.node.viewFor(v, goods); err != nil {
+		return nil, err
 	}
-	if piece.Custody.Outside == nil {
-		t.Holder = piece.Custody.Party[:]
+	owner, custody := holder(piece.Owner()), holder(piece.Custody)
+	if v.confidential() {
+		owner = t.Item.Title.ManagingOwner
+		custody = t.Item.Custody
 	}
-	t.Item, err = s.node.viewFor(v, goods)
-	return t, err
+	t.Owner = owner.GetParty()
+	t.Holder = custody.GetParty()
+	t.SoldBy = owner.GetOutside().GetReleasedBy()
+	t.SoldIndex = owner.GetOutside().GetSinceIndex()
+	return t, nil
 }
 
 func traceState(piece seen) custodyv1.TraceState {

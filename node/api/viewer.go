@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,6 +23,11 @@ type viewer struct {
 
 // shows reports whether the viewer may see an entry of the item's history.
 func (v viewer) shows(index uint64) (bool, error) {
+	if v.confidential() && index <= v.sight.State {
+		past := v.cache.Past(v.snapshot)
+		shown, err := v.showsConfidential(past, index)
+		return shown, cmp.Or(err, past.Err())
+	}
 	if index <= v.sight.History || index > v.sight.State {
 		return index <= v.sight.History, nil
 	}
@@ -29,6 +35,11 @@ func (v viewer) shows(index uint64) (bool, error) {
 	if err != nil || v.takesPartIn(event) {
 		return err == nil, err
 	}
+	return v.showsToHolder(event)
+}
+
+// showsToHolder reports whether a holder without title may see an event in which it had no part.
+func (v viewer) showsToHolder(event *ledger.Event) (bool, error) {
 	switch body := event.Body.(type) {
 	case *custodyv1.Attest:
 		return v.showsDocument(event.Party, body)
@@ -58,7 +69,7 @@ func (v viewer) showsDocument(filer ledger.PartyID, body *custodyv1.Attest) (boo
 		return false, nil
 	case !body.Own && (vocabulary.IsCommercial(body.Kind) || document.Issuer == vocabulary.Miner):
 		return false, nil
-	case body.Own && document.Issuer == vocabulary.Laboratory && filer != item.Registrant:
+	case body.Own && document.Issuer == vocabulary.Laboratory && filer != item.Registrant && (!v.confidential() || isPublic(v.snapshot, filer)):
 		return true, nil
 	}
 	return v.knows(filer)
@@ -70,22 +81,28 @@ func (v viewer) soldOutside() bool {
 	return ok && access.SoldBy(access.Outermost(v.snapshot, item), v.party)
 }
 
-// knows reports whether all parties are the viewer's partners: those who hold, own or lent the item, or, once the
-// viewer has given it up, those who took part in that.
+// knows reports whether all parties are the viewer's partners.
 func (v viewer) knows(parties ...ledger.PartyID) (bool, error) {
-	var partners []ledger.PartyID
-	if v.sight.State == access.Now {
-		item, _ := v.snapshot.Item(v.item)
-		partners = partiesOf(access.Outermost(v.snapshot, item))
-	} else {
+	partners, err := v.partners()
+	return !slices.ContainsFunc(parties, func(p ledger.PartyID) bool { return !slices.Contains(partners, p) }), err
+}
+
+// partners returns the viewer with those who hold, own or lent the item or, once the viewer has given it up, with
+// those who took part in that. Under confidential trade, only those count with whom it deals itself.
+func (v viewer) partners() ([]ledger.PartyID, error) {
+	if v.sight.State != access.Now {
 		_, _, event, err := v.snapshot.Event(v.sight.State)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
-		partners = event.Parties()
+		return append(event.Parties(), v.party), nil
 	}
-	unknown := func(p ledger.PartyID) bool { return p != v.party && !slices.Contains(partners, p) }
-	return !slices.ContainsFunc(parties, unknown), v.snapshot.Err()
+	item, _ := v.snapshot.Item(v.item)
+	piece := access.Outermost(v.snapshot, item)
+	if v.confidential() {
+		return append(dealsWith(v.party, piece), v.party), v.snapshot.Err()
+	}
+	return append(partiesOf(piece), v.party), v.snapshot.Err()
 }
 
 func partiesOf(item rules.Item) []ledger.PartyID {
@@ -130,7 +147,7 @@ func (v viewer) missedSetting(item rules.Item) bool {
 
 // viewFor returns the view of an item without the businesses that the viewer may not learn of.
 func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error) {
-	if v.missedSetting(item.Item) {
+	if v.missedSetting(item.Item) || item.Set() && v.confidential() {
 		piece, err := s.seenPiece(v, item)
 		if err != nil {
 			return nil, err
@@ -150,6 +167,9 @@ func (s *ledgerService) viewFor(v viewer, item seen) (*custodyv1.ItemView, error
 	if !known && item.Registrant != v.party {
 		view.RegisteredBy = nil
 		view.CreatedBy = nil
+	}
+	if err := v.conceal(view, item); err != nil {
+		return nil, err
 	}
 	if item.until == 0 || v.soldOutside() {
 		v.addLeeway(view, item.ID)

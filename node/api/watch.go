@@ -118,8 +118,8 @@ func (s *ledgerService) chunk(ctx context.Context, from uint64, item *ledger.Ite
 			err = closing
 		}
 	}()
-	if snapshot.Size() <= from {
-		return nil, from, nil
+	if err := checkOpenReads(ctx, snapshot); err != nil || snapshot.Size() <= from {
+		return nil, from, err
 	}
 	if item == nil {
 		entries, next, err = copyEntries(snapshot, from, snapshot.Size())

@@ -129,7 +129,7 @@ func tooLarge(bytes int) *Refused {
 func (c *Client) Receipt(ctx context.Context, event ledger.EventID, consistency Consistency) (*ledger.Receipt, ReadAt, error) {
 	var receipt *ledger.Receipt
 	var at ReadAt
-	_, err := c.with(ctx, asking, func(ctx context.Context, n *node) error {
+	err := c.withReceipt(ctx, asking, nil, func(ctx context.Context, n *node, _ []byte) error {
 		response, err := n.ledger.GetReceipt(ctx, &custodyv1.GetReceiptRequest{EventId: event[:], Consistency: consistency.message()})
 		if err != nil {
 			return err

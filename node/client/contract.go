@@ -40,6 +40,7 @@ const (
 	ReasonLoginInvalid       = contract.ReasonLoginInvalid
 	ReasonLoginEnded         = contract.ReasonLoginEnded
 	ReasonNotPermitted       = contract.ReasonNotPermitted
+	ReasonConfidential       = contract.ReasonConfidential
 	ReasonTooManyQuestions   = contract.ReasonTooManyQuestions
 	ReasonNotCaller          = contract.ReasonNotCaller
 	ReasonMethodClosed       = contract.ReasonMethodClosed

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/sigqueue"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -25,11 +26,15 @@ type Stated struct {
 	Policy    ledger.Policy // in force at the note
 	By        []string      // associations
 	Item      *custodyv1.ItemView
+	// Summary is set for confidential goods, and is then all that the associations signed. Statement has only what
+	// follows from it. Holder, owners and offers in Item are one node's word.
+	Summary *signed.Summary
 }
 
 // FinalItem gives an item's state under a final checkpoint and verifies it: the
 // checkpoint, the statements of as many associations as the policy asks for, and that
 // the registration is the item's own. The view is derived from these. No node is trusted.
+// For confidential goods, see Stated.Summary.
 func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, error) {
 	var stated *Stated
 	seen := c.FinalSeen()
@@ -41,6 +46,11 @@ func (c *Client) FinalItem(ctx context.Context, item ledger.ItemID) (*Stated, er
 			return stated.Note.Size, nil
 		})
 	})
+	if errors.Is(err, &Refused{Reason: ReasonConfidential}) {
+		if from, _ := c.Confidential(ctx); from != 0 { // or one node could choose the weaker answer
+			return c.finalSummarized(ctx, item)
+		}
+	}
 	return keep(stated, err)
 }
 

@@ -171,7 +171,12 @@ func (c *Client) receiptState(ctx context.Context, query ReceiptQuery) (*Receipt
 	if query.recorded != nil {
 		e = checking
 	}
-	_, err := c.with(ctx, e, func(ctx context.Context, n *node) error {
+	var event []byte
+	if query.Signed != nil {
+		event = query.Signed.Event
+	}
+	err := c.withReceipt(ctx, e, event, func(ctx context.Context, n *node, event []byte) error {
+		request.Event = event
 		response, err := n.ledger.GetReceipt(ctx, request)
 		if err != nil {
 			return err

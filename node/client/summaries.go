@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -29,19 +30,11 @@ var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 func (c *Client) Summaries(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
 	all := make(map[ledger.ItemID]*signed.Summary, len(items))
 	for batches := slices.Collect(slices.Chunk(items, contract.SummarySubjectsMax)); len(batches) > 0; batches = batches[1:] {
-		batch, seen := batches[0], c.FinalSeen()
-		var found map[ledger.ItemID]*signed.Summary
-		_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {
-			return n.checked.recent(ctx, func(ctx context.Context) (size uint64, err error) {
-				found, size, err = c.summariesFrom(ctx, n, batch, seen)
-				return size, err
-			})
-		})
+		batch := batches[0]
+		answer, err := c.askSummaries(ctx, "", batch...)
 		switch {
 		case err == nil:
-			maps.Copy(all, found)
-		case errors.Is(err, &Refused{Reason: ReasonMethodClosed}):
-			return nil, fmt.Errorf("%w: %w", ErrNoSummaries, err)
+			maps.Copy(all, answer.found)
 		case !errors.Is(err, &Refused{Reason: ledger.TooLarge}):
 			return nil, err
 		case len(batch) > 1:
@@ -53,11 +46,43 @@ func (c *Client) Summaries(ctx context.Context, items ...ledger.ItemID) (map[led
 
 // SummaryFile is like Summaries, and returns a file that passes signed.Verify. It fails if no item has a summary.
 func (c *Client) SummaryFile(ctx context.Context, items ...ledger.ItemID) ([]byte, *signed.Report, error) {
+	return c.summaryFile(ctx, func() (map[ledger.ItemID]*signed.Summary, error) { return c.Summaries(ctx, items...) })
+}
+
+// LinkedSummary is SummaryFile for the token of a share link. The report has exactly one summary.
+func (c *Client) LinkedSummary(ctx context.Context, token string) ([]byte, *signed.Report, error) {
+	link, err := ledger.ParseShareLink(token)
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.summaryFile(ctx, func() (map[ledger.ItemID]*signed.Summary, error) {
+		answer, err := c.askSummaries(ctx, token, link.Item)
+		return answer.found, err
+	})
+}
+
+// ErrOldCutOff means that a node chose to describe goods as of an entry before one that the caller knows of.
+var ErrOldCutOff = errors.New("the summary is older than the goods' last known entry; try again, or ask another node")
+
+// SummariesSince is Summaries for a caller that knows an entry on each item, such as its purchase, its sale, or an
+// open offer to it. It returns ErrOldCutOff for a summary that ends before that entry.
+func (c *Client) SummariesSince(ctx context.Context, known map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
+	byEntry := func(a, b ledger.ItemID) int { return cmp.Compare(known[a], known[b]) } // goods of one lot share a batch
+	found, err := c.Summaries(ctx, slices.SortedFunc(maps.Keys(known), byEntry)...)
+	for id, s := range found {
+		if s.CutOff < known[id] {
+			return nil, fmt.Errorf("item %s: %w", id, ErrOldCutOff)
+		}
+	}
+	return found, err
+}
+
+func (c *Client) summaryFile(ctx context.Context, fetch func() (map[ledger.ItemID]*signed.Summary, error)) ([]byte, *signed.Report, error) {
 	members, report, err := c.PolicyBundle(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	found, err := c.Summaries(ctx, items...)
+	found, err := fetch()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,26 +101,54 @@ func (c *Client) SummaryFile(ctx context.Context, items ...ledger.ItemID) ([]byt
 	return file, &signed.Report{Members: report, Summaries: list}, nil
 }
 
-// summariesFrom returns one node's verified answer and its size.
-func (c *Client) summariesFrom(ctx context.Context, n *node, items []ledger.ItemID, seen uint64) (map[ledger.ItemID]*signed.Summary, uint64, error) {
-	stated, err := requestSummaries(ctx, n, items)
-	if err != nil || len(stated) == 0 {
-		return nil, seen, err
+// summarized is one node's verified answer.
+type summarized struct {
+	found  map[ledger.ItemID]*signed.Summary
+	stated Stated // its note, policy and signers
+}
+
+// askSummaries makes one request: for items or, if there is a token, for the one item of that link.
+func (c *Client) askSummaries(ctx context.Context, token string, items ...ledger.ItemID) (answer summarized, err error) {
+	seen := c.FinalSeen()
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+		return n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
+			answer = summarized{}
+			stated, err := requestSummaries(ctx, n, token, items)
+			if err != nil || len(stated) == 0 {
+				return seen, err
+			}
+			note, policy, by, err := c.checkFinal(ctx, n, signed.PayloadType, stated[0], seen)
+			if err != nil {
+				return 0, err
+			}
+			answer.stated = Stated{Note: note, Policy: policy, By: by}
+			answer.found, err = c.checkSummaries(n, items, stated, note, policy)
+			return note.Size, err
+		})
+	})
+	return answer, orNoSummaries(err)
+}
+
+func orNoSummaries(err error) error {
+	if errors.Is(err, &Refused{Reason: ReasonMethodClosed}) {
+		return fmt.Errorf("%w: %w", ErrNoSummaries, err)
 	}
-	note, policy, _, err := c.checkFinal(ctx, n, signed.PayloadType, stated[0], seen)
-	if err != nil {
-		return nil, 0, err
-	}
+	return err
+}
+
+func (c *Client) checkSummaries(
+	n *node, items []ledger.ItemID, stated []*custodyv1.FinalStatement, note *checkpoint.Note, policy ledger.Policy,
+) (map[ledger.ItemID]*signed.Summary, error) {
 	found := make(map[ledger.ItemID]*signed.Summary, len(stated))
 	var claims []sigqueue.Claim
 	for _, statement := range stated {
 		s, err := contract.SignedSummary(policy, statement)
 		if err != nil {
-			return nil, 0, n.tampered("a summary").because(err)
+			return nil, n.tampered("a summary").because(err)
 		}
 		at := slices.Index(items, s.Item)
 		if at < 0 || s.Ledger != c.id || s.Size != note.Size || s.Root != note.Root {
-			return nil, 0, n.tampered("a summary of something else")
+			return nil, n.tampered("a summary of something else")
 		}
 		items = items[at+1:]
 		message := sign.PAE(signed.PayloadType, s.Payload)
@@ -106,17 +159,19 @@ func (c *Client) summariesFrom(ctx context.Context, n *node, items []ledger.Item
 	}
 	for _, err := range statementSignatures.Verify(claims...) {
 		if err != nil {
-			return nil, 0, n.tampered("a signature of a summary").because(err)
+			return nil, n.tampered("a signature of a summary").because(err)
 		}
 	}
-	return found, note.Size, nil
+	return found, nil
 }
 
 // requestSummaries returns a node's unverified answer. The first statement has the note.
-func requestSummaries(ctx context.Context, n *node, items []ledger.ItemID) (stated []*custodyv1.FinalStatement, err error) {
-	request := &custodyv1.GetSummariesRequest{Version: signed.Version}
-	for _, id := range items {
-		request.Items = append(request.Items, id[:])
+func requestSummaries(ctx context.Context, n *node, token string, items []ledger.ItemID) (stated []*custodyv1.FinalStatement, err error) {
+	request := &custodyv1.GetSummariesRequest{Version: signed.Version, Link: token}
+	if token == "" {
+		for _, id := range items {
+			request.Items = append(request.Items, id[:])
+		}
 	}
 	stream, err := custodyv1.NewSummaryServiceClient(n.checked).GetSummaries(ctx, request)
 	if err != nil {

@@ -46,6 +46,7 @@ const (
 	ReasonLoginInvalid     ledger.Reason = "LOGIN_INVALID"      // the login certificate is not one, or its key does not count
 	ReasonLoginEnded       ledger.Reason = "LOGIN_ENDED"        // the login is over, or a clock is wrong
 	ReasonNotPermitted     ledger.Reason = "NOT_PERMITTED"      // the caller is known, and may not ask this
+	ReasonConfidential     ledger.Reason = "CONFIDENTIAL"       // the answer would show other businesses' trade; ask for a summary
 	ReasonTooManyQuestions ledger.Reason = "TOO_MANY_QUESTIONS" // a day's questions about outside ids are used up
 	ReasonNotCaller        ledger.Reason = "NOT_CALLER"         // the event is not signed by the party whose login came with it
 	ReasonMethodClosed     ledger.Reason = "METHOD_CLOSED"      // the method is not offered here

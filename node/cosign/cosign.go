@@ -22,6 +22,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -155,6 +156,9 @@ type Config struct {
 	// Summarize and SignSummaries do the same for summaries.
 	Summarize     Summarize
 	SignSummaries func(ctx context.Context, node string, request *custodyv1.SignSummariesRequest) ([][]byte, error)
+	// Endorse and SignEndorsement do the same for declarations.
+	Endorse         Endorse
+	SignEndorsement func(ctx context.Context, node string, request *custodyv1.SignEndorsementRequest) ([]byte, error)
 	// Rejoining says that this node lost what it had and is being taken in again:
 	// heads that it signed before may be larger than its ledger.
 	Rejoining bool
@@ -199,6 +203,7 @@ type Cosigner struct {
 	signing  sync.Mutex
 	signedAt uint64 // under signing: unix seconds, no cosignature is dated before
 
+	computing  chan struct{} // places for computing large batches
 	listing    chan struct{} // places for gathering advisory lists
 	lastStated atomic.Pointer[statedHead]
 	signatures *sigqueue.Queue
@@ -232,7 +237,8 @@ func New(c Config) (*Cosigner, error) {
 	s := &Cosigner{
 		config: c, node: c.Node, ledger: c.Ledger, peers: c.Peers, clock: c.Clock, logger: c.Logger,
 		metrics: m, cases: make(chan differing, 1), demand: demand{lead: make(chan struct{}, 1), relay: make(chan struct{}, 1)},
-		listing: make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
+		computing: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		listing:   make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
 	s.recall.init(s.otherIDs)

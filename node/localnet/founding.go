@@ -24,6 +24,9 @@ func (n *Net) found(ctx context.Context) error {
 		return err
 	}
 	genesis := []string{"init", "genesis", "--name", n.options.Name, "--out", n.GenesisPath()}
+	if n.options.Confidential {
+		genesis = append(genesis, "--confidential")
+	}
 	for _, node := range n.nodes {
 		genesis = append(genesis, filepath.Join(node.IdentityDir(), "part.json"))
 	}

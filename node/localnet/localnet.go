@@ -60,6 +60,8 @@ type Options struct {
 	Name string
 	// RulesVersion is the one that the ledger is founded on; default 1.
 	RulesVersion uint32
+	// Confidential founds with confidential trade. It implies ClosedReads and at least rules version 4.
+	Confidential bool
 	// Settings are lines added to every node's configuration.
 	Settings string
 	// ClosedReads has the nodes show contents to callers with a login alone, also on this
@@ -70,6 +72,10 @@ type Options struct {
 func (o Options) withDefaults() Options {
 	if o.Members == nil {
 		o.Members = MadeUp()
+	}
+	if o.Confidential {
+		o.RulesVersion = max(o.RulesVersion, ledger.RulesVersion4)
+		o.ClosedReads = true
 	}
 	if o.Name == "" {
 		o.Name = "trade.example.org/custody"

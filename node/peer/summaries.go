@@ -9,6 +9,7 @@ import (
 // Summarizer signs summaries that it has computed itself. The error is a gRPC status.
 type Summarizer interface {
 	SignSummaries(context.Context, *custodyv1.SignSummariesRequest) ([][]byte, error)
+	SignEndorsement(context.Context, *custodyv1.SignEndorsementRequest) ([]byte, error)
 }
 
 // summaryService implements SummaryPeerService.
@@ -30,4 +31,19 @@ func (c *Client) SignSummaries(ctx context.Context, node string, request *custod
 	}
 	response, err := custodyv1.NewSummaryPeerServiceClient(conn).SignSummaries(ctx, request)
 	return response.GetSignatures(), err
+}
+
+func (s summaryService) SignEndorsement(ctx context.Context, request *custodyv1.SignEndorsementRequest) (*custodyv1.SignEndorsementResponse, error) {
+	signature, err := s.summarizer.SignEndorsement(ctx, request)
+	return &custodyv1.SignEndorsementResponse{Signature: signature}, err
+}
+
+// SignEndorsement is like SignSummaries, for one run of a declaration.
+func (c *Client) SignEndorsement(ctx context.Context, node string, request *custodyv1.SignEndorsementRequest) ([]byte, error) {
+	conn, err := c.conn(node)
+	if err != nil {
+		return nil, err
+	}
+	response, err := custodyv1.NewSummaryPeerServiceClient(conn).SignEndorsement(ctx, request)
+	return response.GetSignature(), err
 }

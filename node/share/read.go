@@ -45,3 +45,13 @@ func (s *Shares) reserve(c Client, cost float64) (pause time.Duration, err error
 	s.readers[c] = now.Add(debt + s.cost(cost*float64(max(1, len(s.readers))), now))
 	return debt - burst, nil
 }
+
+// Charge adds finished work to a client's debt, which its next reads wait for. A millisecond counts as one event.
+func (s *Shares) Charge(c Client, work time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); s.activity.competes(c, now) {
+		cost := float64(work.Milliseconds()) * float64(max(1, len(s.readers)))
+		s.readers[c] = now.Add(owed(s.readers[c], now) + s.cost(cost, now))
+	}
+}

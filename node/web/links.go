@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/report/check"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
 )
 
@@ -99,7 +100,7 @@ func (p *linkPages) whyNothing() string {
 // serveLink has written nothing if it fails.
 func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name string) error {
 	extension := path.Ext(name)
-	if extension != bundleExtension && extension != advisory.Extension {
+	if extension != bundleExtension && extension != advisory.Extension && extension != signed.Extension {
 		extension = ""
 	}
 	token := strings.TrimSuffix(name, extension)
@@ -120,10 +121,19 @@ func (p *linkPages) serveLink(ctx context.Context, w http.ResponseWriter, name s
 		return err
 	}
 	body := shared.Bundle
-	switch extension {
-	case "":
-		body = check.LinkedAdvised(p.config.Ledger, token, shared.Bundle, shared.Advisories, shared.Alerts)
-	case advisory.Extension:
+	switch {
+	case extension == "":
+		body = check.LinkedSummarized(p.config.Ledger, token, shared.Summary, shared.Bundle, shared.Advisories, shared.Alerts)
+	case extension == signed.Extension:
+		if body = shared.Summary; body == nil {
+			return errors.New("no quorum signed the summary")
+		}
+	case shared.Bundle == nil:
+		w.WriteHeader(http.StatusForbidden)
+		w.Write(check.Notice("This link shows a summary", "The full history of these goods is confidential, or too large for one file. "+
+			"Open the link without "+extension+" at its end, or ask the seller's trade association."))
+		return nil
+	case extension == advisory.Extension:
 		if body = shared.Advisories; body == nil {
 			return errors.New("no quorum signed the advisories")
 		}

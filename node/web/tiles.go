@@ -65,6 +65,8 @@ func (s *tiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+	snapshot := s.log.Snapshot() // before the check, lest trade become confidential in between
+	defer snapshot.Close()
 	if t.Entries && !s.mayReadContents(r) {
 		answer(w, http.StatusForbidden, "this node shows entries over HTTP only where its configuration says open_reads or, to its own machine, local_reads; an association's readers get them with 'custody audit' and 'custody export'")
 		return
@@ -74,8 +76,6 @@ func (s *tiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer give(s.places)
-	snapshot := s.log.Snapshot()
-	defer snapshot.Close()
 	final, ok := snapshot.Final()
 	switch err := snapshot.Err(); {
 	case err != nil:
@@ -117,11 +117,21 @@ func (s *tiles) unreadable(w http.ResponseWriter, err error) {
 	answer(w, http.StatusServiceUnavailable, "this node cannot read its own data and does not guess; ask another node")
 }
 
+// isOpen reports whether everybody may see entries. Confidential trade voids the setting.
+func (s *tiles) isOpen() bool {
+	if !s.openReads {
+		return false
+	}
+	snapshot := s.log.Snapshot()
+	defer snapshot.Close()
+	return snapshot.ConfidentialFrom() == 0
+}
+
 // mayReadContents tells whether a caller may see entries. A request that a proxy on this
 // machine passed on, or that a web page made under another name of it, is not
 // one of this machine.
 func (s *tiles) mayReadContents(r *http.Request) bool {
-	if s.openReads {
+	if s.isOpen() {
 		return true
 	}
 	if !s.localReads {
@@ -216,7 +226,7 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 
 // bundleCaching keeps contents that not everybody may read out of shared caches.
 func (s *tiles) bundleCaching() string {
-	if s.openReads {
+	if s.isOpen() {
 		return "public, " + foreverCaching
 	}
 	return "private, " + foreverCaching

@@ -35,10 +35,16 @@ func Linked(id ledger.LedgerID, token string, file []byte, alerts []string) []by
 
 // LinkedAdvised is Linked with a file of advisory lists, which the page verifies against the bundle.
 func LinkedAdvised(id ledger.LedgerID, token string, file, lists []byte, alerts []string) []byte {
+	return LinkedSummarized(id, token, nil, file, lists, alerts)
+}
+
+// LinkedSummarized is LinkedAdvised with a file of signed summaries. Either that or the bundle may be nil.
+func LinkedSummarized(id ledger.LedgerID, token string, summary, file, lists []byte, alerts []string) []byte {
 	hash := sha256.Sum256([]byte(script()))
 	return render("check", map[string]any{
 		"Ledger": id, "Token": token, "Alerts": alerts,
 		"Bundle":     base64.StdEncoding.EncodeToString(file),
+		"Summary":    base64.StdEncoding.EncodeToString(summary),
 		"Lists":      base64.StdEncoding.EncodeToString(lists),
 		"Script":     template.JS(script()),
 		"ScriptHash": base64.StdEncoding.EncodeToString(hash[:]),

@@ -24,13 +24,24 @@ const (
 // newer than the summaries. Each item may have one summary.
 func EncodeFile(members []byte, summaries []*Summary) ([]byte, error) {
 	summaries = slices.SortedFunc(slices.Values(summaries), byItem)
-	b := cryptobyte.NewBuilder([]byte(Magic))
+	statements := make([]bundle.Statement, len(summaries))
+	for i, s := range summaries {
+		if i > 0 && s.Item == summaries[i-1].Item {
+			return nil, fmt.Errorf("%w: item %s is repeated", ErrFormat, s.Item)
+		}
+		statements[i] = bundle.Statement{Payload: s.Payload, Signatures: s.Signatures}
+	}
+	return join(Magic, members, statements)
+}
+
+func join(magic string, members []byte, statements []bundle.Statement) ([]byte, error) {
+	b := cryptobyte.NewBuilder([]byte(magic))
 	b.AddUint32(uint32(len(members)))
 	b.AddBytes(members)
-	b.AddUint32(uint32(len(summaries)))
-	for i, s := range summaries {
-		if i > 0 && s.Item == summaries[i-1].Item || len(s.Signatures) > ledger.NodesMax {
-			return nil, fmt.Errorf("%w: item %s is repeated, or has too many signatures", ErrFormat, s.Item)
+	b.AddUint32(uint32(len(statements)))
+	for _, s := range statements {
+		if len(s.Signatures) > ledger.NodesMax {
+			return nil, fmt.Errorf("%w: too many signatures", ErrFormat)
 		}
 		b.AddUint32(uint32(len(s.Payload)))
 		b.AddBytes(s.Payload)
@@ -42,7 +53,7 @@ func EncodeFile(members []byte, summaries []*Summary) ([]byte, error) {
 	}
 	file, err := b.Bytes()
 	if len(file) > FileBytesMax {
-		return nil, fmt.Errorf("%w: %d items take more than %d bytes", ErrTooLarge, len(summaries), FileBytesMax)
+		return nil, fmt.Errorf("%w: %d items take more than %d bytes", ErrTooLarge, len(statements), FileBytesMax)
 	}
 	return file, err
 }
@@ -54,10 +65,14 @@ func IsFile(file []byte) bool { return bytes.HasPrefix(file, []byte(Magic)) }
 
 // SplitFile returns the parts of a file. It checks only the framing.
 func SplitFile(file []byte) (members []byte, statements []bundle.Statement, err error) {
-	if !IsFile(file) || len(file) > FileBytesMax {
-		return nil, nil, fmt.Errorf("%w: expected at most %d bytes that begin with %q", ErrFormat, FileBytesMax, Magic)
+	return split(Magic, file)
+}
+
+func split(magic string, file []byte) (members []byte, statements []bundle.Statement, err error) {
+	if !bytes.HasPrefix(file, []byte(magic)) || len(file) > FileBytesMax {
+		return nil, nil, fmt.Errorf("%w: expected at most %d bytes that begin with %q", ErrFormat, FileBytesMax, magic)
 	}
-	in := cryptobyte.String(file[len(Magic):])
+	in := cryptobyte.String(file[len(magic):])
 	var count uint32
 	ok := readBlock(&in, &members) && in.ReadUint32(&count) && count > 0
 	for ; ok && count > 0; count-- {

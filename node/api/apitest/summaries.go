@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/access"
 	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -25,4 +26,15 @@ func (s advisorySigner) Summaries(ctx context.Context, request *custodyv1.Gather
 		return nil, err
 	})
 	return response, err
+}
+
+// Endorsement implements api.SummarySigner.
+func (s advisorySigner) Endorsement(ctx context.Context, request *custodyv1.GatherEndorsementRequest) (*custodyv1.FinalStatement, error) {
+	if final, _ := s.World.Backend.Final(); final.Size < request.AtLeastSize {
+		s.World.Finalize()
+	}
+	return s.state(ctx, request.AtLeastSize, signed.EndorsementType, func(snapshot *store.Snapshot, final store.Final, at uint64) ([]byte, error) {
+		moment := signed.Moment{Ledger: s.World.Ledger, Size: final.Size, Root: final.Root, At: at}
+		return new(access.Cache).Endorse(ctx, snapshot, moment, request.Declaration)
+	})
 }

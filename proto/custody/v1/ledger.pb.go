@@ -1074,7 +1074,10 @@ type GetReceiptRequest struct {
 	// the event; 0 if the caller does not know it.
 	NotAfterMs uint64 `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
 	// If the event is a dispute that the caller opened, also say how it ended.
-	DisputeEnd    bool `protobuf:"varint,4,opt,name=dispute_end,json=disputeEnd,proto3" json:"dispute_end,omitempty"`
+	DisputeEnd bool `protobuf:"varint,4,opt,name=dispute_end,json=disputeEnd,proto3" json:"dispute_end,omitempty"`
+	// The event's signed bytes. Under confidential trade, the receipt of an event on goods needs them, or the
+	// login of a party that may see the event.
+	Event         []byte `protobuf:"bytes,5,opt,name=event,proto3" json:"event,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1135,6 +1138,13 @@ func (x *GetReceiptRequest) GetDisputeEnd() bool {
 		return x.DisputeEnd
 	}
 	return false
+}
+
+func (x *GetReceiptRequest) GetEvent() []byte {
+	if x != nil {
+		return x.Event
+	}
+	return nil
 }
 
 type GetReceiptResponse struct {
@@ -2174,8 +2184,18 @@ type ItemView struct {
 	Amendable bool `protobuf:"varint,26,opt,name=amendable,proto3" json:"amendable,omitempty"`
 	// The last ledger time at which a Reenter can say that the goods never left.
 	NeverLeftUntilMs uint64 `protobuf:"varint,27,opt,name=never_left_until_ms,json=neverLeftUntilMs,proto3" json:"never_left_until_ms,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The present description, outside_ids, hs_code, fineness_permyriad and three places, with all
+	// corrections. Use them in place of those in registration, output and the history.
+	Details *ItemRegister `protobuf:"bytes,28,opt,name=details,proto3" json:"details,omitempty"`
+	// The caller does not see the item's whole history. If it may not see what made the item, the view has no
+	// registration, output, created_by or registered_ fields. A party that it may not learn of is 20 zero bytes.
+	Confidential bool `protobuf:"varint,29,opt,name=confidential,proto3" json:"confidential,omitempty"`
+	// The caller is offered only a part. The matter is that part, and last_index is the offer.
+	Portion bool `protobuf:"varint,30,opt,name=portion,proto3" json:"portion,omitempty"`
+	// From GetItem, for whoever owns or holds confidential goods: the latest documents that are not withdrawn.
+	Documents     []*DocumentView `protobuf:"bytes,31,rep,name=documents,proto3" json:"documents,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ItemView) Reset() {
@@ -2397,6 +2417,89 @@ func (x *ItemView) GetNeverLeftUntilMs() uint64 {
 	return 0
 }
 
+func (x *ItemView) GetDetails() *ItemRegister {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
+func (x *ItemView) GetConfidential() bool {
+	if x != nil {
+		return x.Confidential
+	}
+	return false
+}
+
+func (x *ItemView) GetPortion() bool {
+	if x != nil {
+		return x.Portion
+	}
+	return false
+}
+
+func (x *ItemView) GetDocuments() []*DocumentView {
+	if x != nil {
+		return x.Documents
+	}
+	return nil
+}
+
+// DocumentView is what a holder needs to refer to a document whose entry it may not see.
+type DocumentView struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	EventId []byte                 `protobuf:"bytes,1,opt,name=event_id,json=eventId,proto3" json:"event_id,omitempty"`
+	// Item, kind, part, bill_line and expires_ms. A laboratory's document also has issuer and number. A Kimberley
+	// certificate also has country, number, and what is drawn, up to the item's present mass.
+	Document      *Attest `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DocumentView) Reset() {
+	*x = DocumentView{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DocumentView) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DocumentView) ProtoMessage() {}
+
+func (x *DocumentView) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DocumentView.ProtoReflect.Descriptor instead.
+func (*DocumentView) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *DocumentView) GetEventId() []byte {
+	if x != nil {
+		return x.EventId
+	}
+	return nil
+}
+
+func (x *DocumentView) GetDocument() *Attest {
+	if x != nil {
+		return x.Document
+	}
+	return nil
+}
+
 // ItemNews is what a share link says today of an item, the piece that it is set in, and the other parts of
 // that piece: not who, and not when. It is the answering node's word.
 type ItemNews struct {
@@ -2410,7 +2513,7 @@ type ItemNews struct {
 
 func (x *ItemNews) Reset() {
 	*x = ItemNews{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2422,7 +2525,7 @@ func (x *ItemNews) String() string {
 func (*ItemNews) ProtoMessage() {}
 
 func (x *ItemNews) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[27]
+	mi := &file_custody_v1_ledger_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2435,7 +2538,7 @@ func (x *ItemNews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemNews.ProtoReflect.Descriptor instead.
 func (*ItemNews) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{27}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ItemNews) GetCodes() []string {
@@ -2474,7 +2577,7 @@ type MatterView struct {
 
 func (x *MatterView) Reset() {
 	*x = MatterView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2486,7 +2589,7 @@ func (x *MatterView) String() string {
 func (*MatterView) ProtoMessage() {}
 
 func (x *MatterView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[28]
+	mi := &file_custody_v1_ledger_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2499,7 +2602,7 @@ func (x *MatterView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatterView.ProtoReflect.Descriptor instead.
 func (*MatterView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{28}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *MatterView) GetMaterial() Material {
@@ -2633,7 +2736,7 @@ type Title struct {
 
 func (x *Title) Reset() {
 	*x = Title{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2645,7 +2748,7 @@ func (x *Title) String() string {
 func (*Title) ProtoMessage() {}
 
 func (x *Title) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[29]
+	mi := &file_custody_v1_ledger_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2658,7 +2761,7 @@ func (x *Title) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Title.ProtoReflect.Descriptor instead.
 func (*Title) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{29}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Title) GetManagingOwner() *Holder {
@@ -2685,7 +2788,7 @@ type TitleShare struct {
 
 func (x *TitleShare) Reset() {
 	*x = TitleShare{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2697,7 +2800,7 @@ func (x *TitleShare) String() string {
 func (*TitleShare) ProtoMessage() {}
 
 func (x *TitleShare) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[30]
+	mi := &file_custody_v1_ledger_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2710,7 +2813,7 @@ func (x *TitleShare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TitleShare.ProtoReflect.Descriptor instead.
 func (*TitleShare) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{30}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TitleShare) GetOwner() *Holder {
@@ -2740,7 +2843,7 @@ type ItemHistoryRequest struct {
 
 func (x *ItemHistoryRequest) Reset() {
 	*x = ItemHistoryRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2752,7 +2855,7 @@ func (x *ItemHistoryRequest) String() string {
 func (*ItemHistoryRequest) ProtoMessage() {}
 
 func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[31]
+	mi := &file_custody_v1_ledger_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2765,7 +2868,7 @@ func (x *ItemHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryRequest.ProtoReflect.Descriptor instead.
 func (*ItemHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{31}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ItemHistoryRequest) GetItem() []byte {
@@ -2812,7 +2915,7 @@ type ItemHistoryResponse struct {
 
 func (x *ItemHistoryResponse) Reset() {
 	*x = ItemHistoryResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2824,7 +2927,7 @@ func (x *ItemHistoryResponse) String() string {
 func (*ItemHistoryResponse) ProtoMessage() {}
 
 func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[32]
+	mi := &file_custody_v1_ledger_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2837,7 +2940,7 @@ func (x *ItemHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemHistoryResponse.ProtoReflect.Descriptor instead.
 func (*ItemHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{32}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ItemHistoryResponse) GetEntries() []*RawEntry {
@@ -2886,7 +2989,7 @@ type RawEntry struct {
 
 func (x *RawEntry) Reset() {
 	*x = RawEntry{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2898,7 +3001,7 @@ func (x *RawEntry) String() string {
 func (*RawEntry) ProtoMessage() {}
 
 func (x *RawEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[33]
+	mi := &file_custody_v1_ledger_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2911,7 +3014,7 @@ func (x *RawEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RawEntry.ProtoReflect.Descriptor instead.
 func (*RawEntry) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{33}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RawEntry) GetIndex() uint64 {
@@ -2948,7 +3051,7 @@ type ListItemsRequest struct {
 
 func (x *ListItemsRequest) Reset() {
 	*x = ListItemsRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2960,7 +3063,7 @@ func (x *ListItemsRequest) String() string {
 func (*ListItemsRequest) ProtoMessage() {}
 
 func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[34]
+	mi := &file_custody_v1_ledger_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2973,7 +3076,7 @@ func (x *ListItemsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsRequest.ProtoReflect.Descriptor instead.
 func (*ListItemsRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{34}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ListItemsRequest) GetBy() isListItemsRequest_By {
@@ -3111,7 +3214,7 @@ type ListItemsResponse struct {
 
 func (x *ListItemsResponse) Reset() {
 	*x = ListItemsResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3123,7 +3226,7 @@ func (x *ListItemsResponse) String() string {
 func (*ListItemsResponse) ProtoMessage() {}
 
 func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[35]
+	mi := &file_custody_v1_ledger_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3136,7 +3239,7 @@ func (x *ListItemsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListItemsResponse.ProtoReflect.Descriptor instead.
 func (*ListItemsResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{35}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListItemsResponse) GetItems() []*ItemView {
@@ -3171,7 +3274,7 @@ type ListChangedRequest struct {
 
 func (x *ListChangedRequest) Reset() {
 	*x = ListChangedRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3183,7 +3286,7 @@ func (x *ListChangedRequest) String() string {
 func (*ListChangedRequest) ProtoMessage() {}
 
 func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[36]
+	mi := &file_custody_v1_ledger_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3196,7 +3299,7 @@ func (x *ListChangedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedRequest.ProtoReflect.Descriptor instead.
 func (*ListChangedRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{36}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListChangedRequest) GetParty() []byte {
@@ -3234,7 +3337,7 @@ type ListChangedResponse struct {
 
 func (x *ListChangedResponse) Reset() {
 	*x = ListChangedResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3246,7 +3349,7 @@ func (x *ListChangedResponse) String() string {
 func (*ListChangedResponse) ProtoMessage() {}
 
 func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[37]
+	mi := &file_custody_v1_ledger_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3259,7 +3362,7 @@ func (x *ListChangedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChangedResponse.ProtoReflect.Descriptor instead.
 func (*ListChangedResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{37}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListChangedResponse) GetItems() [][]byte {
@@ -3296,7 +3399,7 @@ type FindClaimRequest struct {
 
 func (x *FindClaimRequest) Reset() {
 	*x = FindClaimRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3308,7 +3411,7 @@ func (x *FindClaimRequest) String() string {
 func (*FindClaimRequest) ProtoMessage() {}
 
 func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[38]
+	mi := &file_custody_v1_ledger_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3321,7 +3424,7 @@ func (x *FindClaimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimRequest.ProtoReflect.Descriptor instead.
 func (*FindClaimRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{38}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *FindClaimRequest) GetOutsideId() *OutsideId {
@@ -3363,7 +3466,7 @@ type FindClaimResponse struct {
 
 func (x *FindClaimResponse) Reset() {
 	*x = FindClaimResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3375,7 +3478,7 @@ func (x *FindClaimResponse) String() string {
 func (*FindClaimResponse) ProtoMessage() {}
 
 func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[39]
+	mi := &file_custody_v1_ledger_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3388,7 +3491,7 @@ func (x *FindClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindClaimResponse.ProtoReflect.Descriptor instead.
 func (*FindClaimResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{39}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *FindClaimResponse) GetClaims() uint32 {
@@ -3436,7 +3539,7 @@ type GetPartyRequest struct {
 
 func (x *GetPartyRequest) Reset() {
 	*x = GetPartyRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3448,7 +3551,7 @@ func (x *GetPartyRequest) String() string {
 func (*GetPartyRequest) ProtoMessage() {}
 
 func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[40]
+	mi := &file_custody_v1_ledger_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3461,7 +3564,7 @@ func (x *GetPartyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyRequest.ProtoReflect.Descriptor instead.
 func (*GetPartyRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{40}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *GetPartyRequest) GetParty() []byte {
@@ -3488,7 +3591,7 @@ type GetPartyResponse struct {
 
 func (x *GetPartyResponse) Reset() {
 	*x = GetPartyResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3500,7 +3603,7 @@ func (x *GetPartyResponse) String() string {
 func (*GetPartyResponse) ProtoMessage() {}
 
 func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[41]
+	mi := &file_custody_v1_ledger_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3513,7 +3616,7 @@ func (x *GetPartyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPartyResponse.ProtoReflect.Descriptor instead.
 func (*GetPartyResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{41}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *GetPartyResponse) GetParty() *PartyView {
@@ -3555,7 +3658,7 @@ type PartyView struct {
 
 func (x *PartyView) Reset() {
 	*x = PartyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3567,7 +3670,7 @@ func (x *PartyView) String() string {
 func (*PartyView) ProtoMessage() {}
 
 func (x *PartyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[42]
+	mi := &file_custody_v1_ledger_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3580,7 +3683,7 @@ func (x *PartyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyView.ProtoReflect.Descriptor instead.
 func (*PartyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{42}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PartyView) GetParty() []byte {
@@ -3696,7 +3799,7 @@ type AccreditationView struct {
 
 func (x *AccreditationView) Reset() {
 	*x = AccreditationView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3708,7 +3811,7 @@ func (x *AccreditationView) String() string {
 func (*AccreditationView) ProtoMessage() {}
 
 func (x *AccreditationView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[43]
+	mi := &file_custody_v1_ledger_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3721,7 +3824,7 @@ func (x *AccreditationView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccreditationView.ProtoReflect.Descriptor instead.
 func (*AccreditationView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{43}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *AccreditationView) GetName() string {
@@ -3779,7 +3882,7 @@ type NoticeView struct {
 
 func (x *NoticeView) Reset() {
 	*x = NoticeView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3791,7 +3894,7 @@ func (x *NoticeView) String() string {
 func (*NoticeView) ProtoMessage() {}
 
 func (x *NoticeView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[44]
+	mi := &file_custody_v1_ledger_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3804,7 +3907,7 @@ func (x *NoticeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeView.ProtoReflect.Descriptor instead.
 func (*NoticeView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{44}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *NoticeView) GetAssociation() []byte {
@@ -3845,7 +3948,7 @@ type MembershipView struct {
 
 func (x *MembershipView) Reset() {
 	*x = MembershipView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3857,7 +3960,7 @@ func (x *MembershipView) String() string {
 func (*MembershipView) ProtoMessage() {}
 
 func (x *MembershipView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[45]
+	mi := &file_custody_v1_ledger_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3870,7 +3973,7 @@ func (x *MembershipView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipView.ProtoReflect.Descriptor instead.
 func (*MembershipView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{45}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *MembershipView) GetAssociation() []byte {
@@ -3900,7 +4003,7 @@ type KeyView struct {
 
 func (x *KeyView) Reset() {
 	*x = KeyView{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3912,7 +4015,7 @@ func (x *KeyView) String() string {
 func (*KeyView) ProtoMessage() {}
 
 func (x *KeyView) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[46]
+	mi := &file_custody_v1_ledger_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3925,7 +4028,7 @@ func (x *KeyView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyView.ProtoReflect.Descriptor instead.
 func (*KeyView) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{46}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *KeyView) GetKey() []byte {
@@ -3977,7 +4080,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3989,7 +4092,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[47]
+	mi := &file_custody_v1_ledger_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4002,7 +4105,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{47}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *WatchRequest) GetFromIndex() uint64 {
@@ -4035,7 +4138,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4047,7 +4150,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[48]
+	mi := &file_custody_v1_ledger_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4060,7 +4163,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{48}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *WatchResponse) GetEntry() *RawEntry {
@@ -4080,7 +4183,7 @@ type GetStatusRequest struct {
 
 func (x *GetStatusRequest) Reset() {
 	*x = GetStatusRequest{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4092,7 +4195,7 @@ func (x *GetStatusRequest) String() string {
 func (*GetStatusRequest) ProtoMessage() {}
 
 func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[49]
+	mi := &file_custody_v1_ledger_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4105,7 +4208,7 @@ func (x *GetStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetStatusRequest) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{49}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *GetStatusRequest) GetGenesis() bool {
@@ -4148,14 +4251,16 @@ type GetStatusResponse struct {
 	// The file, if asked for.
 	Genesis []byte `protobuf:"bytes,24,opt,name=genesis,proto3" json:"genesis,omitempty"`
 	// The clock of the answering node.
-	TimeMs        uint64 `protobuf:"varint,25,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	TimeMs uint64 `protobuf:"varint,25,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
+	// Index of the first entry of confidential trade; 0 while trade is open.
+	ConfidentialFrom uint64 `protobuf:"varint,26,opt,name=confidential_from,json=confidentialFrom,proto3" json:"confidential_from,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *GetStatusResponse) Reset() {
 	*x = GetStatusResponse{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[50]
+	mi := &file_custody_v1_ledger_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4167,7 +4272,7 @@ func (x *GetStatusResponse) String() string {
 func (*GetStatusResponse) ProtoMessage() {}
 
 func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[50]
+	mi := &file_custody_v1_ledger_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4180,7 +4285,7 @@ func (x *GetStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetStatusResponse) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{50}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *GetStatusResponse) GetNodeId() string {
@@ -4358,6 +4463,13 @@ func (x *GetStatusResponse) GetTimeMs() uint64 {
 	return 0
 }
 
+func (x *GetStatusResponse) GetConfidentialFrom() uint64 {
+	if x != nil {
+		return x.ConfidentialFrom
+	}
+	return 0
+}
+
 type MemberStatus struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	NodeId   string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
@@ -4372,7 +4484,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[51]
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4384,7 +4496,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[51]
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4397,7 +4509,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{51}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -4483,14 +4595,15 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12$\n" +
 	"\x0eledger_time_ms\x18\x02 \x01(\x04R\fledgerTimeMs\x12\x1d\n" +
 	"\n" +
-	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\xac\x01\n" +
+	"final_size\x18\x03 \x01(\x04R\tfinalSize\"\xc2\x01\n" +
 	"\x11GetReceiptRequest\x12\x19\n" +
 	"\bevent_id\x18\x01 \x01(\fR\aeventId\x129\n" +
 	"\vconsistency\x18\x02 \x01(\v2\x17.custody.v1.ConsistencyR\vconsistency\x12 \n" +
 	"\fnot_after_ms\x18\x03 \x01(\x04R\n" +
 	"notAfterMs\x12\x1f\n" +
 	"\vdispute_end\x18\x04 \x01(\bR\n" +
-	"disputeEnd\"\xf2\x01\n" +
+	"disputeEnd\x12\x14\n" +
+	"\x05event\x18\x05 \x01(\fR\x05event\"\xf2\x01\n" +
 	"\x12GetReceiptResponse\x12-\n" +
 	"\areceipt\x18\x01 \x01(\v2\x13.custody.v1.ReceiptR\areceipt\x12+\n" +
 	"\aread_at\x18\x02 \x01(\v2\x12.custody.v1.ReadAtR\x06readAt\x121\n" +
@@ -4566,7 +4679,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\x04mode\x18\x01 \x01(\x0e2\x10.custody.v1.ModeR\x04mode\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x04R\auntilMs\x12\x1e\n" +
-	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\xea\a\n" +
+	"\vmay_memo_on\x18\x04 \x01(\bR\tmayMemoOn\"\x94\t\n" +
 	"\bItemView\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\fR\x04item\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.custody.v1.ItemStatusR\x06status\x12\x12\n" +
@@ -4598,7 +4711,14 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\brecalled\x18\x18 \x01(\bR\brecalled\x12(\n" +
 	"\x04news\x18\x19 \x01(\v2\x14.custody.v1.ItemNewsR\x04news\x12\x1c\n" +
 	"\tamendable\x18\x1a \x01(\bR\tamendable\x12-\n" +
-	"\x13never_left_until_ms\x18\x1b \x01(\x04R\x10neverLeftUntilMs\" \n" +
+	"\x13never_left_until_ms\x18\x1b \x01(\x04R\x10neverLeftUntilMs\x122\n" +
+	"\adetails\x18\x1c \x01(\v2\x18.custody.v1.ItemRegisterR\adetails\x12\"\n" +
+	"\fconfidential\x18\x1d \x01(\bR\fconfidential\x12\x18\n" +
+	"\aportion\x18\x1e \x01(\bR\aportion\x126\n" +
+	"\tdocuments\x18\x1f \x03(\v2\x18.custody.v1.DocumentViewR\tdocuments\"Y\n" +
+	"\fDocumentView\x12\x19\n" +
+	"\bevent_id\x18\x01 \x01(\fR\aeventId\x12.\n" +
+	"\bdocument\x18\x02 \x01(\v2\x12.custody.v1.AttestR\bdocument\" \n" +
 	"\bItemNews\x12\x14\n" +
 	"\x05codes\x18\x01 \x03(\tR\x05codes\"\xd2\x05\n" +
 	"\n" +
@@ -4744,7 +4864,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\rWatchResponse\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\",\n" +
 	"\x10GetStatusRequest\x12\x18\n" +
-	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xf2\x06\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\x9f\a\n" +
 	"\x11GetStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tledger_id\x18\x02 \x01(\fR\bledgerId\x12\x1f\n" +
@@ -4776,7 +4896,8 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\vlocal_reads\x18\x17 \x01(\bR\n" +
 	"localReads\x12\x18\n" +
 	"\agenesis\x18\x18 \x01(\fR\agenesis\x12\x17\n" +
-	"\atime_ms\x18\x19 \x01(\x04R\x06timeMs\"\x81\x01\n" +
+	"\atime_ms\x18\x19 \x01(\x04R\x06timeMs\x12+\n" +
+	"\x11confidential_from\x18\x1a \x01(\x04R\x10confidentialFrom\"\x81\x01\n" +
 	"\fMemberStatus\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tserver_id\x18\x02 \x01(\tR\bserverId\x12\x14\n" +
@@ -4843,7 +4964,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 53)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -4877,57 +4998,59 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*OpenOffer)(nil),            // 29: custody.v1.OpenOffer
 	(*Term)(nil),                 // 30: custody.v1.Term
 	(*ItemView)(nil),             // 31: custody.v1.ItemView
-	(*ItemNews)(nil),             // 32: custody.v1.ItemNews
-	(*MatterView)(nil),           // 33: custody.v1.MatterView
-	(*Title)(nil),                // 34: custody.v1.Title
-	(*TitleShare)(nil),           // 35: custody.v1.TitleShare
-	(*ItemHistoryRequest)(nil),   // 36: custody.v1.ItemHistoryRequest
-	(*ItemHistoryResponse)(nil),  // 37: custody.v1.ItemHistoryResponse
-	(*RawEntry)(nil),             // 38: custody.v1.RawEntry
-	(*ListItemsRequest)(nil),     // 39: custody.v1.ListItemsRequest
-	(*ListItemsResponse)(nil),    // 40: custody.v1.ListItemsResponse
-	(*ListChangedRequest)(nil),   // 41: custody.v1.ListChangedRequest
-	(*ListChangedResponse)(nil),  // 42: custody.v1.ListChangedResponse
-	(*FindClaimRequest)(nil),     // 43: custody.v1.FindClaimRequest
-	(*FindClaimResponse)(nil),    // 44: custody.v1.FindClaimResponse
-	(*GetPartyRequest)(nil),      // 45: custody.v1.GetPartyRequest
-	(*GetPartyResponse)(nil),     // 46: custody.v1.GetPartyResponse
-	(*PartyView)(nil),            // 47: custody.v1.PartyView
-	(*AccreditationView)(nil),    // 48: custody.v1.AccreditationView
-	(*NoticeView)(nil),           // 49: custody.v1.NoticeView
-	(*MembershipView)(nil),       // 50: custody.v1.MembershipView
-	(*KeyView)(nil),              // 51: custody.v1.KeyView
-	(*WatchRequest)(nil),         // 52: custody.v1.WatchRequest
-	(*WatchResponse)(nil),        // 53: custody.v1.WatchResponse
-	(*GetStatusRequest)(nil),     // 54: custody.v1.GetStatusRequest
-	(*GetStatusResponse)(nil),    // 55: custody.v1.GetStatusResponse
-	(*MemberStatus)(nil),         // 56: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 57: custody.v1.SignedEvent
-	(*Opening)(nil),              // 58: custody.v1.Opening
-	(RulingOutcome)(0),           // 59: custody.v1.RulingOutcome
-	(OutsideReason)(0),           // 60: custody.v1.OutsideReason
-	(Mode)(0),                    // 61: custody.v1.Mode
-	(*Portion)(nil),              // 62: custody.v1.Portion
-	(*ItemRegister)(nil),         // 63: custody.v1.ItemRegister
-	(*Output)(nil),               // 64: custody.v1.Output
-	(*OutsideId)(nil),            // 65: custody.v1.OutsideId
-	(Material)(0),                // 66: custody.v1.Material
-	(Form)(0),                    // 67: custody.v1.Form
-	(Nature)(0),                  // 68: custody.v1.Nature
-	(Stage)(0),                   // 69: custody.v1.Stage
-	(MassBasis)(0),               // 70: custody.v1.MassBasis
-	(CountBasis)(0),              // 71: custody.v1.CountBasis
-	(*Constituent)(nil),          // 72: custody.v1.Constituent
-	(*Treatments)(nil),           // 73: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 74: custody.v1.OriginComponent
-	(Model)(0),                   // 75: custody.v1.Model
-	(*BillLine)(nil),             // 76: custody.v1.BillLine
-	(Role)(0),                    // 77: custody.v1.Role
-	(DocumentKind)(0),            // 78: custody.v1.DocumentKind
+	(*DocumentView)(nil),         // 32: custody.v1.DocumentView
+	(*ItemNews)(nil),             // 33: custody.v1.ItemNews
+	(*MatterView)(nil),           // 34: custody.v1.MatterView
+	(*Title)(nil),                // 35: custody.v1.Title
+	(*TitleShare)(nil),           // 36: custody.v1.TitleShare
+	(*ItemHistoryRequest)(nil),   // 37: custody.v1.ItemHistoryRequest
+	(*ItemHistoryResponse)(nil),  // 38: custody.v1.ItemHistoryResponse
+	(*RawEntry)(nil),             // 39: custody.v1.RawEntry
+	(*ListItemsRequest)(nil),     // 40: custody.v1.ListItemsRequest
+	(*ListItemsResponse)(nil),    // 41: custody.v1.ListItemsResponse
+	(*ListChangedRequest)(nil),   // 42: custody.v1.ListChangedRequest
+	(*ListChangedResponse)(nil),  // 43: custody.v1.ListChangedResponse
+	(*FindClaimRequest)(nil),     // 44: custody.v1.FindClaimRequest
+	(*FindClaimResponse)(nil),    // 45: custody.v1.FindClaimResponse
+	(*GetPartyRequest)(nil),      // 46: custody.v1.GetPartyRequest
+	(*GetPartyResponse)(nil),     // 47: custody.v1.GetPartyResponse
+	(*PartyView)(nil),            // 48: custody.v1.PartyView
+	(*AccreditationView)(nil),    // 49: custody.v1.AccreditationView
+	(*NoticeView)(nil),           // 50: custody.v1.NoticeView
+	(*MembershipView)(nil),       // 51: custody.v1.MembershipView
+	(*KeyView)(nil),              // 52: custody.v1.KeyView
+	(*WatchRequest)(nil),         // 53: custody.v1.WatchRequest
+	(*WatchResponse)(nil),        // 54: custody.v1.WatchResponse
+	(*GetStatusRequest)(nil),     // 55: custody.v1.GetStatusRequest
+	(*GetStatusResponse)(nil),    // 56: custody.v1.GetStatusResponse
+	(*MemberStatus)(nil),         // 57: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 58: custody.v1.SignedEvent
+	(*Opening)(nil),              // 59: custody.v1.Opening
+	(RulingOutcome)(0),           // 60: custody.v1.RulingOutcome
+	(OutsideReason)(0),           // 61: custody.v1.OutsideReason
+	(Mode)(0),                    // 62: custody.v1.Mode
+	(*Portion)(nil),              // 63: custody.v1.Portion
+	(*ItemRegister)(nil),         // 64: custody.v1.ItemRegister
+	(*Output)(nil),               // 65: custody.v1.Output
+	(*OutsideId)(nil),            // 66: custody.v1.OutsideId
+	(*Attest)(nil),               // 67: custody.v1.Attest
+	(Material)(0),                // 68: custody.v1.Material
+	(Form)(0),                    // 69: custody.v1.Form
+	(Nature)(0),                  // 70: custody.v1.Nature
+	(Stage)(0),                   // 71: custody.v1.Stage
+	(MassBasis)(0),               // 72: custody.v1.MassBasis
+	(CountBasis)(0),              // 73: custody.v1.CountBasis
+	(*Constituent)(nil),          // 74: custody.v1.Constituent
+	(*Treatments)(nil),           // 75: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 76: custody.v1.OriginComponent
+	(Model)(0),                   // 77: custody.v1.Model
+	(*BillLine)(nil),             // 78: custody.v1.BillLine
+	(Role)(0),                    // 79: custody.v1.Role
+	(DocumentKind)(0),            // 80: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	57, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	58, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	58, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	59, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
 	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
 	13, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
 	9,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
@@ -4943,101 +5066,104 @@ var file_custody_v1_ledger_proto_depIdxs = []int32{
 	15, // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
 	2,  // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
 	18, // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
-	59, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
+	60, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
 	14, // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
 	31, // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
 	15, // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
 	21, // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
-	38, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	57, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	39, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
+	58, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
 	22, // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
 	21, // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
 	28, // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	60, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	61, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	62, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	61, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	61, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	62, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	63, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	62, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
 	3,  // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
 	27, // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
-	34, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
+	35, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
 	29, // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
 	30, // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	63, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
-	33, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	64, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	65, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
-	32, // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
-	66, // 41: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	67, // 42: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	68, // 43: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	69, // 44: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	70, // 45: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	71, // 46: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	72, // 47: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	73, // 48: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	74, // 49: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	75, // 50: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	76, // 51: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
-	27, // 52: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
-	35, // 53: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
-	27, // 54: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
-	14, // 55: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
-	38, // 56: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
-	15, // 57: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	65, // 58: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 59: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
-	31, // 60: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
-	15, // 61: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 62: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 63: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	65, // 64: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	14, // 65: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	15, // 66: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	14, // 67: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	47, // 68: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	15, // 69: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	77, // 70: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	50, // 71: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	51, // 72: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	49, // 73: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	48, // 74: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
-	78, // 75: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
-	38, // 76: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	4,  // 77: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	56, // 78: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	5,  // 79: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	7,  // 80: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	10, // 81: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	16, // 82: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	19, // 83: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	36, // 84: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	39, // 85: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	41, // 86: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	43, // 87: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	45, // 88: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	23, // 89: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	25, // 90: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	52, // 91: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	54, // 92: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	6,  // 93: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	8,  // 94: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	11, // 95: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	17, // 96: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	20, // 97: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	37, // 98: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	40, // 99: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	42, // 100: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	44, // 101: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	46, // 102: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	24, // 103: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	26, // 104: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	53, // 105: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	55, // 106: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	93, // [93:107] is the sub-list for method output_type
-	79, // [79:93] is the sub-list for method input_type
-	79, // [79:79] is the sub-list for extension type_name
-	79, // [79:79] is the sub-list for extension extendee
-	0,  // [0:79] is the sub-list for field type_name
+	64, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	34, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
+	65, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	66, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	33, // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
+	64, // 41: custody.v1.ItemView.details:type_name -> custody.v1.ItemRegister
+	32, // 42: custody.v1.ItemView.documents:type_name -> custody.v1.DocumentView
+	67, // 43: custody.v1.DocumentView.document:type_name -> custody.v1.Attest
+	68, // 44: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	69, // 45: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	70, // 46: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	71, // 47: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	72, // 48: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	73, // 49: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	74, // 50: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	75, // 51: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	76, // 52: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	77, // 53: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	78, // 54: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	27, // 55: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
+	36, // 56: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
+	27, // 57: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
+	14, // 58: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
+	39, // 59: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
+	15, // 60: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
+	66, // 61: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 62: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
+	31, // 63: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
+	15, // 64: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 65: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 66: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	66, // 67: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	14, // 68: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	15, // 69: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	14, // 70: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	48, // 71: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	15, // 72: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	79, // 73: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	51, // 74: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	52, // 75: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	50, // 76: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	49, // 77: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
+	80, // 78: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	39, // 79: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	4,  // 80: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	57, // 81: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	5,  // 82: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	7,  // 83: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	10, // 84: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	16, // 85: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	19, // 86: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	37, // 87: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	40, // 88: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	42, // 89: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	44, // 90: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	46, // 91: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	23, // 92: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	25, // 93: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	53, // 94: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	55, // 95: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	6,  // 96: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	8,  // 97: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	11, // 98: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	17, // 99: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	20, // 100: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	38, // 101: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	41, // 102: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	43, // 103: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	45, // 104: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	47, // 105: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	24, // 106: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	26, // 107: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	54, // 108: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	56, // 109: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	96, // [96:110] is the sub-list for method output_type
+	82, // [82:96] is the sub-list for method input_type
+	82, // [82:82] is the sub-list for extension type_name
+	82, // [82:82] is the sub-list for extension extendee
+	0,  // [0:82] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -5055,7 +5181,7 @@ func file_custody_v1_ledger_proto_init() {
 		(*Holder_Party)(nil),
 		(*Holder_Outside)(nil),
 	}
-	file_custody_v1_ledger_proto_msgTypes[34].OneofWrappers = []any{
+	file_custody_v1_ledger_proto_msgTypes[35].OneofWrappers = []any{
 		(*ListItemsRequest_Holder)(nil),
 		(*ListItemsRequest_Owner)(nil),
 		(*ListItemsRequest_Registrant)(nil),
@@ -5069,7 +5195,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   52,
+			NumMessages:   53,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

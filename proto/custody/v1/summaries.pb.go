@@ -27,6 +27,7 @@ type GetSummariesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"` // of the algorithm; required
 	Items         [][]byte               `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`      // 1 to 1,000
+	Link          string                 `protobuf:"bytes,3,opt,name=link,proto3" json:"link,omitempty"`        // in place of items: the token of a share link
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -73,6 +74,13 @@ func (x *GetSummariesRequest) GetItems() [][]byte {
 		return x.Items
 	}
 	return nil
+}
+
+func (x *GetSummariesRequest) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
 }
 
 // The summaries come in the order of the request, over one or more responses. An item that the
@@ -255,6 +263,7 @@ type GatherSummariesResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Note          []byte                 `protobuf:"bytes,1,opt,name=note,proto3" json:"note,omitempty"`
 	Summaries     []*FinalStatement      `protobuf:"bytes,2,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	WorkMs        uint64                 `protobuf:"varint,3,opt,name=work_ms,json=workMs,proto3" json:"work_ms,omitempty"` // how long the node computed, for the reader's quota
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -301,6 +310,13 @@ func (x *GatherSummariesResponse) GetSummaries() []*FinalStatement {
 		return x.Summaries
 	}
 	return nil
+}
+
+func (x *GatherSummariesResponse) GetWorkMs() uint64 {
+	if x != nil {
+		return x.WorkMs
+	}
+	return 0
 }
 
 type SignSummariesRequest struct {
@@ -415,15 +431,389 @@ func (x *SignSummariesResponse) GetSignatures() [][]byte {
 	return nil
 }
 
+// Declaration is a manifest with one run of its goods.
+type Declaration struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Party          []byte                 `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	KeyId          []byte                 `protobuf:"bytes,2,opt,name=key_id,json=keyId,proto3" json:"key_id,omitempty"`
+	ManifestSha256 []byte                 `protobuf:"bytes,3,opt,name=manifest_sha256,json=manifestSha256,proto3" json:"manifest_sha256,omitempty"`
+	Total          uint32                 `protobuf:"varint,4,opt,name=total,proto3" json:"total,omitempty"` // goods of the manifest, at most 100,000
+	First          uint32                 `protobuf:"varint,5,opt,name=first,proto3" json:"first,omitempty"` // position of the run, a multiple of 2,000
+	Goods          []*SummarySubject      `protobuf:"bytes,6,rep,name=goods,proto3" json:"goods,omitempty"`  // the next 2,000, or the rest
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Declaration) Reset() {
+	*x = Declaration{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Declaration) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Declaration) ProtoMessage() {}
+
+func (x *Declaration) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Declaration.ProtoReflect.Descriptor instead.
+func (*Declaration) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Declaration) GetParty() []byte {
+	if x != nil {
+		return x.Party
+	}
+	return nil
+}
+
+func (x *Declaration) GetKeyId() []byte {
+	if x != nil {
+		return x.KeyId
+	}
+	return nil
+}
+
+func (x *Declaration) GetManifestSha256() []byte {
+	if x != nil {
+		return x.ManifestSha256
+	}
+	return nil
+}
+
+func (x *Declaration) GetTotal() uint32 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *Declaration) GetFirst() uint32 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *Declaration) GetGoods() []*SummarySubject {
+	if x != nil {
+		return x.Goods
+	}
+	return nil
+}
+
+type GetEndorsementRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Declaration   *Declaration           `protobuf:"bytes,1,opt,name=declaration,proto3" json:"declaration,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetEndorsementRequest) Reset() {
+	*x = GetEndorsementRequest{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetEndorsementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetEndorsementRequest) ProtoMessage() {}
+
+func (x *GetEndorsementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetEndorsementRequest.ProtoReflect.Descriptor instead.
+func (*GetEndorsementRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *GetEndorsementRequest) GetDeclaration() *Declaration {
+	if x != nil {
+		return x.Declaration
+	}
+	return nil
+}
+
+type GetEndorsementResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Endorsement   *FinalStatement        `protobuf:"bytes,1,opt,name=endorsement,proto3" json:"endorsement,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetEndorsementResponse) Reset() {
+	*x = GetEndorsementResponse{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetEndorsementResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetEndorsementResponse) ProtoMessage() {}
+
+func (x *GetEndorsementResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetEndorsementResponse.ProtoReflect.Descriptor instead.
+func (*GetEndorsementResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *GetEndorsementResponse) GetEndorsement() *FinalStatement {
+	if x != nil {
+		return x.Endorsement
+	}
+	return nil
+}
+
+type GatherEndorsementRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Declaration   *Declaration           `protobuf:"bytes,1,opt,name=declaration,proto3" json:"declaration,omitempty"`
+	AtLeastSize   uint64                 `protobuf:"varint,2,opt,name=at_least_size,json=atLeastSize,proto3" json:"at_least_size,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatherEndorsementRequest) Reset() {
+	*x = GatherEndorsementRequest{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatherEndorsementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatherEndorsementRequest) ProtoMessage() {}
+
+func (x *GatherEndorsementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatherEndorsementRequest.ProtoReflect.Descriptor instead.
+func (*GatherEndorsementRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *GatherEndorsementRequest) GetDeclaration() *Declaration {
+	if x != nil {
+		return x.Declaration
+	}
+	return nil
+}
+
+func (x *GatherEndorsementRequest) GetAtLeastSize() uint64 {
+	if x != nil {
+		return x.AtLeastSize
+	}
+	return 0
+}
+
+type GatherEndorsementResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Endorsement   *FinalStatement        `protobuf:"bytes,1,opt,name=endorsement,proto3" json:"endorsement,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatherEndorsementResponse) Reset() {
+	*x = GatherEndorsementResponse{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatherEndorsementResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatherEndorsementResponse) ProtoMessage() {}
+
+func (x *GatherEndorsementResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatherEndorsementResponse.ProtoReflect.Descriptor instead.
+func (*GatherEndorsementResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *GatherEndorsementResponse) GetEndorsement() *FinalStatement {
+	if x != nil {
+		return x.Endorsement
+	}
+	return nil
+}
+
+type SignEndorsementRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Declaration   *Declaration           `protobuf:"bytes,1,opt,name=declaration,proto3" json:"declaration,omitempty"`
+	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	Digest        []byte                 `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"` // SHA-256 of the payload
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SignEndorsementRequest) Reset() {
+	*x = SignEndorsementRequest{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignEndorsementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignEndorsementRequest) ProtoMessage() {}
+
+func (x *SignEndorsementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignEndorsementRequest.ProtoReflect.Descriptor instead.
+func (*SignEndorsementRequest) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *SignEndorsementRequest) GetDeclaration() *Declaration {
+	if x != nil {
+		return x.Declaration
+	}
+	return nil
+}
+
+func (x *SignEndorsementRequest) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *SignEndorsementRequest) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+type SignEndorsementResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Signature     []byte                 `protobuf:"bytes,1,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SignEndorsementResponse) Reset() {
+	*x = SignEndorsementResponse{}
+	mi := &file_custody_v1_summaries_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignEndorsementResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignEndorsementResponse) ProtoMessage() {}
+
+func (x *SignEndorsementResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_summaries_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignEndorsementResponse.ProtoReflect.Descriptor instead.
+func (*SignEndorsementResponse) Descriptor() ([]byte, []int) {
+	return file_custody_v1_summaries_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *SignEndorsementResponse) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
 var File_custody_v1_summaries_proto protoreflect.FileDescriptor
 
 const file_custody_v1_summaries_proto_rawDesc = "" +
 	"\n" +
 	"\x1acustody/v1/summaries.proto\x12\n" +
-	"custody.v1\x1a\x17custody/v1/ledger.proto\"E\n" +
+	"custody.v1\x1a\x17custody/v1/ledger.proto\"Y\n" +
 	"\x13GetSummariesRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x14\n" +
-	"\x05items\x18\x02 \x03(\fR\x05items\"d\n" +
+	"\x05items\x18\x02 \x03(\fR\x05items\x12\x12\n" +
+	"\x04link\x18\x03 \x01(\tR\x04link\"d\n" +
 	"\x14GetSummariesResponse\x12\x12\n" +
 	"\x04note\x18\x01 \x01(\fR\x04note\x128\n" +
 	"\tsummaries\x18\x02 \x03(\v2\x1a.custody.v1.FinalStatementR\tsummaries\"W\n" +
@@ -434,10 +824,11 @@ const file_custody_v1_summaries_proto_rawDesc = "" +
 	"\x16GatherSummariesRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x126\n" +
 	"\bsubjects\x18\x02 \x03(\v2\x1a.custody.v1.SummarySubjectR\bsubjects\x12\"\n" +
-	"\rat_least_size\x18\x03 \x01(\x04R\vatLeastSize\"g\n" +
+	"\rat_least_size\x18\x03 \x01(\x04R\vatLeastSize\"\x80\x01\n" +
 	"\x17GatherSummariesResponse\x12\x12\n" +
 	"\x04note\x18\x01 \x01(\fR\x04note\x128\n" +
-	"\tsummaries\x18\x02 \x03(\v2\x1a.custody.v1.FinalStatementR\tsummaries\"\x94\x01\n" +
+	"\tsummaries\x18\x02 \x03(\v2\x1a.custody.v1.FinalStatementR\tsummaries\x12\x17\n" +
+	"\awork_ms\x18\x03 \x01(\x04R\x06workMs\"\x94\x01\n" +
 	"\x14SignSummariesRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x126\n" +
 	"\bsubjects\x18\x02 \x03(\v2\x1a.custody.v1.SummarySubjectR\bsubjects\x12\x12\n" +
@@ -446,13 +837,38 @@ const file_custody_v1_summaries_proto_rawDesc = "" +
 	"\x15SignSummariesResponse\x12\x1e\n" +
 	"\n" +
 	"signatures\x18\x01 \x03(\fR\n" +
-	"signatures2e\n" +
+	"signatures\"\xc1\x01\n" +
+	"\vDeclaration\x12\x14\n" +
+	"\x05party\x18\x01 \x01(\fR\x05party\x12\x15\n" +
+	"\x06key_id\x18\x02 \x01(\fR\x05keyId\x12'\n" +
+	"\x0fmanifest_sha256\x18\x03 \x01(\fR\x0emanifestSha256\x12\x14\n" +
+	"\x05total\x18\x04 \x01(\rR\x05total\x12\x14\n" +
+	"\x05first\x18\x05 \x01(\rR\x05first\x120\n" +
+	"\x05goods\x18\x06 \x03(\v2\x1a.custody.v1.SummarySubjectR\x05goods\"R\n" +
+	"\x15GetEndorsementRequest\x129\n" +
+	"\vdeclaration\x18\x01 \x01(\v2\x17.custody.v1.DeclarationR\vdeclaration\"V\n" +
+	"\x16GetEndorsementResponse\x12<\n" +
+	"\vendorsement\x18\x01 \x01(\v2\x1a.custody.v1.FinalStatementR\vendorsement\"y\n" +
+	"\x18GatherEndorsementRequest\x129\n" +
+	"\vdeclaration\x18\x01 \x01(\v2\x17.custody.v1.DeclarationR\vdeclaration\x12\"\n" +
+	"\rat_least_size\x18\x02 \x01(\x04R\vatLeastSize\"Y\n" +
+	"\x19GatherEndorsementResponse\x12<\n" +
+	"\vendorsement\x18\x01 \x01(\v2\x1a.custody.v1.FinalStatementR\vendorsement\"\x7f\n" +
+	"\x16SignEndorsementRequest\x129\n" +
+	"\vdeclaration\x18\x01 \x01(\v2\x17.custody.v1.DeclarationR\vdeclaration\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x16\n" +
+	"\x06digest\x18\x03 \x01(\fR\x06digest\"7\n" +
+	"\x17SignEndorsementResponse\x12\x1c\n" +
+	"\tsignature\x18\x01 \x01(\fR\tsignature2\xbe\x01\n" +
 	"\x0eSummaryService\x12S\n" +
-	"\fGetSummaries\x12\x1f.custody.v1.GetSummariesRequest\x1a .custody.v1.GetSummariesResponse0\x012v\n" +
+	"\fGetSummaries\x12\x1f.custody.v1.GetSummariesRequest\x1a .custody.v1.GetSummariesResponse0\x01\x12W\n" +
+	"\x0eGetEndorsement\x12!.custody.v1.GetEndorsementRequest\x1a\".custody.v1.GetEndorsementResponse2\xd8\x01\n" +
 	"\x16SummaryFollowerService\x12\\\n" +
-	"\x0fGatherSummaries\x12\".custody.v1.GatherSummariesRequest\x1a#.custody.v1.GatherSummariesResponse0\x012j\n" +
+	"\x0fGatherSummaries\x12\".custody.v1.GatherSummariesRequest\x1a#.custody.v1.GatherSummariesResponse0\x01\x12`\n" +
+	"\x11GatherEndorsement\x12$.custody.v1.GatherEndorsementRequest\x1a%.custody.v1.GatherEndorsementResponse2\xc6\x01\n" +
 	"\x12SummaryPeerService\x12T\n" +
-	"\rSignSummaries\x12 .custody.v1.SignSummariesRequest\x1a!.custody.v1.SignSummariesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\rSignSummaries\x12 .custody.v1.SignSummariesRequest\x1a!.custody.v1.SignSummariesResponse\x12Z\n" +
+	"\x0fSignEndorsement\x12\".custody.v1.SignEndorsementRequest\x1a#.custody.v1.SignEndorsementResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
 
 var (
 	file_custody_v1_summaries_proto_rawDescOnce sync.Once
@@ -466,33 +882,52 @@ func file_custody_v1_summaries_proto_rawDescGZIP() []byte {
 	return file_custody_v1_summaries_proto_rawDescData
 }
 
-var file_custody_v1_summaries_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_custody_v1_summaries_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_custody_v1_summaries_proto_goTypes = []any{
-	(*GetSummariesRequest)(nil),     // 0: custody.v1.GetSummariesRequest
-	(*GetSummariesResponse)(nil),    // 1: custody.v1.GetSummariesResponse
-	(*SummarySubject)(nil),          // 2: custody.v1.SummarySubject
-	(*GatherSummariesRequest)(nil),  // 3: custody.v1.GatherSummariesRequest
-	(*GatherSummariesResponse)(nil), // 4: custody.v1.GatherSummariesResponse
-	(*SignSummariesRequest)(nil),    // 5: custody.v1.SignSummariesRequest
-	(*SignSummariesResponse)(nil),   // 6: custody.v1.SignSummariesResponse
-	(*FinalStatement)(nil),          // 7: custody.v1.FinalStatement
+	(*GetSummariesRequest)(nil),       // 0: custody.v1.GetSummariesRequest
+	(*GetSummariesResponse)(nil),      // 1: custody.v1.GetSummariesResponse
+	(*SummarySubject)(nil),            // 2: custody.v1.SummarySubject
+	(*GatherSummariesRequest)(nil),    // 3: custody.v1.GatherSummariesRequest
+	(*GatherSummariesResponse)(nil),   // 4: custody.v1.GatherSummariesResponse
+	(*SignSummariesRequest)(nil),      // 5: custody.v1.SignSummariesRequest
+	(*SignSummariesResponse)(nil),     // 6: custody.v1.SignSummariesResponse
+	(*Declaration)(nil),               // 7: custody.v1.Declaration
+	(*GetEndorsementRequest)(nil),     // 8: custody.v1.GetEndorsementRequest
+	(*GetEndorsementResponse)(nil),    // 9: custody.v1.GetEndorsementResponse
+	(*GatherEndorsementRequest)(nil),  // 10: custody.v1.GatherEndorsementRequest
+	(*GatherEndorsementResponse)(nil), // 11: custody.v1.GatherEndorsementResponse
+	(*SignEndorsementRequest)(nil),    // 12: custody.v1.SignEndorsementRequest
+	(*SignEndorsementResponse)(nil),   // 13: custody.v1.SignEndorsementResponse
+	(*FinalStatement)(nil),            // 14: custody.v1.FinalStatement
 }
 var file_custody_v1_summaries_proto_depIdxs = []int32{
-	7, // 0: custody.v1.GetSummariesResponse.summaries:type_name -> custody.v1.FinalStatement
-	2, // 1: custody.v1.GatherSummariesRequest.subjects:type_name -> custody.v1.SummarySubject
-	7, // 2: custody.v1.GatherSummariesResponse.summaries:type_name -> custody.v1.FinalStatement
-	2, // 3: custody.v1.SignSummariesRequest.subjects:type_name -> custody.v1.SummarySubject
-	0, // 4: custody.v1.SummaryService.GetSummaries:input_type -> custody.v1.GetSummariesRequest
-	3, // 5: custody.v1.SummaryFollowerService.GatherSummaries:input_type -> custody.v1.GatherSummariesRequest
-	5, // 6: custody.v1.SummaryPeerService.SignSummaries:input_type -> custody.v1.SignSummariesRequest
-	1, // 7: custody.v1.SummaryService.GetSummaries:output_type -> custody.v1.GetSummariesResponse
-	4, // 8: custody.v1.SummaryFollowerService.GatherSummaries:output_type -> custody.v1.GatherSummariesResponse
-	6, // 9: custody.v1.SummaryPeerService.SignSummaries:output_type -> custody.v1.SignSummariesResponse
-	7, // [7:10] is the sub-list for method output_type
-	4, // [4:7] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	14, // 0: custody.v1.GetSummariesResponse.summaries:type_name -> custody.v1.FinalStatement
+	2,  // 1: custody.v1.GatherSummariesRequest.subjects:type_name -> custody.v1.SummarySubject
+	14, // 2: custody.v1.GatherSummariesResponse.summaries:type_name -> custody.v1.FinalStatement
+	2,  // 3: custody.v1.SignSummariesRequest.subjects:type_name -> custody.v1.SummarySubject
+	2,  // 4: custody.v1.Declaration.goods:type_name -> custody.v1.SummarySubject
+	7,  // 5: custody.v1.GetEndorsementRequest.declaration:type_name -> custody.v1.Declaration
+	14, // 6: custody.v1.GetEndorsementResponse.endorsement:type_name -> custody.v1.FinalStatement
+	7,  // 7: custody.v1.GatherEndorsementRequest.declaration:type_name -> custody.v1.Declaration
+	14, // 8: custody.v1.GatherEndorsementResponse.endorsement:type_name -> custody.v1.FinalStatement
+	7,  // 9: custody.v1.SignEndorsementRequest.declaration:type_name -> custody.v1.Declaration
+	0,  // 10: custody.v1.SummaryService.GetSummaries:input_type -> custody.v1.GetSummariesRequest
+	8,  // 11: custody.v1.SummaryService.GetEndorsement:input_type -> custody.v1.GetEndorsementRequest
+	3,  // 12: custody.v1.SummaryFollowerService.GatherSummaries:input_type -> custody.v1.GatherSummariesRequest
+	10, // 13: custody.v1.SummaryFollowerService.GatherEndorsement:input_type -> custody.v1.GatherEndorsementRequest
+	5,  // 14: custody.v1.SummaryPeerService.SignSummaries:input_type -> custody.v1.SignSummariesRequest
+	12, // 15: custody.v1.SummaryPeerService.SignEndorsement:input_type -> custody.v1.SignEndorsementRequest
+	1,  // 16: custody.v1.SummaryService.GetSummaries:output_type -> custody.v1.GetSummariesResponse
+	9,  // 17: custody.v1.SummaryService.GetEndorsement:output_type -> custody.v1.GetEndorsementResponse
+	4,  // 18: custody.v1.SummaryFollowerService.GatherSummaries:output_type -> custody.v1.GatherSummariesResponse
+	11, // 19: custody.v1.SummaryFollowerService.GatherEndorsement:output_type -> custody.v1.GatherEndorsementResponse
+	6,  // 20: custody.v1.SummaryPeerService.SignSummaries:output_type -> custody.v1.SignSummariesResponse
+	13, // 21: custody.v1.SummaryPeerService.SignEndorsement:output_type -> custody.v1.SignEndorsementResponse
+	16, // [16:22] is the sub-list for method output_type
+	10, // [10:16] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_summaries_proto_init() }
@@ -507,7 +942,7 @@ func file_custody_v1_summaries_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_summaries_proto_rawDesc), len(file_custody_v1_summaries_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   3,
 		},

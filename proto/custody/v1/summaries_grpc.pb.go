@@ -21,7 +21,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	SummaryService_GetSummaries_FullMethodName = "/custody.v1.SummaryService/GetSummaries"
+	SummaryService_GetSummaries_FullMethodName   = "/custody.v1.SummaryService/GetSummaries"
+	SummaryService_GetEndorsement_FullMethodName = "/custody.v1.SummaryService/GetEndorsement"
 )
 
 // SummaryServiceClient is the client API for SummaryService service.
@@ -33,6 +34,9 @@ type SummaryServiceClient interface {
 	// GetSummaries returns summaries that a quorum has signed, all at one final size that covers
 	// everything recorded before the call. The node chooses each cut-off.
 	GetSummaries(ctx context.Context, in *GetSummariesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GetSummariesResponse], error)
+	// GetEndorsement has a quorum sign a manifest's hash with the calling party, a live key of it, and
+	// its relation to goods.
+	GetEndorsement(ctx context.Context, in *GetEndorsementRequest, opts ...grpc.CallOption) (*GetEndorsementResponse, error)
 }
 
 type summaryServiceClient struct {
@@ -62,6 +66,16 @@ func (c *summaryServiceClient) GetSummaries(ctx context.Context, in *GetSummarie
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type SummaryService_GetSummariesClient = grpc.ServerStreamingClient[GetSummariesResponse]
 
+func (c *summaryServiceClient) GetEndorsement(ctx context.Context, in *GetEndorsementRequest, opts ...grpc.CallOption) (*GetEndorsementResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetEndorsementResponse)
+	err := c.cc.Invoke(ctx, SummaryService_GetEndorsement_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SummaryServiceServer is the server API for SummaryService service.
 // All implementations must embed UnimplementedSummaryServiceServer
 // for forward compatibility.
@@ -71,6 +85,9 @@ type SummaryServiceServer interface {
 	// GetSummaries returns summaries that a quorum has signed, all at one final size that covers
 	// everything recorded before the call. The node chooses each cut-off.
 	GetSummaries(*GetSummariesRequest, grpc.ServerStreamingServer[GetSummariesResponse]) error
+	// GetEndorsement has a quorum sign a manifest's hash with the calling party, a live key of it, and
+	// its relation to goods.
+	GetEndorsement(context.Context, *GetEndorsementRequest) (*GetEndorsementResponse, error)
 	mustEmbedUnimplementedSummaryServiceServer()
 }
 
@@ -83,6 +100,9 @@ type UnimplementedSummaryServiceServer struct{}
 
 func (UnimplementedSummaryServiceServer) GetSummaries(*GetSummariesRequest, grpc.ServerStreamingServer[GetSummariesResponse]) error {
 	return status.Error(codes.Unimplemented, "method GetSummaries not implemented")
+}
+func (UnimplementedSummaryServiceServer) GetEndorsement(context.Context, *GetEndorsementRequest) (*GetEndorsementResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetEndorsement not implemented")
 }
 func (UnimplementedSummaryServiceServer) mustEmbedUnimplementedSummaryServiceServer() {}
 func (UnimplementedSummaryServiceServer) testEmbeddedByValue()                        {}
@@ -116,13 +136,36 @@ func _SummaryService_GetSummaries_Handler(srv interface{}, stream grpc.ServerStr
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type SummaryService_GetSummariesServer = grpc.ServerStreamingServer[GetSummariesResponse]
 
+func _SummaryService_GetEndorsement_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetEndorsementRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SummaryServiceServer).GetEndorsement(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SummaryService_GetEndorsement_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SummaryServiceServer).GetEndorsement(ctx, req.(*GetEndorsementRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // SummaryService_ServiceDesc is the grpc.ServiceDesc for SummaryService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
 var SummaryService_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "custody.v1.SummaryService",
 	HandlerType: (*SummaryServiceServer)(nil),
-	Methods:     []grpc.MethodDesc{},
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "GetEndorsement",
+			Handler:    _SummaryService_GetEndorsement_Handler,
+		},
+	},
 	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "GetSummaries",
@@ -134,7 +177,8 @@ var SummaryService_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	SummaryFollowerService_GatherSummaries_FullMethodName = "/custody.v1.SummaryFollowerService/GatherSummaries"
+	SummaryFollowerService_GatherSummaries_FullMethodName   = "/custody.v1.SummaryFollowerService/GatherSummaries"
+	SummaryFollowerService_GatherEndorsement_FullMethodName = "/custody.v1.SummaryFollowerService/GatherEndorsement"
 )
 
 // SummaryFollowerServiceClient is the client API for SummaryFollowerService service.
@@ -145,6 +189,8 @@ const (
 type SummaryFollowerServiceClient interface {
 	// GatherSummaries is GetSummaries for subjects whose cut-offs are given.
 	GatherSummaries(ctx context.Context, in *GatherSummariesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[GatherSummariesResponse], error)
+	// GatherEndorsement is GetEndorsement for any party.
+	GatherEndorsement(ctx context.Context, in *GatherEndorsementRequest, opts ...grpc.CallOption) (*GatherEndorsementResponse, error)
 }
 
 type summaryFollowerServiceClient struct {
@@ -174,6 +220,16 @@ func (c *summaryFollowerServiceClient) GatherSummaries(ctx context.Context, in *
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type SummaryFollowerService_GatherSummariesClient = grpc.ServerStreamingClient[GatherSummariesResponse]
 
+func (c *summaryFollowerServiceClient) GatherEndorsement(ctx context.Context, in *GatherEndorsementRequest, opts ...grpc.CallOption) (*GatherEndorsementResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GatherEndorsementResponse)
+	err := c.cc.Invoke(ctx, SummaryFollowerService_GatherEndorsement_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SummaryFollowerServiceServer is the server API for SummaryFollowerService service.
 // All implementations must embed UnimplementedSummaryFollowerServiceServer
 // for forward compatibility.
@@ -182,6 +238,8 @@ type SummaryFollowerService_GatherSummariesClient = grpc.ServerStreamingClient[G
 type SummaryFollowerServiceServer interface {
 	// GatherSummaries is GetSummaries for subjects whose cut-offs are given.
 	GatherSummaries(*GatherSummariesRequest, grpc.ServerStreamingServer[GatherSummariesResponse]) error
+	// GatherEndorsement is GetEndorsement for any party.
+	GatherEndorsement(context.Context, *GatherEndorsementRequest) (*GatherEndorsementResponse, error)
 	mustEmbedUnimplementedSummaryFollowerServiceServer()
 }
 
@@ -194,6 +252,9 @@ type UnimplementedSummaryFollowerServiceServer struct{}
 
 func (UnimplementedSummaryFollowerServiceServer) GatherSummaries(*GatherSummariesRequest, grpc.ServerStreamingServer[GatherSummariesResponse]) error {
 	return status.Error(codes.Unimplemented, "method GatherSummaries not implemented")
+}
+func (UnimplementedSummaryFollowerServiceServer) GatherEndorsement(context.Context, *GatherEndorsementRequest) (*GatherEndorsementResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GatherEndorsement not implemented")
 }
 func (UnimplementedSummaryFollowerServiceServer) mustEmbedUnimplementedSummaryFollowerServiceServer() {
 }
@@ -228,13 +289,36 @@ func _SummaryFollowerService_GatherSummaries_Handler(srv interface{}, stream grp
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type SummaryFollowerService_GatherSummariesServer = grpc.ServerStreamingServer[GatherSummariesResponse]
 
+func _SummaryFollowerService_GatherEndorsement_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GatherEndorsementRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SummaryFollowerServiceServer).GatherEndorsement(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SummaryFollowerService_GatherEndorsement_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SummaryFollowerServiceServer).GatherEndorsement(ctx, req.(*GatherEndorsementRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // SummaryFollowerService_ServiceDesc is the grpc.ServiceDesc for SummaryFollowerService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
 var SummaryFollowerService_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "custody.v1.SummaryFollowerService",
 	HandlerType: (*SummaryFollowerServiceServer)(nil),
-	Methods:     []grpc.MethodDesc{},
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "GatherEndorsement",
+			Handler:    _SummaryFollowerService_GatherEndorsement_Handler,
+		},
+	},
 	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "GatherSummaries",
@@ -246,7 +330,8 @@ var SummaryFollowerService_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	SummaryPeerService_SignSummaries_FullMethodName = "/custody.v1.SummaryPeerService/SignSummaries"
+	SummaryPeerService_SignSummaries_FullMethodName   = "/custody.v1.SummaryPeerService/SignSummaries"
+	SummaryPeerService_SignEndorsement_FullMethodName = "/custody.v1.SummaryPeerService/SignEndorsement"
 )
 
 // SummaryPeerServiceClient is the client API for SummaryPeerService service.
@@ -257,6 +342,8 @@ const (
 type SummaryPeerServiceClient interface {
 	// SignSummaries computes the summaries and signs each, if together they have the caller's digest.
 	SignSummaries(ctx context.Context, in *SignSummariesRequest, opts ...grpc.CallOption) (*SignSummariesResponse, error)
+	// SignEndorsement computes an endorsement and signs it, if it has the caller's digest.
+	SignEndorsement(ctx context.Context, in *SignEndorsementRequest, opts ...grpc.CallOption) (*SignEndorsementResponse, error)
 }
 
 type summaryPeerServiceClient struct {
@@ -277,6 +364,16 @@ func (c *summaryPeerServiceClient) SignSummaries(ctx context.Context, in *SignSu
 	return out, nil
 }
 
+func (c *summaryPeerServiceClient) SignEndorsement(ctx context.Context, in *SignEndorsementRequest, opts ...grpc.CallOption) (*SignEndorsementResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SignEndorsementResponse)
+	err := c.cc.Invoke(ctx, SummaryPeerService_SignEndorsement_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SummaryPeerServiceServer is the server API for SummaryPeerService service.
 // All implementations must embed UnimplementedSummaryPeerServiceServer
 // for forward compatibility.
@@ -285,6 +382,8 @@ func (c *summaryPeerServiceClient) SignSummaries(ctx context.Context, in *SignSu
 type SummaryPeerServiceServer interface {
 	// SignSummaries computes the summaries and signs each, if together they have the caller's digest.
 	SignSummaries(context.Context, *SignSummariesRequest) (*SignSummariesResponse, error)
+	// SignEndorsement computes an endorsement and signs it, if it has the caller's digest.
+	SignEndorsement(context.Context, *SignEndorsementRequest) (*SignEndorsementResponse, error)
 	mustEmbedUnimplementedSummaryPeerServiceServer()
 }
 
@@ -297,6 +396,9 @@ type UnimplementedSummaryPeerServiceServer struct{}
 
 func (UnimplementedSummaryPeerServiceServer) SignSummaries(context.Context, *SignSummariesRequest) (*SignSummariesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SignSummaries not implemented")
+}
+func (UnimplementedSummaryPeerServiceServer) SignEndorsement(context.Context, *SignEndorsementRequest) (*SignEndorsementResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SignEndorsement not implemented")
 }
 func (UnimplementedSummaryPeerServiceServer) mustEmbedUnimplementedSummaryPeerServiceServer() {}
 func (UnimplementedSummaryPeerServiceServer) testEmbeddedByValue()                            {}
@@ -337,6 +439,24 @@ func _SummaryPeerService_SignSummaries_Handler(srv interface{}, ctx context.Cont
 	return interceptor(ctx, in, info, handler)
 }
 
+func _SummaryPeerService_SignEndorsement_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SignEndorsementRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SummaryPeerServiceServer).SignEndorsement(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SummaryPeerService_SignEndorsement_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SummaryPeerServiceServer).SignEndorsement(ctx, req.(*SignEndorsementRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // SummaryPeerService_ServiceDesc is the grpc.ServiceDesc for SummaryPeerService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -347,6 +467,10 @@ var SummaryPeerService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SignSummaries",
 			Handler:    _SummaryPeerService_SignSummaries_Handler,
+		},
+		{
+			MethodName: "SignEndorsement",
+			Handler:    _SummaryPeerService_SignEndorsement_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -43,6 +43,7 @@ var nodeSentences = map[ledger.Reason]string{
 	client.ReasonLoginEnded:       "Your login has ended, or a clock is wrong; compare this computer's time with the node's.",
 	client.ReasonNotPermitted:     "You may not see this: a party sees what it has, had or is offered, and proofs of what it owns, owned or may buy.",
 	client.ReasonNotCaller:        "The event is signed by another party than the one that you are logged in as.",
+	client.ReasonConfidential:     "Trade on this ledger is confidential, and this would show other businesses' trade; ask your association.",
 	client.ReasonTooManyQuestions: "Your party has used up today's questions about report numbers; ask again tomorrow.",
 	client.ReasonNotFound:         "The ledger does not have this, or does not show it to you; check the id.",
 	client.ReasonOutOfRange:       "The ledger does not reach that far; ask for less.",

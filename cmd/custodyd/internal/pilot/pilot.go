@@ -36,6 +36,7 @@ var created = []string{ConfigFile, GenesisFile, OfficeFolder, "identity", "data"
 
 // Request describes a pilot. Its paths are absolute.
 type Request struct {
+	Confidential  bool
 	Dir           string
 	Host, Country string // the host is also the association's name, so that printed links lead there
 	NodeID        string
@@ -130,7 +131,8 @@ func (p *Plan) Found(passphrase []byte) (genesis []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if genesis, err = node.NewGenesis(p.Host+"/ledger", time.Now(), 1, []node.Part{part}); err != nil {
+	founding := node.Founding{Name: p.Host + "/ledger", Created: time.Now(), Quorum: 1, Confidential: p.Confidential}
+	if genesis, err = founding.Genesis([]node.Part{part}); err != nil {
 		return nil, err
 	}
 	err = errors.Join(

@@ -106,6 +106,9 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
 		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
 	}
+	if stated.Summary != nil {
+		a.Warn(errors.New("trade is confidential: the associations signed what the goods are; who holds and owns them is one node's word"))
+	}
 	r.Stated = &format.StatedAt{By: stated.By, Size: stated.Note.Size, Root: stated.Note.Root.String(), LedgerTime: stated.Statement.At}
 	return a.Print(r)
 }

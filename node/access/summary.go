@@ -1,0 +1,94 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// SummarySubject returns what a party's summary of an item is about. The sight must be Advised.
+func SummarySubject(l Ledger, party ledger.PartyID, item rules.Item, sight Sight) *custodyv1.SummarySubject {
+	id := item.ID
+	subject := &custodyv1.SummarySubject{Item: id[:], CutOff: sight.History}
+	switch offer, isPart := OfferedPart(l, party, item); {
+	case sight.State != Now:
+		if SoldBy(Outermost(l, item), party) {
+			subject.CutOff = sight.State // a repair may have replaced a stone
+		}
+	case isPart:
+		subject.CutOff = offer.Index
+		subject.Portion = true
+	default:
+		subject.CutOff = item.LastIndex
+		for item.Set() {
+			item, _ = l.Item(item.Within)
+			subject.CutOff = max(subject.CutOff, item.LastIndex)
+		}
+	}
+	return subject
+}
+
+// Endorse returns the payload of an endorsement. The snapshot may be newer than the moment.
+func (c *Cache) Endorse(ctx context.Context, snapshot *store.Snapshot, at signed.Moment, d *custodyv1.Declaration) ([]byte, error) {
+	run, err := contract.RunOf(d)
+	if err != nil {
+		return nil, err
+	}
+	key, ok := snapshot.Key(run.Key)
+	if !ok || key.Party != run.Party || key.Added >= at.Size || key.Revoked < at.Size || key.Recovery || !key.Scopes.Writes() {
+		return nil, cmp.Or(snapshot.Err(), contract.ErrKeyNotLive)
+	}
+	past := c.Past(snapshot)
+	relations := make([]signed.Relation, len(run.Goods))
+	for i, goods := range run.Goods {
+		relations[i] = past.relation(run.Party, goods, at)
+		if err := cmp.Or(past.Err(), snapshot.Err(), ctx.Err()); err != nil {
+			return nil, err
+		}
+	}
+	return run.Payload(at, relations), nil
+}
+
+// relation takes offers and terms from the present state, and only those that provably stood at the moment.
+func (p *Past) relation(party ledger.PartyID, goods signed.Subject, at signed.Moment) signed.Relation {
+	item, ok := p.Item(goods.Item)
+	if !ok || goods.CutOff < item.Registered || goods.CutOff >= at.Size {
+		return signed.Unrelated
+	}
+	then, now := p.Piece(item.ID, goods.CutOff), p.Piece(item.ID, at.Size-1)
+	current := max(now.Changed, p.Stage(item.ID, at.Size-1).Changed) <= goods.CutOff
+	unmoved := p.Piece(item.ID, Now).Changed <= goods.CutOff
+	offered := slices.ContainsFunc(Outermost(p, item).Offers, func(o rules.Offer) bool {
+		if o.To != party || o.Declined || o.Lapsed(at.At) || goods.Portion != (o.Part != rules.Portion{}) {
+			return false
+		}
+		return goods.Portion && o.Index == goods.CutOff || !goods.Portion && o.Index <= goods.CutOff && current
+	})
+	has := func(s Stage) bool { return s.Owns(party) || s.Custody.Is(party) }
+	switch {
+	case goods.Portion && offered:
+		return signed.Offered
+	case goods.Portion:
+		return signed.Unrelated
+	case then.soldBy(party):
+		return signed.Seller
+	case current && now.Owns(party):
+		return signed.Owner
+	case current && (has(now) || unmoved && Has(p, party, item)):
+		return signed.Holder
+	case offered:
+		return signed.Offered
+	case has(then) && has(now):
+		return signed.Outdated
+	case then.Owns(party) || p.Piece(item.ID, goods.CutOff-1).Owns(party):
+		return signed.FormerOwner
+	}
+	return signed.Unrelated
+}
