@@ -3,6 +3,7 @@ package provenance
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -13,7 +14,11 @@ import (
 // advice is an item's verified list, and what it adds to the entries.
 type advice struct {
 	list advisory.List
-	news []Warning // advisories that the entries do not show
+	news func() []Warning // advisories that the entries do not show
+}
+
+func (i *Item) takeList(list advisory.List) {
+	i.advice = &advice{list, sync.OnceValue(i.findNews)}
 }
 
 // takeLists attaches lists to their items, and discredits the documents that they name.
@@ -23,7 +28,7 @@ func (g *Graph) takeLists(lists advisory.Lists) {
 		if item == nil {
 			continue
 		}
-		item.advice = &advice{list: signed.List}
+		item.takeList(signed.List)
 		for _, a := range signed.Advisories {
 			if document := g.attestations[a.Document]; document != nil {
 				document.heed(a)
@@ -35,9 +40,9 @@ func (g *Graph) takeLists(lists advisory.Lists) {
 // takeAdvice gives every item its list. Only the list of a document's own goods discredits it.
 func (g *Graph) takeAdvice(advise func(ledger.ItemID, uint64) []advisory.Advisory) {
 	for _, item := range g.Items {
-		item.advice = &advice{list: advisory.List{
+		item.takeList(advisory.List{
 			Version: advisory.Version, Ledger: g.Ledger, Item: item.ID, CutOff: item.LastIndex, Size: g.Size, At: g.Time,
-		}}
+		})
 		cutOff := item.LastIndex
 		for _, document := range item.Attestations { // those of a set part are filed on its piece
 			cutOff = max(cutOff, document.Index)
@@ -62,34 +67,33 @@ func discredits(a advisory.Advisory) bool {
 	return a.Red() && slices.Contains([]advisory.Kind{advisory.Withdrawn, advisory.Denied, advisory.IssuerRevoked, advisory.Reused}, a.Kind)
 }
 
-// findNews keeps the advisories of each list that no warning of the entries says already.
-func (g *Graph) findNews() {
-	for _, item := range g.Items {
-		if item.advice == nil || len(item.advice.list.Advisories) == 0 {
-			continue
-		}
-		var shown []Warning
-		for _, part := range item.Parts() {
-			for _, c := range part.Components {
-				o, _ := c.recorded()
-				shown = append(shown, o.Warnings...)
-			}
-		}
-		for _, a := range item.advice.list.Advisories {
-			isShown := func(w Warning) bool {
-				sameDocument := w.Document != nil && w.Document.ID == a.Document && a.Kind != advisory.Recalled
-				return w.Code == codeOf(a) && (sameDocument || a.Handle == advisory.HandleOf(item.ID, w.Event.ID))
-			}
-			if a.Red() && slices.ContainsFunc(shown, isShown) {
-				continue
-			}
-			w := Warning{Code: codeOf(a), Event: item.Events[len(item.Events)-1], Document: g.attestations[a.Document], Advisory: &a}
-			if w.Document != nil {
-				w.Event = w.Document.Event
-			}
-			item.advice.news = append(item.advice.news, w)
+// findNews returns the advisories of the item's list that no warning of the entries says already.
+func (i *Item) findNews() (news []Warning) {
+	if len(i.advice.list.Advisories) == 0 {
+		return nil
+	}
+	var shown []Warning
+	for _, part := range i.Parts() {
+		for _, c := range part.Components {
+			o, _ := c.recorded()
+			shown = append(shown, o.Warnings...)
 		}
 	}
+	for _, a := range i.advice.list.Advisories {
+		isShown := func(w Warning) bool {
+			sameDocument := w.Document != nil && w.Document.ID == a.Document && a.Kind != advisory.Recalled
+			return w.Code == codeOf(a) && (sameDocument || a.Handle == advisory.HandleOf(i.ID, w.Event.ID))
+		}
+		if a.Red() && slices.ContainsFunc(shown, isShown) {
+			continue
+		}
+		w := Warning{Code: codeOf(a), Event: i.Events[len(i.Events)-1], Document: i.graph.attestations[a.Document], Advisory: &a}
+		if w.Document != nil {
+			w.Event = w.Document.Event
+		}
+		news = append(news, w)
+	}
+	return news
 }
 
 func codeOf(a advisory.Advisory) WarningCode { return WarningCode(a.Kind.String()) }
@@ -113,7 +117,7 @@ func (o *Origin) advise(item *Item, documents []*Attestation) {
 	if outermost := item.Outermost(); outermost.advice != nil {
 		o.lift(slices.Concat(nearest.list.Advisories, outermost.advice.list.Advisories))
 	}
-	for _, w := range nearest.news {
+	for _, w := range nearest.news() {
 		switch {
 		case !w.Advisory.Red():
 			o.Notices = append(o.Notices, w)
@@ -217,5 +221,5 @@ func (i *Item) news(red bool) []Warning {
 	if i.advice == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(i.advice.news), func(w Warning) bool { return w.Advisory.Red() != red })
+	return slices.DeleteFunc(slices.Clone(i.advice.news()), func(w Warning) bool { return w.Advisory.Red() != red })
 }

@@ -27,8 +27,6 @@ func RecordOf(goods *custodyv1.ItemRegister) Record {
 type Amendment struct {
 	Event         *Event
 	Before, After Record
-
-	replaced []Part // the parts that it changed or dropped
 }
 
 // Keeps reports whether a line of the bill, from 1, is unchanged, and so keeps its documents and dates.
@@ -68,8 +66,15 @@ func (i *Item) AmendedAfter(index uint64) *Amendment {
 
 // Lot is a registered item together with all that was split off it.
 type Lot struct {
-	Registered *Item
-	Amendments []*Amendment // of any of its items, by entry
+	Registered  *Item
+	Amendments  []*Amendment // of any of its items, by entry
+	Corrections []*Event     // the registrant's corrections and downgrades of items that it could amend, by entry
+}
+
+func (i *Item) noteInLot(correction *Event) {
+	if i.Amendable && i.Lot != nil {
+		i.Lot.Corrections = append(i.Lot.Corrections, correction)
+	}
 }
 
 // lotOf returns the lot of a new item, or nil if it was neither registered nor split off.
@@ -135,12 +140,33 @@ func (v *version) carryAmended(a *Amendment) {
 	}
 
 	kept := func(p Part) bool { return a.Keeps(p.Line) || p.Unlisted && a.keepsUnlisted() }
-	a.replaced = slices.DeleteFunc(before.parts(), kept)
+	replaced := slices.DeleteFunc(before.parts(), kept)
 	heirs := slices.DeleteFunc(v.parts(), kept)
-	if len(a.replaced) > 0 && (len(heirs) == 0 || heirs[0].Unlisted) { // lines were only dropped
+	if len(replaced) > 0 && (len(heirs) == 0 || heirs[0].Unlisted) { // lines were only dropped
 		heirs = v.parts()
 	}
-	past := a.badPast(before, heirs)
+	if !slices.EqualFunc(before.parts(), v.parts(), sameMaterial) {
+		a.badPast(before, replaced, heirs).passTo(heirs)
+		return
+	}
+	for len(heirs) > 0 { // no line became another material, so each material keeps its own past
+		first := heirs[0]
+		isOther := func(p Part) bool { return !sameMaterial(p, first) }
+		alike := slices.DeleteFunc(slices.Clone(heirs), isOther)
+		a.badPast(before, slices.DeleteFunc(slices.Clone(replaced), isOther), alike).passTo(alike)
+		heirs = slices.DeleteFunc(heirs, func(p Part) bool { return !isOther(p) })
+	}
+}
+
+func sameMaterial(a, b Part) bool {
+	x, y := a.Matter, b.Matter
+	return x.Material == y.Material && x.Species == y.Species && MainMetal(x) == MainMetal(y)
+}
+
+// badPast is what replaced parts pass on, as one component.
+type badPast struct{ Component }
+
+func (past badPast) passTo(heirs []Part) {
 	for _, heir := range heirs {
 		for n := range heir.Components {
 			c := &heir.Components[n]
@@ -154,17 +180,16 @@ func (v *version) carryAmended(a *Amendment) {
 	}
 }
 
-// badPast returns what the replaced parts pass on, as one component.
-func (a *Amendment) badPast(before *version, heirs []Part) Component {
+func (a *Amendment) badPast(before *version, replaced, heirs []Part) badPast {
 	stillRecorded := map[rules.Source]bool{}
 	for _, heir := range heirs {
 		for _, c := range heir.Components {
 			stillRecorded[c.Source] = true
 		}
 	}
-	past := Component{support: &support{amendment: a}}
+	past := Component{support: &support{amendment: a, replaced: replaced}}
 	past.addAmendments(a)
-	for _, part := range a.replaced {
+	for _, part := range replaced {
 		for _, old := range part.Components {
 			past.support.from = append(past.support.from, old.support)
 			past.Disputed = past.Disputed || old.Disputed
@@ -177,10 +202,10 @@ func (a *Amendment) badPast(before *version, heirs []Part) Component {
 			}
 		}
 	}
-	if len(a.replaced) == 0 && len(heirs) > 0 { // an added line was in the piece all along
+	if len(replaced) == 0 && len(heirs) > 0 { // an added line was in the piece all along
 		past.support.from = before.historyOfWhole()
 	}
-	return past
+	return badPast{past}
 }
 
 // historyOfWhole returns the versions of goods that were at most split, with the documents that name no line.
@@ -216,13 +241,11 @@ type Former struct {
 
 // Former returns the replaced parts in the history of the component, by entry.
 func (c Component) Former() (list []Former) {
-	c.support.walk(func(at *support) {
-		if a := at.amendment; a != nil {
-			for _, part := range a.replaced {
-				list = append(list, Former{part, a, !slices.Contains(c.amendments.all(), a)})
-			}
+	for _, at := range c.digest().amended {
+		for _, part := range at.replaced {
+			list = append(list, Former{part, at.amendment, !slices.Contains(c.amendments.all(), at.amendment)})
 		}
-	})
+	}
 	slices.SortStableFunc(list, func(a, b Former) int { return cmp.Compare(a.Amendment.Event.Index, b.Amendment.Event.Index) })
 	return list
 }

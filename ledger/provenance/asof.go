@@ -123,6 +123,7 @@ func (i *Item) takeOffered(index uint64) bool {
 	v := &version{item: whole.item, event: event, matter: part, from: []*version{whole}, flow: flowPart, descriptions: whole.descriptions}
 	v.carryAll(&inflowCache{})
 	v.claim()
+	v.link()
 	i.versions = append(i.versions, v)
 	i.portion = true
 	i.OutsideIDs = nil
@@ -146,4 +147,29 @@ func (i *Item) takeCurrent() {
 			i.Claims = append(i.Claims, claim)
 		}
 	}
+}
+
+// PartBefore returns a loose item as it was before an entry.
+func (i *Item) PartBefore(index uint64) Part {
+	v := i.versions[sort.Search(len(i.versions), func(n int) bool { return i.versions[n].event.Index >= index })-1]
+	return Part{Item: i, Matter: v.matter, Components: v.components, at: v}
+}
+
+// DescribedBefore returns the item's description before an entry, and all places that it had been given by then.
+func (i *Item) DescribedBefore(index uint64) (Described, Places) {
+	then := Item{Described: i.Described, replaced: i.replaced, Amendments: i.Amendments}
+	if index < i.End() {
+		kept := sort.Search(len(i.Corrections), func(n int) bool { return i.Corrections[n].Index >= index })
+		then.replaced = i.replaced[:len(i.replaced)-len(i.Corrections)+kept]
+		if kept < len(i.Corrections) {
+			then.Described = i.replaced[len(then.replaced)]
+		}
+		if a := i.AmendedAfter(index - 1); a != nil {
+			then.Amendments = i.Amendments[:slices.Index(i.Amendments, a)]
+			if len(a.Before.Corrections) == kept {
+				then.Described = a.Before.Described
+			}
+		}
+	}
+	return then.Described, then.Places()
 }

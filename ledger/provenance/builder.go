@@ -3,6 +3,7 @@ package provenance
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -33,6 +34,7 @@ func NewBuilder(id ledger.LedgerID, genesis *ledger.Genesis) *Builder {
 			Parties: map[ledger.PartyID]rules.Party{}, Associations: map[ledger.PartyID]string{},
 			items: map[ledger.ItemID]*Item{}, events: map[ledger.EventID]*Event{}, attestations: map[ledger.EventID]*Attestation{},
 			revoked: map[ledger.PartyID]*Event{}, dismissed: map[ledger.EventID]*Event{},
+			recalledItems: map[ledger.ItemID]bool{}, digested: new(atomic.Int64),
 		},
 	}
 	b.AddParties(rules.Genesis(genesis).Parties...)
@@ -232,6 +234,9 @@ func (b *Builder) say(event *Event) {
 		item := event.Named[0]
 		item.replaced = append(item.replaced, item.Described)
 		item.correct(event, body)
+		item.noteInLot(event)
+	case *custodyv1.Downgrade:
+		event.Named[0].noteInLot(event)
 	case *custodyv1.Attest:
 		b.file(event, body)
 	case *custodyv1.AttestReview:
@@ -242,6 +247,9 @@ func (b *Builder) say(event *Event) {
 		}
 	case *custodyv1.Recall:
 		b.graph.recalls = append(b.graph.recalls, event)
+		if len(body.Item) > 0 {
+			b.graph.recalledItems[ledger.ItemID(body.Item)] = true
+		}
 	case *custodyv1.Dismiss:
 		b.graph.dismissed[ledger.EventID(body.Event)] = event
 	case *custodyv1.AttestWithdraw:
@@ -266,6 +274,8 @@ type Reading struct {
 	// Advise, if set, takes the place of Advisories. It returns the advisories of any item as of an entry. What the
 	// graph then says of an item does not depend on which unrelated items it has.
 	Advise func(item ledger.ItemID, cutOff uint64) []advisory.Advisory
+	// Refiled, if set, gives Attestation.Refiled for the document at an entry.
+	Refiled func(about ledger.ItemID, index uint64) bool
 }
 
 // Graph works out levels and gives what was built. The builder is of no use
@@ -285,6 +295,7 @@ func (b *Builder) Graph(r Reading) (*Graph, error) {
 	}
 	for _, a := range g.attestations {
 		g.settle(a)
+		a.Refiled = r.Refiled != nil && r.Refiled(a.About.ID, a.Index)
 	}
 	slices.SortFunc(g.Items, compareItems)
 	if r.Advise != nil {
@@ -294,7 +305,6 @@ func (b *Builder) Graph(r Reading) (*Graph, error) {
 		g.takeLists(r.Advisories)
 	}
 	g.weigh()
-	g.findNews()
 	return g, nil
 }
 

@@ -3,6 +3,7 @@ package provenance
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -36,6 +37,8 @@ type Graph struct {
 
 	// lastSuperseding is the index of the last amendment or line removal; 0 if there is none.
 	lastSuperseding uint64
+	recalledItems   map[ledger.ItemID]bool
+	digested        *atomic.Int64 // see digestedMax
 }
 
 // Item finds an item; nil if it is not in the graph.
@@ -161,6 +164,8 @@ type Attestation struct {
 	Dismissed     *Event // by which associations dismissed its finding; nil if none
 	// Advised is the advisory by which it is withdrawn, denied, reused or of a revoked issuer; nil if none.
 	Advised *advisory.Advisory
+	// Refiled means that an issuer denied the same file under another issuer's name. See Reading.Refiled.
+	Refiled bool
 
 	byOwner    bool
 	signatures frozen[signature]

@@ -33,24 +33,31 @@ func (h History) Supports(a *Attestation) bool {
 
 // History returns the joint history of the part's components.
 func (p Part) History() History {
-	h := History{Path: []*Item{p.Item}}
+	h := p.PaperTrail()
+	h.Path = []*Item{p.Item}
 	supportOf(p).walk(func(at *support) {
 		if at.at != nil && at.at.item.ID != p.Item.ID {
 			h.Path = append(h.Path, at.at.item)
 		}
-		for _, f := range at.filed {
-			if !f.Unconfirmed {
-				h.Documents = append(h.Documents, f.Attestation)
-			}
-		}
-		h.Revisions = append(h.Revisions, at.revisions...)
-		if at.amendment != nil {
-			h.Amendments = append(h.Amendments, at.amendment)
-		}
 	})
 	slices.SortFunc(h.Path, compareItems)
 	h.Path = slices.Compact(h.Path)
-	h.Documents = ordered(h.Documents)
+	return h
+}
+
+// PaperTrail is History without the path, which takes long to list behind a large melt.
+func (p Part) PaperTrail() (h History) {
+	for _, c := range slices.Backward(p.Components) {
+		d := c.digest()
+		h.Documents = merged(h.Documents, d.documents, byEntry)
+		h.Revisions = append(h.Revisions, d.revisions...)
+		for _, at := range d.amended {
+			if !slices.Contains(h.Amendments, at.amendment) {
+				h.Amendments = append(h.Amendments, at.amendment)
+			}
+		}
+	}
+	h.Documents = slices.Clone(h.Documents)
 	if len(h.Amendments) > 0 {
 		h.Superseded = superseded(h.Documents, p)
 	}

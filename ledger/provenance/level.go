@@ -1,8 +1,8 @@
 package provenance
 
 import (
-	"cmp"
 	"slices"
+	"sync/atomic"
 
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,6 +41,11 @@ type support struct {
 	// superseded leads to what an amendment replaced, which counts only against the goods. That node has the amendment.
 	superseded *support
 	amendment  *Amendment
+	replaced   []Part
+
+	// same is the lowest support with the same history. next has all history below this one, unless that branches.
+	same, next *support
+	digested   atomic.Pointer[digest]
 }
 
 // filing is a document about a component.
@@ -86,14 +91,14 @@ func (g *support) collect() []*Attestation {
 
 // ordered sorts attestations by index and leaves each in once.
 func ordered(papers []*Attestation) []*Attestation {
-	slices.SortFunc(papers, func(a, b *Attestation) int { return cmp.Compare(a.Index, b.Index) })
+	slices.SortFunc(papers, byEntry)
 	return slices.Compact(papers)
 }
 
 // Papers lists the attestations that stand and that the component's level rests
 // on, here and upstream, by index. Some may have expired. Where the level is
 // stated although there are some, they bear out a part of what was joined.
-func (c Component) Papers() []*Attestation { return c.support.collect() }
+func (c Component) Papers() []*Attestation { return slices.Clone(c.digest().papers) }
 
 // Path lists the items through which the component came, by their first entry:
 // from where it begins to the one that it is a component of.
@@ -120,6 +125,7 @@ func (g *Graph) weigh() {
 		v.carryAll(&w)
 		v.raise()
 		v.claim()
+		v.link()
 	}
 	for _, item := range g.Items {
 		item.takeCurrent()

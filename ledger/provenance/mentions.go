@@ -52,10 +52,13 @@ func (m Mentions) empty() bool {
 	return len(m.Countries)+len(m.Producers)+len(m.Refiners)+len(m.RefinerIDs) == 0
 }
 
-// without returns the mentions that are not among others.
+// without returns the mentions that are not among others, which must be sorted.
 func (m Mentions) without(others Mentions) Mentions {
 	for n, list := range m.lists() {
-		*list = slices.DeleteFunc(slices.Clone(*list), func(s string) bool { return slices.Contains(*others.lists()[n], s) })
+		*list = slices.DeleteFunc(slices.Clone(*list), func(s string) bool {
+			_, found := slices.BinarySearch(*others.lists()[n], s)
+			return found
+		})
 	}
 	return m
 }

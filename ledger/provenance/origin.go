@@ -59,40 +59,21 @@ func (c Component) Origin() Origin {
 // recorded returns what the entries alone say of a component, and the documents in its history.
 func (c Component) recorded() (o Origin, documents []*Attestation) {
 	o = Origin{Component: c, Issuers: c.issuers.all(), Alternatives: c.alternatives.all()}
-	o.Ever.add(c.Source)
 	if c.support == nil { // not from a graph
+		o.Ever.add(c.Source)
 		return o, nil
 	}
-	items := map[ledger.ItemID]bool{}
-	c.support.walk(func(at *support) {
-		if at.at == nil {
-			return
-		}
-		items[at.at.item.ID] = true
-		o.Ever.add(*at.source)
-		o.Warnings = append(o.Warnings, at.warnings...)
-		for _, f := range at.filed {
-			if f.Unconfirmed {
-				o.Unconfirmed = append(o.Unconfirmed, f.Attestation)
-				continue
-			}
-			documents = append(documents, f.Attestation)
-			if f.main {
-				o.Ever.join(f.news())
-				o.Ever.join(f.pastNews())
-			}
-			o.Warnings = append(o.Warnings, f.warnings()...)
-		}
-	})
+	d := c.digest()
 	item := c.support.at.item
+	var pieces []ledger.ItemID
 	for piece := item.Piece; piece != nil; piece = piece.Piece {
-		items[piece.ID] = true
+		pieces = append(pieces, piece.ID)
 	}
-	o.Ever.sort()
-	o.Unconfirmed = ordered(o.Unconfirmed)
-	o.Warnings = append(o.Warnings, item.graph.recalled(items, documents, o.Ever)...)
+	o.Ever.join(d.ever)
+	o.Unconfirmed = slices.Clone(d.unconfirmed)
+	o.Warnings = slices.Concat(d.warnings, item.graph.recalled(pieces, nil, Mentions{}))
 	o.Warnings = slices.DeleteFunc(sortWarnings(o.Warnings), func(w Warning) bool { return item.graph.dismissed[w.Event.ID] != nil })
-	return o, documents
+	return o, d.documents
 }
 
 // GrownBy returns the correction that made a component laboratory-grown, or nil if none did.
@@ -114,6 +95,7 @@ func (o Origin) Earlier() Mentions {
 	var now Mentions
 	now.add(o.Source)
 	now.add(o.Said())
+	now.sort()
 	return o.Ever.without(now)
 }
 

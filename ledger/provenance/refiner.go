@@ -41,3 +41,11 @@ func mixRefiners(a, b []string) []string {
 	slices.Sort(all)
 	return slices.Compact(all)
 }
+
+// Refiner returns the name of the refiner that made the item while accredited, even if that was revoked since; or "".
+func (i *Item) Refiner() string {
+	if len(i.versions) == 0 {
+		return ""
+	}
+	return i.versions[0].refiner
+}

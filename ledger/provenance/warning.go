@@ -50,13 +50,18 @@ func (a *Attestation) warnings() (list []Warning) {
 	return list
 }
 
+// Recalls returns the recalls that were not lifted, by entry.
+func (g *Graph) Recalls() []*Event {
+	return slices.DeleteFunc(slices.Clone(g.recalls), func(e *Event) bool { return g.dismissed[e.ID] != nil })
+}
+
 // recalled returns a warning for each recall that names one of the items, documents or names.
-func (g *Graph) recalled(items map[ledger.ItemID]bool, documents []*Attestation, ever Mentions) (list []Warning) {
+func (g *Graph) recalled(items []ledger.ItemID, documents []*Attestation, ever Mentions) (list []Warning) {
 	for _, event := range g.recalls {
 		body := event.Body.(*custodyv1.Recall)
 		at := slices.IndexFunc(documents, func(a *Attestation) bool { return slices.Equal(a.Attest.DocumentSha256, body.DocumentSha256) })
 		switch {
-		case len(body.Item) > 0 && items[ledger.ItemID(body.Item)],
+		case len(body.Item) > 0 && slices.Contains(items, ledger.ItemID(body.Item)),
 			hasName(ever.Producers, body.Producer), hasName(ever.Refiners, body.Producer):
 			list = append(list, Warning{Code: WarningRecalled, Event: event})
 		case at >= 0:

@@ -48,6 +48,7 @@ type judged struct {
 	named    map[string]bool
 	parties  answer // of parties and places, once and for all
 	narrowed answer // maybe where the nature is open; never no
+	exempt   answer // never yes
 
 	statedProducer string   // plain
 	statedListed   answer   // whether Rule.Producers has it, under any spelling
@@ -66,6 +67,8 @@ type Screener struct {
 	producers []nameList
 	lists     *Watchlist // nil if there are none
 	partners  Partners
+	// partnerListed reports whether a list may name one of partners.Parties.
+	partnerListed func() bool
 }
 
 // NewScreener prepares a rule file.
@@ -158,11 +161,15 @@ func (s *Screener) covering(f *Facts) []judged {
 			r = r.withoutDemands()
 		}
 		narrowed := r.narrow(f)
-		if narrowed == no || r.exempts(f) {
+		if narrowed == no {
+			continue
+		}
+		exempt := r.exempts(f)
+		if exempt == yes {
 			continue
 		}
 		rules = append(rules, judged{
-			Rule: r, had: s.had[i], named: s.named[i], parties: r.aside(f), narrowed: narrowed,
+			Rule: r, had: s.had[i], named: s.named[i], parties: r.aside(f), narrowed: narrowed, exempt: exempt,
 			statedProducer: plain(f.Producer), statedListed: s.producers[i].match(f.Producer),
 			originOpen: r.SilenceOpenIfMined && f.Silent[CustomsOrigin] && f.Silent[ProcessedIn],
 		})
@@ -208,18 +215,6 @@ func allows[E comparable](list []E, value E) bool {
 	return len(list) == 0 || slices.Contains(list, value)
 }
 
-func (r *Rule) exempts(f *Facts) bool {
-	for _, e := range r.Exempt {
-		located := e.Located == nil || f.Shown != nil && f.Shown(*e.Located)
-		grandfathered := e.Grandfathered == 0 || f.Kind == custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED && f.Level >= e.Grandfathered && !f.Disputed && !f.Reported
-		recorded := e.RecordedBefore == 0 || f.Begun != 0 && f.Begun < e.RecordedBefore
-		if located && grandfathered && recorded {
-			return true
-		}
-	}
-	return false
-}
-
 // aside answers what a rule asks of parties and of places other than the mining
 // country.
 func (r *Rule) aside(f *Facts) answer {
@@ -263,7 +258,7 @@ func (j *judged) hits(w possibility) answer {
 	if !j.applies(w.stone, w.when) {
 		return no
 	}
-	return min(j.narrowed, max(j.parties, j.statedWorst, j.country(w.country), j.producer(w.producer), j.state(w.owned)))
+	return min(j.narrowed, yes-j.exempt, max(j.parties, j.statedWorst, j.country(w.country), j.producer(w.producer), j.state(w.owned)))
 }
 
 func (j *judged) country(c string) answer {

@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -66,6 +67,12 @@ type Facts struct {
 
 	former   bool     // these are the facts of a Former
 	someFrom []string // the countries beside an unknown Kind
+
+	// These say what a summary leaves out.
+	anonymous     bool // Hands and Word have no parties
+	namesOmitted  bool
+	formerOmitted bool
+	months        *summary.Dates // in place of Begun and Shown
 }
 
 // Range is from Low to High, both possible.
@@ -115,6 +122,11 @@ type Step struct {
 func (f *Facts) natural() bool {
 	stone := f.Material == custodyv1.Material_MATERIAL_DIAMOND || f.Material == custodyv1.Material_MATERIAL_GEM
 	return stone && f.Nature == custodyv1.Nature_NATURE_NATURAL
+}
+
+// mayBeCultivated reports whether goods of unknown origin may be from a farm or a laboratory.
+func (f *Facts) mayBeCultivated() bool {
+	return telling.IsStone(f.Material) && f.Nature != custodyv1.Nature_NATURE_NATURAL && (f.Nature != 0 || len(f.someFrom) > 0)
 }
 
 // mined tells whether the component is said to come, or may come, out of a mine, so

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -17,31 +18,32 @@ type Former struct {
 }
 
 // addFormer adds the records that amendments replaced. They share the route and the owners of f.
-func (f *Facts) addFormer(part provenance.Part, c provenance.Component) {
-	present := *f
-	for _, old := range c.Former() {
-		event := old.Amendment.Event
+func (f *Facts) addFormer(part summary.Part, o summary.Origin) {
+	for _, old := range o.Former {
+		was := *f
+		was.setGoods(old.Matter, old.Origin, old.Stone, old.Tariff)
+		was.former = true
+		was.Unlisted = old.Unlisted
+		was.Set = old.OnBill || f.Set && part.Line == 0 && !part.Unlisted
+		old.Dates.Begun = max(old.Dates.Begun, part.Screening.Dates.Begun)
+		was.months = &old.Dates
 		if part.Line == 0 {
-			f.Begun = max(f.Begun, event.RecordedAt)
+			f.months.Begun = max(f.months.Begun, old.Dates.Begun)
 		}
-		for _, component := range old.Components {
-			was := present
-			was.setGoods(old.Part, component.Origin())
-			was.former = true
-			was.NatureOpen = was.NatureOpen || present.NatureOpen
-			was.Set = old.Line > 0 || present.Set && part.Item.Matter.Form != custodyv1.Form_FORM_PIECE
-			if old.Line == 0 {
-				was.HSCode = old.Amendment.Before.HSCode
-			}
-			was.Begun = max(was.Begun, event.RecordedAt)
-			was.Shown = func(l Located) bool { return located(part, l, event.Index) }
-			f.Former = append(f.Former, Former{was, what(old.Part, component), step(old.Item, event, "amended"), old.Partly})
+		what := telling.Material(old.Matter, old.Origin.Metal)
+		if stone := old.Stone; stone.Low > 0 && stone.Low == stone.High {
+			what += ", " + carats(stone.Low)
 		}
+		f.Former = append(f.Former, Former{was, what, Step{old.Cause.Item, old.Cause.Event, old.Cause.Index, "amended"}, old.Partly})
 	}
 }
 
 // byFormer returns the worst verdict on the replaced records, with the reasons of those that are worse than present.
 func (s *Screener) byFormer(f *Facts, present Verdict) (worst Verdict, reasons []Reason) {
+	if f.formerOmitted && len(s.policy.Rules) > 0 && present != Flagged {
+		worst = Undetermined
+		reasons = append(reasons, needsEntries("the summary does not have every record that an amendment replaced"))
+	}
 	for _, former := range f.Former {
 		was := former.withoutPlaceholder()
 		if was.Unlisted {
@@ -54,13 +56,17 @@ func (s *Screener) byFormer(f *Facts, present Verdict) (worst Verdict, reasons [
 		rules, face := s.covering(was), statedFace(was)
 		stones, times := s.stones(was, rules), s.times(was, rules)
 		verdict := min(limit, judge(rules, s.classed(face, rules, stones, times)))
-		if worst = max(worst, verdict); verdict <= present {
+		if worst = max(worst, verdict); verdict == Clear || present == Flagged {
 			continue
 		}
 		for _, r := range s.reasons(was, rules, nil, face, nil, stones, times) {
+			if verdict <= present && !r.NeedsEntries {
+				continue
+			}
+			r.OnceStated = r.OnceStated || r.Verdict > limit
 			r.Verdict = min(limit, r.Verdict)
 			r.Texts = slices.Insert(r.Texts, 0, "before an amendment, the record had "+former.What)
-			r.Steps = append(r.Steps, former.Step)
+			r.addStep(former.Step)
 			reasons = append(reasons, r)
 		}
 	}

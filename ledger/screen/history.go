@@ -8,8 +8,9 @@ import (
 
 // statement is how a rule answers for something that was stated beside a component's mining origin.
 type statement struct {
-	answer answer
-	text   string
+	answer                   answer
+	text                     string
+	onceStated, needsEntries bool // as in Reason
 }
 
 // statements asks a rule about the refiner, about other origins that were stated for all of the
@@ -20,7 +21,17 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 	add := func(got answer, format, what string) {
 		if got > no && !seen[what] {
 			seen[what] = true
-			list = append(list, statement{got, fmt.Sprintf(format, what)})
+			list = append(list, statement{answer: got, text: fmt.Sprintf(format, what)})
+		}
+	}
+	omitted := func(what string) {
+		list = append(list, statement{answer: maybe, text: "the summary does not " + what + askAssociation, needsEntries: true})
+	}
+	earlier := func(got answer, what string) {
+		before := len(list)
+		add(min(maybe, got), "%s was once stated for it, or for something that it was made of", what)
+		if len(list) > before {
+			list[before].onceStated = got == yes
 		}
 	}
 	name := func(text string) answer {
@@ -45,7 +56,9 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		add(name(refiner), "refined by %s", refiner)
 	}
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
-	if why := j.unconfirmed(f); why != "" {
+	if why := j.unconfirmed(f); why != "" && j.needsIssuerID(f) {
+		omitted("give the party ids of issuers")
+	} else if why != "" {
 		add(maybe, "%s", why)
 	}
 	const other = "a document or an earlier record names %s for all of it"
@@ -58,15 +71,20 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		add(name(s.Refiner), other, s.Refiner)
 		add(id(s.RefinerID), other, s.RefinerID)
 	}
-	const earlier = "%s was once stated for it, or for something that it was made of"
 	for _, country := range f.Earlier.Countries {
-		add(min(maybe, j.country(country)), earlier, country)
+		earlier(j.country(country), country)
 	}
 	for _, text := range slices.Concat(f.Earlier.Producers, f.Earlier.Refiners) {
-		add(min(maybe, name(text)), earlier, text)
+		earlier(name(text), text)
 	}
 	for _, text := range f.Earlier.RefinerIDs {
-		add(min(maybe, id(text)), earlier, text)
+		earlier(id(text), text)
+	}
+	if f.anonymous && len(j.Parties) > 0 {
+		omitted("say which businesses had the goods")
+	}
+	if f.namesOmitted && len(j.Producers)+len(j.Owners) > 0 {
+		omitted("name every producer and refiner")
 	}
 	return list
 }

@@ -3,6 +3,7 @@ package screen
 import (
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -28,9 +29,12 @@ func (r *Rule) unconfirmed(f *Facts) string {
 	return "not all of the origin is confirmed by " + telling.List(r.Issuers, "or")
 }
 
-// mixed reports whether a component goes back to several registrations.
-func mixed(c provenance.Component) bool {
-	return len(slices.DeleteFunc(c.Path(), func(item *provenance.Item) bool { return !item.Begins() })) > 1
+// needsIssuerID reports whether the party id of an issuer, which a summary lacks, may meet the rule's demand.
+func (r *Rule) needsIssuerID(f *Facts) bool {
+	return f.anonymous && len(f.Word.Issuers) > 0 && slices.ContainsFunc(r.Issuers, func(name string) bool {
+		_, err := ledger.ParsePartyID(name)
+		return err == nil
+	})
 }
 
 // issuerDemand reads the keys basis and issuers.

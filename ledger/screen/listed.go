@@ -2,6 +2,7 @@ package screen
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -20,6 +21,14 @@ func (s *Screener) WithLists(lists *Watchlist, partners Partners) *Screener {
 	if len(lists.Lists()) > 0 {
 		with.lists = lists
 		with.partners = partners
+		with.partnerListed = sync.OnceValue(func() bool {
+			for _, name := range partners.Parties {
+				if slices.ContainsFunc(lists.Check(name), func(m Match) bool { return m.Verdict != Clear }) {
+					return true
+				}
+			}
+			return false
+		})
 	}
 	return &with
 }
@@ -49,6 +58,7 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 			if m.Verdict != Clear && !known {
 				reasons = append(reasons, Reason{
 					Verdict: min(limit, m.Verdict), Texts: []string{role + " " + name + " " + m.Text()}, Match: &m,
+					OnceStated: m.Verdict > limit,
 				})
 			}
 		}
@@ -70,6 +80,12 @@ func (s *Screener) listed(f *Facts) (reasons []Reason) {
 	}
 	for _, name := range slices.Concat(f.Earlier.Producers, f.Earlier.Refiners) {
 		check("a name in its history,", name, Undetermined)
+	}
+	if f.namesOmitted {
+		reasons = append(reasons, needsEntries("the summary does not name every producer and refiner"))
+	}
+	if f.anonymous && s.partnerListed() {
+		reasons = append(reasons, needsEntries("a list may name one of your partners, and the summary does not say which businesses had the goods"))
 	}
 	if s.listsCover(f) && f.mined() && f.Producer == "" && !s.policy.UnknownProducerPermitted {
 		reasons = append(reasons, Reason{Verdict: Undetermined, Texts: []string{unknownProducer}, Origin: true})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -25,8 +26,24 @@ type Reason struct {
 	BadNews bool   // it is one of Facts.Alerts
 	// Loose marks a reason that holds only if a set stone was imported loose.
 	Loose bool
+	// OnceStated marks an undetermined reason in which a listed country or name was once stated for the goods.
+	// Buyers are not told of a slip, so warn the seller as for a flag.
+	OnceStated bool
+	// NeedsEntries marks a reason that the full record would settle, but a summary cannot.
+	NeedsEntries bool
 
 	mined []string // the mining countries of the component that the rule hit
+}
+
+func needsEntries(why string) Reason {
+	return Reason{Verdict: Undetermined, Texts: []string{why + askAssociation}, NeedsEntries: true}
+}
+
+// addStep ignores the zero step, which facts from a summary have.
+func (r *Reason) addStep(s Step) {
+	if s.Item != (ledger.ItemID{}) {
+		r.Steps = append(r.Steps, s)
+	}
 }
 
 // reasons explains a verdict rule by rule. A rule that hits in some possibilities
@@ -74,8 +91,17 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 		j.stateText(f, face, &r)
 	}
 	for _, stated := range j.stated {
+		if stated.needsEntries && verdict == Flagged {
+			continue
+		}
 		say("%s", stated.text)
 		r.Origin = true
+		r.OnceStated = r.OnceStated || stated.onceStated && verdict != Flagged
+		r.NeedsEntries = r.NeedsEntries || stated.needsEntries
+	}
+	if j.exempt == maybe {
+		say("an exemption may apply, but the summary does not give exact days%s", askAssociation)
+		r.NeedsEntries = true
 	}
 	j.asideTexts(f, &r)
 	switch {
@@ -134,6 +160,8 @@ func (j *judged) countryText(f *Facts, face box, r *Reason) {
 	}
 	if provenance.Cultivated(f.Kind) {
 		verb, noun = vocabulary.Word(f.Kind), "country"
+	} else if f.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN && f.mayBeCultivated() {
+		verb, noun = "produced", "country of origin"
 	}
 	switch {
 	case len(hit) == 0:
@@ -198,7 +226,7 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 		if !seen[text] {
 			seen[text] = true
 			r.Texts = append(r.Texts, text)
-			r.Steps = append(r.Steps, step)
+			r.addStep(step)
 		}
 	}
 	for _, h := range f.Hands {
@@ -210,7 +238,9 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 			continue
 		}
 		who := "somebody outside the ledger"
-		if h.Party != (Hand{}).Party {
+		if f.anonymous {
+			who = "somebody"
+		} else if h.Party != (Hand{}).Party {
 			who = "party " + h.Party.String()
 		}
 		add(fmt.Sprintf("%s (%s) had or owned it", who, h.Country), h.Step)

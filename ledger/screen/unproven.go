@@ -47,7 +47,7 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 				Material: m.Material, Metal: c.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage, HSCode: u.HSCode,
 				Set: u.Set, NatureOpen: m.NatureUnknown(), Kind: c.Kind, Countries: strings.Fields(c.Countries), Level: stated,
 				Producer: c.Producer, ProducerLevel: stated, StateOwnership: c.StateOwnership, Refiner: c.Refiner, RefinerID: c.RefinerID,
-				Stone: largest(m, c), When: result.AsOf, Hands: hands, Gap: true, Silent: [placesCount]bool{true, true, true},
+				Stone: Range(summary.LargestStone(m, c.Micrograms)), When: result.AsOf, Hands: hands, Gap: true, Silent: [placesCount]bool{true, true, true},
 				Suppliers: s.partners.Suppliers[u.Item],
 			}
 			for _, text := range u.Alerts {
@@ -59,7 +59,7 @@ func (s *Screener) Described(u Unproven, asOf uint64) Result {
 			reasons = slices.Insert(reasons, 0, Reason{Verdict: Undetermined, Texts: []string{u.Why}})
 			result.Verdict = max(result.Verdict, verdict)
 			result.Components = append(result.Components, ComponentResult{
-				Item: u.Item, Component: c.Number, What: what(provenance.Part{Matter: m}, c),
+				Item: u.Item, Component: c.Number, What: what(m, said),
 				Material: telling.Material(m, c.Metal), Origin: originText(said), Unknown: said.Unknown(),
 				SaysSo:  "as its owner registered it, not verified",
 				Verdict: max(verdict, Undetermined), Covered: true, Reasons: reasons,

@@ -36,22 +36,14 @@ func (a *assessment) addAmendments(part int, r record) {
 	}
 }
 
-// changesOf is ChangesOf, computed once for all parts.
-func (a *assessment) changesOf(amendment *provenance.Amendment) Changes {
-	if _, ok := a.changes[amendment]; !ok {
-		a.changes[amendment] = ChangesOf(amendment)
-	}
-	return a.changes[amendment]
-}
-
 func (a *assessment) addAmendment(part int, r record, amendment *provenance.Amendment) {
 	event := amendment.Event
-	changes := a.changesOf(amendment)
+	changes := a.cache.changes.get(amendment, ChangesOf)
 	if event.Named[0].ID != r.Item.ID {
 		changes = changes.filter(isShared)
 	}
 	a.add(part, Concern{Code: Amended, At: event.RecordedAt, Changes: changes}, event)
-	ground := exposure(event)
+	ground := a.cache.exposures.get(event, exposure)
 	if ground == "" {
 		return
 	}
@@ -93,11 +85,12 @@ func (r record) traits() traits {
 func (a *assessment) addLotAmendment(part int, r record, s stage, amendment *provenance.Amendment) {
 	present := r.traits()
 	lot := s.Lot.Registered.Described
-	whole := provenance.Record{Matter: s.Matter, Described: s.described(s.Item)}
+	whole := provenance.Record{Matter: s.Matter}
+	whole.Described, _ = s.DescribedBefore(s.left)
 	whole.ProcessedIn = cmp.Or(whole.ProcessedIn, lot.ProcessedIn)
 	whole.CustomsOrigin = cmp.Or(whole.CustomsOrigin, lot.CustomsOrigin)
 	whole.ExportedFrom = cmp.Or(whole.ExportedFrom, lot.ExportedFrom)
-	stale := a.changesOf(amendment).filter(func(c Change) bool {
+	stale := a.cache.changes.get(amendment, ChangesOf).filter(func(c Change) bool {
 		switch {
 		case !isShared(c), c.Field == FieldHSCode, c.Field == FieldPartsList, c.Field == FieldWeight && r.Line == 0:
 			return false

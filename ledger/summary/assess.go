@@ -14,12 +14,12 @@ type assessment struct {
 	item    *provenance.Item
 	records []record
 	found   []Concern
-	changes map[*provenance.Amendment]Changes
+	cache   *Cache
 }
 
 // assess collects the concerns of an item.
-func assess(item *provenance.Item, records []record) *assessment {
-	a := &assessment{item: item, records: records, changes: map[*provenance.Amendment]Changes{}}
+func (cache *Cache) assess(item *provenance.Item, records []record) *assessment {
+	a := &assessment{item: item, records: records, cache: cache}
 	a.addState(0, item)
 	for piece := item.Piece; piece != nil; piece = piece.Piece {
 		a.addState(0, piece)
@@ -107,13 +107,13 @@ func (a *assessment) addWarnings(part int, r record) {
 				continue
 			}
 			c := r.weighWithdrawal(OfWarning(w), w.Document)
-			if (c.Code == OriginCorrected || c.Code == Downgraded) && isSlip(w.Event) {
+			if (c.Code == OriginCorrected || c.Code == Downgraded) && a.cache.isSlip(w.Event) {
 				c.Rank = Note
 			}
 			if i >= len(o.Warnings) {
 				c.Scope = cmp.Or(c.Scope, Lifted)
 			}
-			a.add(part, weighMelt(c, w, r.Item), nil)
+			a.add(part, a.cache.weighMelt(c, w, r.Item), nil)
 		}
 	}
 }
@@ -138,7 +138,7 @@ func (a *assessment) addAdvisories() {
 		if w.Advisory == nil || a.isPlaced(w.Document) && w.Advisory.Red() && slices.ContainsFunc(placed, sameDocument(w)) {
 			continue
 		}
-		c := weighMelt(OfWarning(w), w, item)
+		c := a.cache.weighMelt(OfWarning(w), w, item)
 		if !slices.ContainsFunc(placed, func(other Concern) bool { return other.key() == c.key() }) {
 			a.add(0, c, nil)
 		}

@@ -18,6 +18,9 @@ const (
 	NonMember = "non-member"
 )
 
+// Added stands in Chain.Acquired for matter that a workshop added without a registration.
+const Added = "added"
+
 // Owner is an owner by role and country.
 type Owner struct {
 	Role    string `json:"role"`
@@ -33,6 +36,8 @@ type Chain struct {
 	Pooled []Owner `json:"pooled,omitempty"`
 	// Owners are in order of time. Joint owners follow each other.
 	Owners []Owner `json:"owners"`
+	// Acquired says how the registrants got the lots: names of custodyv1.Acquisition, such as "trade-in", or Added.
+	Acquired []string `json:"acquired,omitempty"`
 }
 
 func ownerOf(g *provenance.Graph, h rules.Holder) Owner {
@@ -45,42 +50,33 @@ func ownerOf(g *provenance.Graph, h rules.Holder) Owner {
 	return Owner{NonMember, h.Outside.Country}
 }
 
-// chains follows the stages in order, and returns the chains of the last.
-func (r record) chains() []Chain {
-	stages := r.stages
-	chains := make([][]Chain, len(stages))
-	for i, s := range stages {
-		var list []Chain
-		var title []rules.Share // of the inputs, which the rules require to be the same
-		for _, in := range s.inputs {
-			list = addChains(list, chains[in]...)
-			if spans := stages[in].spans; len(spans) > 0 {
-				title = spans[len(spans)-1].Title
-			}
+// extendChains returns the chains of a stage, given those of its inputs and their title. It modifies list.
+func (s stage) extendChains(list []Chain, title []rules.Share, h provenance.History) []Chain {
+	made, _ := s.MadeBy.Body.(*custodyv1.Transform)
+	switch {
+	case len(list) == 0:
+		produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED &&
+			s.Matter.Form != custodyv1.Form_FORM_PIECE && s.Created.Form != custodyv1.Form_FORM_PIECE
+		list = []Chain{{Gap: !produced, Acquired: []string{cmp.Or(name(s.Acquisition), Added)}}}
+	case isMelted(s.Item) || len(list) > chainsMax:
+		list = []Chain{pool(list)}
+		if len(made.GetAdditions()) > 0 {
+			list[0].Gap = true
+			list[0].Acquired = union(list[0].Acquired, Added)
 		}
-		made, _ := s.MadeBy.Body.(*custodyv1.Transform)
-		switch {
-		case len(list) == 0:
-			produced := s.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED &&
-				s.Matter.Form != custodyv1.Form_FORM_PIECE && s.Created.Form != custodyv1.Form_FORM_PIECE
-			list = []Chain{{Gap: !produced}}
-		case isMelted(s.Item) || len(list) > chainsMax:
-			list = []Chain{pool(list)}
-			list[0].Gap = list[0].Gap || len(made.GetAdditions()) > 0
-			title = nil
-		}
-		owners := s.newOwners(title)
-		earlier, complete := EarlierOwners(r.history, s.Item)
-		for _, c := range list {
-			if len(earlier.Owners) > 0 {
-				c.Earlier = earlier
-				c.Gap = !complete
-			}
-			c.Owners = append(slices.Clip(c.Owners), owners...)
-			chains[i] = append(chains[i], c)
-		}
+		title = nil
 	}
-	return chains[len(chains)-1]
+	owners := s.newOwners(title)
+	earlier, complete := EarlierOwners(h, s.Item)
+	for i := range list {
+		c := &list[i]
+		if len(earlier.Owners) > 0 {
+			c.Earlier = earlier
+			c.Gap = !complete
+		}
+		c.Owners = append(slices.Clip(c.Owners), owners...)
+	}
+	return list
 }
 
 // newOwners returns those who gained title during the stage.
@@ -102,7 +98,9 @@ func addChains(list []Chain, chains ...Chain) []Chain {
 			return c.Gap == d.Gap && slices.Equal(c.Pooled, d.Pooled) && slices.Equal(c.Owners, d.Owners) &&
 				c.Earlier.Unordered == d.Earlier.Unordered && slices.Equal(c.Earlier.Owners, d.Earlier.Owners)
 		}
-		if !slices.ContainsFunc(list, same) {
+		if at := slices.IndexFunc(list, same); at >= 0 {
+			list[at].Acquired = joinSets(list[at].Acquired, c.Acquired)
+		} else {
 			list = append(list, c)
 		}
 	}
@@ -112,6 +110,7 @@ func addChains(list []Chain, chains ...Chain) []Chain {
 func pool(chains []Chain) (all Chain) {
 	for _, c := range chains {
 		all.Gap = all.Gap || c.Gap
+		all.Acquired = joinSets(all.Acquired, c.Acquired)
 		all.Pooled = append(append(all.Pooled, c.Pooled...), c.Owners...)
 		all.Earlier.Owners = append(all.Earlier.Owners, c.Earlier.Owners...)
 	}

@@ -59,7 +59,7 @@ const (
 	FindingWithdrawn  Code = "finding-withdrawn"  // Ground: the reason; Found
 	DocumentWithdrawn Code = "document-withdrawn" // Ground: the reason
 	DocumentReused    Code = "document-reused"    // Ground: "quantity", "number" or "file"; Detail: the number
-	DeniedByOther     Code = "denied-by-other"    // Issuers: the accredited party that denied another issuer's document
+	DeniedByOther     Code = "denied-by-other"    // Issuers: the accredited party that denied another issuer's document; or Ground: "file"
 	IssuerRevoked     Code = "issuer-revoked"
 	NumberContested   Code = "number-contested"
 	OriginCorrected   Code = "origin-corrected" // Was, Found, At

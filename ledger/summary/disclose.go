@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -34,11 +35,16 @@ func FileHash(item ledger.ItemID, fileSHA256 []byte) []byte {
 
 // Disclose returns the summary that nodes sign, for an item from provenance.Graph.AsOf. Unlike that of [Of], it has the
 // later news on the item's lots, no day of a trade, nothing about offers, and a size that does not grow with the lot.
-func Disclose(item *provenance.Item) *Summary {
-	records := read(item)
-	a := assess(item, records)
+func Disclose(item *provenance.Item) *Summary { return new(Cache).Disclose(item) }
+
+// Disclose is like the function of that name. The summaries share memory, and must not be modified.
+func (cache *Cache) Disclose(item *provenance.Item) *Summary {
+	records := cache.read(item)
+	a := cache.assess(item, records)
 	for i, r := range records {
 		a.addLaterNews(i+1, r)
+		a.addLotCorrections(i+1, r)
+		a.addRefinerRecalls(i+1, r)
 		if r.Item != item {
 			a.addTodaysNews(i+1, r.Item)
 		}
@@ -46,16 +52,18 @@ func Disclose(item *provenance.Item) *Summary {
 	a.addTodaysNews(0, item)
 	a.found = slices.DeleteFunc(a.found, func(c Concern) bool { return c.Code == InTransit })
 	for i := range a.found {
-		a.found[i].conceal()
+		a.conceal(&a.found[i])
 	}
 	s := summarize(item, records, limitConcerns(a.list()))
+	s.Description = withoutPhoto(s.Description)
+	s.limitCorrections()
+	for i, c := range s.Corrections {
+		s.Corrections[i].At = noonOf(c.At)
+	}
 	for i, r := range records {
 		p := &s.Parts[i]
 		p.Files = r.files(item.ID)
-		if len(p.Description.GetPhotoSha256()) > 0 { // it would link the buyers of one lot
-			p.Description = proto.CloneOf(p.Description)
-			p.Description.PhotoSha256 = nil
-		}
+		p.Description = withoutPhoto(p.Description)
 		for n := range p.Origins {
 			p.Origins[n].conceal()
 		}
@@ -64,18 +72,59 @@ func Disclose(item *provenance.Item) *Summary {
 	return s
 }
 
-// conceal removes what would date a trade or give the size of a lot.
-func (c *Concern) conceal() {
-	if c.At != 0 {
-		c.At += day/2 - c.At%day // noon is the same day in nearly every time zone
+// withoutPhoto drops a hash that would link the buyers of one lot.
+func withoutPhoto(d *custodyv1.Description) *custodyv1.Description {
+	if len(d.GetPhotoSha256()) > 0 {
+		d = proto.CloneOf(d)
+		d.PhotoSha256 = nil
+	}
+	return d
+}
+
+// noonOf returns noon UTC, which is the same day in nearly every time zone.
+func noonOf(at uint64) uint64 { return at - at%day + day/2 }
+
+// conceal removes what would date a trade, identify a lot or give its size.
+func (a *assessment) conceal(c *Concern) {
+	own := slices.ContainsFunc(a.records, func(r record) bool { return r.Item.ID == c.Cause.Item && !r.Item.IsPortion() })
+	switch {
+	case c.Code == DocumentExpired: // a certificate expires a fixed time after the shipment
+		c.At = 0
+	case c.Code == NatureFound && !own:
+		c.Count = 0
+	case (c.Code == DocumentReused || c.Code == StolenNumber) && !a.hasNumber(c.Detail):
+		c.Detail = ""
+	case c.At != 0:
+		c.At = noonOf(c.At)
+	}
+	c.Changes = c.Changes.filter(isShared)
+	if e := a.item.Graph().Event(c.Cause.Event); !own && e != nil && e.Amendment() != nil {
+		isOne := func(r provenance.Record) bool {
+			return r.Matter.Count <= 1 && r.Matter.Form != custodyv1.Form_FORM_PIECE
+		}
+		if isOne(e.Amendment().Before) || isOne(e.Amendment().After) { // the weight of a piece is that of the lot
+			c.Changes = c.Changes.filter(func(change Change) bool { return change.Field != FieldWeight })
+		}
 	}
 	c.Cause = Cause{}
-	c.Changes = c.Changes.filter(isShared)
+}
+
+// hasNumber reports whether the detail of an advisory is a number that the summary shows anyway.
+func (a *assessment) hasNumber(detail string) bool {
+	ids := provenance.Part{Item: a.item}.Numbers()
+	for _, r := range a.records {
+		ids = append(ids, r.Numbers()...)
+	}
+	return slices.ContainsFunc(ids, func(id rules.OutsideID) bool { return strings.TrimSpace(id.Issuer+" "+id.Number) == detail })
 }
 
 func (o *Origin) conceal() {
 	o.ReportedMonth = MonthOf(o.ReportedAt)
 	o.ReportedAt = 0
+	for i := range o.Former {
+		o.Former[i].Cause = Cause{}
+		o.Former[i].Origin.conceal()
+	}
 	o.Alternatives = slices.Clone(o.Alternatives)
 	sources := []*rules.Source{&o.Source}
 	if o.Recorded != nil {
@@ -96,14 +145,8 @@ func MonthOf(at uint64) uint64 {
 
 // files returns the files of the latest documents that count, except those from behind a melt, in no order of time.
 func (r record) files(item ledger.ItemID) (files []File) {
-	var melted uint64
-	for _, s := range r.stages {
-		if isMelted(s.Item) {
-			melted = s.MadeBy.Index
-		}
-	}
 	for _, d := range slices.Backward(r.history.Documents) {
-		if len(files) < filesMax && d.About.MadeBy.Index >= melted && r.lists(d) {
+		if len(files) < filesMax && d.About.MadeBy.Index >= r.course.melted && r.lists(d) {
 			files = append(files, File{d.Attest.Kind, FileHash(item, d.Attest.DocumentSha256)})
 		}
 	}

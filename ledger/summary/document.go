@@ -118,6 +118,13 @@ func (a *assessment) addDocuments(part int, r record) {
 				a.add(part, c, d.Event)
 			}
 		}
+		if d.Refiled {
+			c := Concern{Code: DeniedByOther, Ground: "file", Document: name(d.Attest.Kind)}
+			if d.About.MadeBy.Index < r.course.melted {
+				c.Scope = BehindMelt
+			}
+			a.add(part, c, d.Event)
+		}
 		if d.Expired && r.history.Supports(d) {
 			a.add(part, Concern{Code: DocumentExpired, Document: name(d.Attest.Kind), At: d.Attest.ExpiresMs}, d.Event)
 		}
@@ -158,7 +165,7 @@ func (r record) weighWithdrawal(c Concern, d *provenance.Attestation) Concern {
 
 // soldWith reports whether the goods may have changed owners between a document's filing and its withdrawal.
 func (r record) soldWith(d *provenance.Attestation) bool {
-	for _, s := range r.stages {
+	for _, s := range r.allStages() {
 		for _, span := range s.spans {
 			during := span.From.Index > d.Index && (d.Withdrawn == nil || span.From.Index < d.Withdrawn.Index)
 			if during && !span.Title[0].Owner.Is(d.Party) {
@@ -167,14 +174,4 @@ func (r record) soldWith(d *provenance.Attestation) bool {
 		}
 	}
 	return false
-}
-
-// GradingOf returns whose word a stone's grades and number are. A report supports the grades only if it was filed as
-// describing this stone.
-func GradingOf(stone provenance.Part) provenance.Grading {
-	g := stone.Grading()
-	if g.Report != nil && g.Report.Level(custodyv1.Claim_CLAIM_IDENTITY) == custodyv1.Evidence_EVIDENCE_UNSPECIFIED {
-		g.Grades = provenance.Word{Basis: provenance.BasisSeller}
-	}
-	return g
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -14,7 +15,7 @@ func (a *assessment) addTodaysNews(part int, then *provenance.Item) {
 	if item.LastIndex < then.End() {
 		return
 	}
-	for _, c := range List(assess(item, read(item)).found...).Adverse() {
+	for _, c := range List(a.cache.assess(item, a.cache.read(item)).found...).Adverse() {
 		counts := c.Rank == Stop || c.Code == NatureFound || c.Code == OriginFound || c.Code == FindingWithdrawn
 		if counts && !slices.ContainsFunc(a.found, func(known Concern) bool { return known.covers(c) }) {
 			a.add(part, c, nil)
@@ -33,10 +34,48 @@ func (a *assessment) addLaterNews(part int, r record) {
 			bySeller := len(s.spans) > 0 && s.spans[len(s.spans)-1].Title[0].Owner.Is(e.Party)
 			if s.ID != r.Item.ID && (c.Code != LotAmended || !bySeller) {
 				c.Scope = Related
+				c.Changes = c.Changes.filter(func(c Change) bool { return c.Of != "" }) // places may be a later owner's
 			}
-			a.add(part, c, e)
+			if c.Code != LotAmended || len(c.Changes) > 0 {
+				a.add(part, c, e)
+			}
 		}
 	}
+}
+
+// addLotCorrections adds the registrant's corrections of items that were split off the same lot as a part.
+func (a *assessment) addLotCorrections(part int, r record) {
+	passed := map[ledger.ItemID]bool{}
+	for _, s := range r.stages {
+		passed[s.ID] = true
+	}
+	for _, s := range r.stages {
+		if !s.Begins() {
+			continue
+		}
+		for _, e := range s.Lot.Corrections {
+			c, _ := r.laterNews(e)
+			if _, downgrades := e.Body.(*custodyv1.Downgrade); downgrades { // such stones are split off because they differ
+				c.Scope = Related
+			} else {
+				c.Changes = c.Changes.filter(func(c Change) bool { return c.Field == FieldCountries && r.traits().has(c.Field, c.Was) })
+			}
+			if len(c.Changes) > 0 && !passed[e.Named[0].ID] {
+				a.add(part, c, e)
+			}
+		}
+	}
+}
+
+// mayBeNews reports whether laterNews can find anything in an event.
+func mayBeNews(e *provenance.Event) bool {
+	switch body := e.Body.(type) {
+	case *custodyv1.Attest:
+		return body.Treatments != nil
+	case *custodyv1.Downgrade, *custodyv1.Correct:
+		return true
+	}
+	return false
 }
 
 // laterNews returns what a later event on the same lot says against a part, unless its record has that already.
@@ -68,14 +107,19 @@ func (r record) laterNews(e *provenance.Event) (c Concern, ok bool) {
 			c.Changes = append(c.Changes, Change{Of: material, Field: FieldTreatments, Was: was, Now: now})
 		}
 	case *custodyv1.Correct:
-		if len(body.Origin) == 0 {
-			return c, false
-		}
 		correction, _ := e.Correction()
 		was, now := originTraits(correction.OriginBefore).get(FieldCountries), originTraits(correction.OriginAfter).get(FieldCountries)
 		if was != now && !r.traits().has(FieldCountries, now) {
 			c.Changes = Changes{{Of: material, Field: FieldCountries, Was: was, Now: now}}
 		}
+		place := func(field Field, was, now string, known []string) {
+			if now != "" && now != was && !slices.Contains(known, now) && !slices.Contains(r.course.route.Replaced, now) {
+				c.Changes = append(c.Changes, Change{Field: field, Was: was, Now: now})
+			}
+		}
+		place(FieldProcessedIn, correction.Before.ProcessedIn, body.ProcessedIn, r.course.route.ProcessedIn)
+		place(FieldCustomsOrigin, correction.Before.CustomsOrigin, body.CustomsOrigin, r.course.route.CustomsOrigin)
+		place(FieldExportedFrom, correction.Before.ExportedFrom, body.ExportedFrom, r.course.route.ExportedFrom)
 	}
 	return c, len(c.Changes) > 0
 }

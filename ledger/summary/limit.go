@@ -1,31 +1,45 @@
 package summary
 
 import (
+	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Limits of a signed summary. None of them drops a country or a stop.
 const (
-	originsApartMax = 8  // origins of a part that each list their own earlier countries
-	namesMax        = 48 // earlier producers and refiners of a part
-	issuersMax      = 8  // named issuers in a list of documents
-	repeatsMax      = 8  // warnings or notes with the same code, rank and part
+	formerMax      = 8 // replaced records of a part
+	correctionsMax = 16
+	namesMax       = 48 // earlier producers and refiners of a part
+	issuersMax     = 8  // named issuers in a list of documents
+	repeatsMax     = 8  // warnings or notes with the same code, rank and part
 )
 
+func (s *Summary) limitCorrections() {
+	s.CorrectionsOmitted = max(0, len(s.Corrections)-correctionsMax)
+	s.Corrections = s.Corrections[s.CorrectionsOmitted:]
+}
+
 func (p *Part) limit() {
-	if len(p.Origins) > originsApartMax {
-		p.poolEarlier()
-	}
-	room := namesMax
+	names, formers := namesMax, formerMax
 	for i := range p.Origins {
 		o := &p.Origins[i]
-		for _, names := range []*[]string{&o.Earlier.Refiners, &o.Earlier.RefinerIDs, &o.Earlier.Producers} {
-			if len(*names) > room {
-				*names = nil
-				p.NamesOmitted = true
+		names = p.limitNames(o, names)
+		all := o.Former
+		o.Former = nil
+		for _, f := range all {
+			switch {
+			case slices.ContainsFunc(o.Former, func(kept Former) bool { return reflect.DeepEqual(kept, f) }):
+			case formers == 0:
+				p.Screening.FormerOmitted = true
+			default:
+				formers--
+				names = p.limitNames(&f.Origin, names)
+				o.Former = append(o.Former, f)
 			}
-			room -= len(*names)
 		}
 		o.Word.Documents = limitIssuers(o.Word.Documents)
 		o.ProducerWord.Documents = limitIssuers(o.ProducerWord.Documents)
@@ -33,38 +47,38 @@ func (p *Part) limit() {
 	p.Documents = limitIssuers(p.Documents)
 }
 
-// poolEarlier lists what was ever stated once for all origins of the same metal and kind.
-func (p *Part) poolEarlier() {
-	for i := range p.Origins {
-		o := &p.Origins[i]
-		for _, before := range p.Origins[:i] {
-			if before.Metal != o.Metal || before.Kind != o.Kind {
-				continue
-			}
-			e, listed := &o.Earlier, before.Earlier
-			e.Countries = without(e.Countries, slices.Concat(listed.Countries, strings.Fields(before.Countries))...)
-			e.Producers = without(e.Producers, listed.Producers...)
-			e.Refiners = without(e.Refiners, listed.Refiners...)
-			e.RefinerIDs = without(e.RefinerIDs, listed.RefinerIDs...)
+// limitNames drops the lists of earlier names that do not fit, and returns the room that is left.
+func (p *Part) limitNames(o *Origin, room int) int {
+	lists := func(m *provenance.Mentions) []*[]string { return []*[]string{&m.Refiners, &m.RefinerIDs, &m.Producers} }
+	for i, names := range lists(&o.Earlier) {
+		if len(*names) > room {
+			*names = nil
+			*lists(&o.Slips)[i] = nil
+			p.NamesOmitted = true
 		}
+		room -= len(*names)
 	}
+	return room
 }
 
-// limitIssuers counts the documents of a long list by kind and basis alone.
-func limitIssuers(documents []Document) (limited []Document) {
+// limitIssuers counts the documents of a frequent kind by basis alone.
+func limitIssuers(documents []Document) []Document {
 	if len(documents) <= issuersMax {
 		return documents
 	}
+	ofKind := map[custodyv1.DocumentKind]int{}
 	for _, d := range documents {
-		if sameKind := countFunc(documents, func(other Document) bool { return other.Kind == d.Kind }); sameKind > issuersMax {
+		ofKind[d.Kind]++
+	}
+	return countDocuments(documents, func(d Document) Document {
+		if ofKind[d.Kind] > issuersMax {
 			d.Issuer = ""
 		}
-		limited = countDocument(limited, d)
-	}
-	return limited
+		return d
+	})
 }
 
-// limitConcerns drops further repeats of a warning or a note, unless they name another country, nature or treatment.
+// limitConcerns drops further repeats of a warning or a note, unless they name another country, nature, treatment or ground.
 func limitConcerns(list Concerns) (limited Concerns) {
 	type kind struct {
 		code Code
@@ -74,9 +88,9 @@ func limitConcerns(list Concerns) (limited Concerns) {
 	repeats, named := map[kind]int{}, map[kind][]string{}
 	for _, c := range list {
 		k := kind{c.Code, c.Rank, c.Part}
-		values := slices.Concat(c.Found.Countries, c.Was.Countries, c.Found.Treatments, []string{c.Found.Nature})
+		values := slices.Concat(c.Found.Countries, c.Was.Countries, c.Found.Treatments, []string{c.Found.Nature, c.Ground})
 		for _, change := range c.Changes {
-			if change.Field == FieldCountries {
+			if slices.Contains([]Field{FieldCountries, FieldProcessedIn, FieldCustomsOrigin, FieldExportedFrom, FieldNature, FieldTreatments}, change.Field) {
 				values = append(values, strings.Fields(change.Was+" "+change.Now)...)
 			}
 		}
@@ -87,13 +101,4 @@ func limitConcerns(list Concerns) (limited Concerns) {
 		named[k] = all
 	}
 	return limited
-}
-
-func countFunc[T any](list []T, counts func(T) bool) (n int) {
-	for _, x := range list {
-		if counts(x) {
-			n++
-		}
-	}
-	return n
 }

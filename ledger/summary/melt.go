@@ -14,7 +14,7 @@ import (
 
 // weighMelt keeps a stop that an item's list has behind a melt, unless a melt of several lots came first.
 // Otherwise an owner could end a stop by melting the goods.
-func weighMelt(c Concern, w provenance.Warning, item *provenance.Item) Concern {
+func (cache *Cache) weighMelt(c Concern, w provenance.Warning, item *provenance.Item) Concern {
 	if c.Scope != BehindMelt || c.Code.Rank() != Stop {
 		return c
 	}
@@ -23,20 +23,64 @@ func weighMelt(c Concern, w provenance.Warning, item *provenance.Item) Concern {
 	}
 	list, _ := item.Advisories()
 	g := item.Graph()
-	var cause *provenance.Event
-	for _, e := range g.Events {
+	causes := g.Events
+	if c.Code == Recalled {
+		causes = g.Recalls()
+	}
+	stop := stopAt{item: g.Item(list.Item), document: w.Document}
+	for _, e := range causes {
 		if advisory.HandleOf(list.Item, e.ID) == w.Advisory.Handle {
-			cause = e
+			stop.cause = e
 		}
 	}
-	if survivesMelts(g.Item(list.Item), cause, w.Document) {
+	if m := cache.melts.fold(stop, stopAt.inputs, stopAt.outcome); m.reached || m.melted && !m.mixed {
 		c.Scope = ""
 	}
 	return c
 }
 
-// survivesMelts walks back to the goods that a stop is about. The cause and the document are nil if the entries lack them.
-func survivesMelts(item *provenance.Item, cause *provenance.Event, document *provenance.Attestation) bool {
+// stopAt is a stop on its way to an item. The cause and the document are nil if the entries lack them.
+type stopAt struct {
+	item     *provenance.Item
+	cause    *provenance.Event
+	document *provenance.Attestation
+}
+
+// meltOutcome says what lies between an item and the goods that a stop is about.
+type meltOutcome struct {
+	reached bool // those goods, through melts that keep the stop
+	melted  bool // a melt that keeps it
+	mixed   bool // a melt that ends it
+}
+
+// inputs leads back to the last melts.
+func (s stopAt) inputs() (list []stopAt) {
+	if isMelted(s.item) {
+		if first := s.item.MadeBy.Made[0]; first != s.item {
+			return []stopAt{{first, s.cause, s.document}}
+		}
+		return nil
+	}
+	for _, in := range s.item.Inputs {
+		if in.Item.MadeBy.Index < s.item.MadeBy.Index { // a part that is set later may have been taken off this piece
+			list = append(list, stopAt{in.Item, s.cause, s.document})
+		}
+	}
+	return list
+}
+
+func (s stopAt) outcome(inputs []meltOutcome) (m meltOutcome) {
+	if len(inputs) == 0 || !isMelted(s.item) && len(inputs) < len(s.item.Inputs) {
+		return walkMelts(s.item, s.cause, s.document)
+	}
+	for _, in := range inputs {
+		m = meltOutcome{m.reached || in.reached, m.melted || in.melted, m.mixed || in.mixed}
+	}
+	return m
+}
+
+// walkMelts walks back to the goods that a stop is about.
+func walkMelts(item *provenance.Item, cause *provenance.Event, document *provenance.Attestation) meltOutcome {
 	var melted, mixed bool
 	seen := map[ledger.ItemID]bool{}
 	for open := []*provenance.Item{item}; len(open) > 0; open = open[1:] {
@@ -46,7 +90,7 @@ func survivesMelts(item *provenance.Item, cause *provenance.Event, document *pro
 		}
 		seen[at.ID] = true
 		if melted && (slices.Contains(at.Attestations, document) || recalls(cause, at)) {
-			return true
+			return meltOutcome{reached: true}
 		}
 		if isMelted(at) {
 			if (cause == nil || cause.Index > at.MadeBy.Index) && countLots(at) > 1 {
@@ -59,7 +103,7 @@ func survivesMelts(item *provenance.Item, cause *provenance.Event, document *pro
 			open = append(open, in.Item)
 		}
 	}
-	return melted && !mixed
+	return meltOutcome{melted: melted, mixed: mixed}
 }
 
 // recalls reports whether an event, which may be nil, recalls an item, one of its documents or its producer.

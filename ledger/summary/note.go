@@ -19,41 +19,47 @@ const cutLossMax = 850
 func (a *assessment) addNotes(part int, r record) {
 	if r.Line > 0 {
 		for _, c := range r.Components {
-			if !provenance.Cultivated(c.Kind) {
+			if !provenance.Cultivated(c.Kind) && c.Kind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
 				a.addUnusualCountries(part, r.Matter.Material, c.Metal, strings.Fields(c.Countries), r.ListedBy())
 			}
 		}
 	}
-	for _, s := range r.stages {
-		switch made := s.MadeBy.Body.(type) {
-		case *custodyv1.ItemRegister:
-			if s.restated == nil {
-				a.addRegistration(part, s.Item, made, s.MadeBy)
-			} else {
-				e := s.restated.Event
-				a.addRegistration(part, e.Named[0], e.Body.(*custodyv1.Amend).Goods, e)
-			}
-		case *custodyv1.Transform:
-			if lost := cutLoss(s.MadeBy, made); lost > cutLossMax {
-				a.add(part, Concern{Code: CutLoss, Count: lost}, s.MadeBy)
-			}
-		}
-		for _, d := range s.Disputes {
-			aboutMatter := d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_TITLE && d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_CUSTODY
-			if aboutMatter && s.ID != r.Item.ID {
-				a.add(part, Concern{Code: DisputeOpen, Scope: Related, Ground: name(d.Ground)}, s.Graph().Event(d.Event))
-			}
-		}
-		s.visit(func(_ *provenance.Item, events []*provenance.Event) {
-			for _, e := range events {
-				if back, _ := e.Body.(*custodyv1.Reenter); back.GetNeverLeft() {
-					a.add(part, Concern{Code: SaleVoided}, e)
-				} else if back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
-					a.add(part, Concern{Code: IdentityStated}, e)
-				}
-			}
-		})
+	for _, c := range r.course.notes {
+		a.add(part, c, nil)
 	}
+}
+
+func (s stage) notes() []Concern {
+	var a assessment
+	switch made := s.MadeBy.Body.(type) {
+	case *custodyv1.ItemRegister:
+		if s.restated == nil {
+			a.addRegistration(0, s.Item, made, s.MadeBy)
+		} else {
+			e := s.restated.Event
+			a.addRegistration(0, e.Named[0], e.Body.(*custodyv1.Amend).Goods, e)
+		}
+	case *custodyv1.Transform:
+		if lost := cutLoss(s.MadeBy, made); lost > cutLossMax {
+			a.add(0, Concern{Code: CutLoss, Count: lost}, s.MadeBy)
+		}
+	}
+	for _, d := range s.Disputes {
+		aboutMatter := d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_TITLE && d.Ground != custodyv1.DisputeGround_DISPUTE_GROUND_CUSTODY
+		if aboutMatter && !s.isLast() {
+			a.add(0, Concern{Code: DisputeOpen, Scope: Related, Ground: name(d.Ground)}, s.Graph().Event(d.Event))
+		}
+	}
+	s.visit(func(_ *provenance.Item, events []*provenance.Event) {
+		for _, e := range events {
+			if back, _ := e.Body.(*custodyv1.Reenter); back.GetNeverLeft() {
+				a.add(0, Concern{Code: SaleVoided}, e)
+			} else if back.GetIdentity() == custodyv1.Identity_IDENTITY_STATED {
+				a.add(0, Concern{Code: IdentityStated}, e)
+			}
+		}
+	})
+	return a.found
 }
 
 // cutLoss returns the thousandths of the inputs that a cut lost.

@@ -42,6 +42,29 @@ type Origin struct {
 	Alternatives []rules.Source `json:"alternatives,omitempty"`
 	// Earlier has every other country and name that was ever stated, even if corrected or withdrawn since.
 	Earlier provenance.Mentions `json:"earlier,omitzero"`
+	// Slips has those of Earlier that only a slip stated, which was put right before any sale or document.
+	Slips  provenance.Mentions `json:"slips,omitzero"`
+	Former []Former            `json:"former,omitempty"`
+
+	// Papers are the kinds of all documents that bear it out or report it, in ascending order.
+	Papers []custodyv1.DocumentKind `json:"papers,omitempty"`
+	// Answered means that a supplier's answer about it stands, and Supplied that such an answer gives the origin.
+	Answered bool `json:"answered,omitempty"`
+	Supplied bool `json:"supplied,omitempty"`
+	// SeveralLots means that each of its several issuers may have confirmed only some of it.
+	SeveralLots bool `json:"several_lots,omitempty"`
+}
+
+// AlsoNamed returns what a buyer is told of Earlier. Details, screening and statements on sanctions use all of that.
+func (o Origin) AlsoNamed() provenance.Mentions { return mentionsWithout(o.Earlier, o.Slips) }
+
+func mentionsWithout(m, others provenance.Mentions) provenance.Mentions {
+	return provenance.Mentions{
+		Countries:  without(m.Countries, others.Countries...),
+		Producers:  without(m.Producers, others.Producers...),
+		Refiners:   without(m.Refiners, others.Refiners...),
+		RefinerIDs: without(m.RefinerIDs, others.RefinerIDs...),
+	}
 }
 
 // Unknown reports whether the origin is a gap. A gap is not a concern.
@@ -71,6 +94,8 @@ func OriginOf(part rules.Matter, o provenance.Origin) Origin {
 		Downgraded:    o.GrownBy() != nil,
 		Alternatives:  o.Alternatives,
 	}
+	s.SeveralLots = len(s.Word.Issuers) > 1 && o.SeveralLots()
+	s.addPapers(o)
 	if o.Reported != nil {
 		s.ReportedAt = o.Reported.Document.RecordedAt
 		s.Recorded = new(o.Source)
@@ -87,7 +112,29 @@ func OriginOf(part rules.Matter, o provenance.Origin) Origin {
 	return s
 }
 
+func (o *Origin) addPapers(from provenance.Origin) {
+	const answer = custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+	papers := from.Papers()
+	if from.Reported != nil {
+		papers = append(papers, from.Reported.Document)
+	}
+	for _, d := range papers {
+		if !slices.Contains(o.Papers, d.Attest.Kind) {
+			o.Papers = append(o.Papers, d.Attest.Kind)
+		}
+		o.Supplied = o.Supplied || d.Attest.Kind == answer && provenance.Stated(d.Attest).Kind != 0
+	}
+	slices.Sort(o.Papers)
+	o.Answered = slices.Contains(o.Papers, answer) || slices.ContainsFunc(from.Warnings, func(w provenance.Warning) bool {
+		d := w.Document
+		return w.Code == provenance.WarningContrary && d != nil && d.Stands() && d.Attest.Kind == answer
+	})
+}
+
 func without(values []string, others ...string) (rest []string) {
+	if len(values) > 0 && !slices.ContainsFunc(others, func(v string) bool { return slices.Contains(values, v) }) {
+		return slices.Clip(values)
+	}
 	for _, v := range values {
 		if !slices.Contains(others, v) {
 			rest = append(rest, v)
@@ -126,13 +173,11 @@ func WordOf(w provenance.Word) Word {
 	for _, issuer := range w.Issuers {
 		word.Issuers = append(word.Issuers, Issuer{issuer.Name, issuer.Associations})
 	}
-	for _, a := range w.Documents {
-		word.Documents = addDocument(word.Documents, a)
-	}
+	word.Documents = countDocuments(w.Documents, documentOf)
 	return word
 }
 
-func addDocument(list []Document, a *provenance.Attestation) []Document {
+func documentOf(a *provenance.Attestation) Document {
 	d := Document{Kind: a.Attest.Kind, Basis: a.Basis, Count: 1}
 	switch {
 	case a.Attest.Own && len(a.Issuers()) > 0:
@@ -141,15 +186,23 @@ func addDocument(list []Document, a *provenance.Attestation) []Document {
 		d.Issuer = a.Attest.Issuer
 		d.ConfirmedByOther = a.Basis == provenance.BasisIssuer && a.NamesOther(a.Issuers()...)
 	}
-	return countDocument(list, d)
+	return d
 }
 
-func countDocument(list []Document, d Document) []Document {
-	for i, other := range list {
-		if other.Count = d.Count; other == d {
-			list[i].Count += d.Count
-			return list
+// countDocuments adds up equal documents, in the order in which they first appear.
+func countDocuments[T any](all []T, describe func(T) Document) (list []Document) {
+	positions := map[Document]int{}
+	for _, one := range all {
+		d := describe(one)
+		count := d.Count
+		d.Count = 0
+		at, known := positions[d]
+		if !known {
+			at = len(list)
+			positions[d] = at
+			list = append(list, d)
 		}
+		list[at].Count += count
 	}
-	return append(list, d)
+	return list
 }

@@ -41,20 +41,22 @@ func (s *Summary) Route() (all Route) {
 
 func (r *Route) join(other Route) {
 	for i, list := range r.lists() {
-		*list = union(*list, *other.lists()[i]...)
+		*list = joinSets(*list, *other.lists()[i])
 	}
 }
 
-func (r record) route() (route Route) {
-	for _, s := range r.stages {
-		s.visit(func(item *provenance.Item, events []*provenance.Event) {
-			route.addPlaces(s, item)
-			route.addEvents(item, events)
-		})
-		for _, span := range s.spans {
-			route.Businesses = union(route.Businesses, businesses(s.Graph(), span)...)
-		}
+func (r *Route) addStage(s stage) {
+	s.visit(func(item *provenance.Item, events []*provenance.Event) {
+		r.addPlaces(s, item)
+		r.addEvents(item, events)
+	})
+	for _, span := range s.spans {
+		r.Businesses = union(r.Businesses, businesses(s.Graph(), span)...)
 	}
+}
+
+func (r record) route() Route {
+	route := r.course.route
 	for _, d := range r.history.Documents {
 		if past := d.Past(); past != nil {
 			route.addPast(past, r.history.Supports(d))
@@ -75,10 +77,9 @@ func businesses(g *provenance.Graph, span provenance.Span) (countries []string) 
 
 // addPlaces adds the places of a stage's item, or of a piece around it.
 func (r *Route) addPlaces(s stage, item *provenance.Item) {
-	d := s.described(item)
+	d, ever := item.DescribedBefore(s.left)
 	stated := []string{d.ProcessedIn, d.CustomsOrigin, d.ExportedFrom}
 	if len(d.Corrections) > 0 {
-		ever := item.Places()
 		stated = slices.Concat(ever.ProcessedIn, ever.CustomsOrigin, ever.ExportedFrom)
 	}
 	if item == s.Item {

@@ -4,13 +4,35 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// isSlip reports whether a correction or downgrade is the registrant's own, from before any sale or document.
-func isSlip(event *provenance.Event) bool {
-	return len(event.Changes.Items) == 1 && event.Changes.Items[0].Amendable && exposure(event) == ""
+// isSlip reports whether an amendment, correction or downgrade is the registrant's own, from before any sale or document.
+func (cache *Cache) isSlip(event *provenance.Event) bool {
+	return len(event.Changes.Items) == 1 && event.Changes.Items[0].Amendable && cache.exposures.get(event, exposure) == ""
+}
+
+// slips returns those of an origin's earlier countries and names that only slips stated.
+func (r record) slips(o provenance.Origin, earlier provenance.Mentions) provenance.Mentions {
+	isDowngrade := func(w provenance.Warning) bool { return w.Code == provenance.WarningDowngraded }
+	if !o.Corrected && len(r.history.Amendments) == 0 && !slices.ContainsFunc(o.Warnings, isDowngrade) &&
+		!slices.ContainsFunc(r.history.Documents, isMistakenPaperwork) {
+		return provenance.Mentions{}
+	}
+	slips := o.Slips(func(e *provenance.Event) bool {
+		d := r.Item.Graph().Attestation(e.ID)
+		if d == nil {
+			return r.cache.isSlip(e)
+		}
+		if !isMistakenPaperwork(d) {
+			return false
+		}
+		c := r.weighWithdrawal(Concern{Code: DocumentWithdrawn, Ground: string(advisory.Mistake)}, d)
+		return c.Code == AnswerWithdrawn || c.Rank == Note
+	})
+	return mentionsWithout(slips, mentionsWithout(slips, earlier))
 }
 
 // exposure returns why others may have relied on a lot before its registrant's event on one of its items:

@@ -20,7 +20,19 @@ type stage struct {
 	restated *provenance.Amendment
 }
 
-func stagesOf(path []*provenance.Item) []stage {
+func stageAt(p point) stage {
+	s := stage{Item: p.item, left: p.left}
+	if g := s.Graph(); g != nil {
+		s.spans = slices.DeleteFunc(g.Holders(s.Item), func(span provenance.Span) bool { return span.From.Index >= s.left })
+	}
+	return s
+}
+
+// isLast reports whether the matter is still in the stage's item.
+func (s stage) isLast() bool { return s.left == s.End() }
+
+// stagesOf returns the stages of a path, whose last item the matter left at an entry.
+func stagesOf(path []*provenance.Item, left uint64) []stage {
 	stages := make([]stage, len(path))
 	position := make(map[ledger.ItemID]int, len(path))
 	for i, item := range path {
@@ -35,10 +47,8 @@ func stagesOf(path []*provenance.Item) []stage {
 	}
 	for i := range stages {
 		s := &stages[i]
-		s.left = cmp.Or(s.left, s.End())
-		if g := s.Graph(); g != nil {
-			s.spans = slices.DeleteFunc(g.Holders(s.Item), func(span provenance.Span) bool { return span.From.Index >= s.left })
-		}
+		s.left = cmp.Or(s.left, left)
+		s.spans = stageAt(point{s.Item, s.left}).spans
 	}
 	unamended := make([]bool, len(stages)) // some of the stage's matter was not amended later
 	for i, s := range slices.Backward(stages) {
@@ -60,14 +70,6 @@ func stagesOf(path []*provenance.Item) []stage {
 // amendments returns those of the stage's item from before the matter left it.
 func (s stage) amendments() []*provenance.Amendment {
 	return s.Amendments[:sort.Search(len(s.Amendments), func(i int) bool { return s.Amendments[i].Event.Index > s.left })]
-}
-
-// described returns the description of an item without the amendments after the stage.
-func (s stage) described(item *provenance.Item) provenance.Described {
-	if a := item.AmendedAfter(s.left); a != nil {
-		return a.Before.Described
-	}
-	return item.Described
 }
 
 // visit calls f with the stage's item and with each piece that it was set in, and their events of that time.

@@ -3,12 +3,13 @@
 //	entries + advisories → provenance.Graph → Summary → every list, page, certificate, screening and declaration
 //
 // A summary has codes and numbers; package telling words them. Outputs choose how much to show, and never decide.
-// Apart from [Concern.Cause], which is not encoded, a summary has no id of a party, an item or an entry.
+// Apart from a [Cause], which is not encoded, a summary has no id of a party, an item or an entry.
 // The package is pure: it uses no I/O, clock or randomness.
 package summary
 
 import (
 	"slices"
+	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -30,6 +31,19 @@ type Summary struct {
 	Concerns Concerns          `json:"concerns,omitempty"`
 	// EndsAtSale means that the reader's entries end with a sale. That is a gap, not a concern.
 	EndsAtSale bool `json:"ends_at_sale,omitempty"`
+
+	// Description is that of a piece as a whole. Loose goods have theirs in their part.
+	Description *custodyv1.Description `json:"description,omitempty"`
+	// Owner is the managing owner. Its role is Consumer or NonMember once the goods are sold outside the ledger.
+	Owner       Owner        `json:"owner,omitzero"`
+	Corrections []Correction `json:"corrections,omitempty"`
+	// CorrectionsOmitted counts the earlier corrections that a signed summary leaves out.
+	CorrectionsOmitted int `json:"corrections_omitted,omitempty"`
+}
+
+// SoldOutside reports whether a consumer, or a business outside the ledger, owns the goods.
+func (s *Summary) SoldOutside() bool {
+	return s.Owner.Role == Consumer || s.Owner.Role == NonMember
 }
 
 // Part is goods with an origin of their own: a loose item, a set item or a line of a bill.
@@ -50,6 +64,13 @@ type Part struct {
 	Route           Route      `json:"route"`
 	Chains          []Chain    `json:"chains,omitempty"`
 	Documents       []Document `json:"documents,omitempty"` // that still count
+	Grading         Grading    `json:"grading,omitzero"`    // of stones
+	// Derived means that it was made of, or taken from, another item.
+	Derived bool `json:"derived,omitempty"`
+	// Kimberley means that certificates that still count cover all of it, or all rough that it was cut from.
+	Kimberley bool      `json:"kimberley,omitempty"`
+	Gaps      []string  `json:"gaps,omitempty"` // GapMissing, GapOutside
+	Screening Screening `json:"screening,omitzero"`
 
 	// Only signed summaries have the fields below.
 
@@ -60,8 +81,9 @@ type Part struct {
 
 // Of returns the summary of an item of a graph.
 func Of(item *provenance.Item) *Summary {
-	records := read(item)
-	return summarize(item, records, assess(item, records).list())
+	cache := &Cache{}
+	records := cache.read(item)
+	return summarize(item, records, cache.assess(item, records).list())
 }
 
 func summarize(item *provenance.Item, records []record, concerns Concerns) *Summary {
@@ -76,6 +98,13 @@ func summarize(item *provenance.Item, records []record, concerns Concerns) *Summ
 	for i, r := range records {
 		s.Parts[i] = r.summarize()
 	}
+	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
+		s.Description = item.Description
+	}
+	if spans := stageAt(point{item, item.End()}).spans; len(spans) > 0 {
+		s.Owner = ownerOf(item.Graph(), spans[len(spans)-1].Title[0].Owner)
+	}
+	s.Corrections = correctionsOf(item, records)
 	s.EndsAtSale = endsAtSale(item)
 	for i, p := range s.Parts {
 		s.Parts[i].NatureDisputed = p.Matter.Nature == custodyv1.Nature_NATURE_NATURAL && s.Concerns.OfPart(i+1).Has(NatureFound)
@@ -86,17 +115,24 @@ func summarize(item *provenance.Item, records []record, concerns Concerns) *Summ
 // record is everything that the graph has on one part.
 type record struct {
 	provenance.PartOrigin
-	history provenance.History
-	stages  []stage
-	all     []record // of the item
+	history   provenance.History // without a path
+	course    *course
+	stages    []stage // the last, and at least those with corrections or later news
+	allStages func() []stage
+	cache     *Cache
+	all       []record // of the item
 }
 
-func read(item *provenance.Item) []record {
+func (cache *Cache) read(item *provenance.Item) []record {
 	parts := provenance.Origins(item)
 	records := make([]record, len(parts))
 	for i, part := range parts {
-		history := part.History()
-		records[i] = record{part, history, stagesOf(history.Path), records}
+		c := cache.courseOf(part.Part)
+		records[i] = record{
+			PartOrigin: part, history: part.PaperTrail(), course: c, cache: cache, all: records,
+			stages:    c.stages(func(c *course) []*course { return c.eventful }),
+			allStages: sync.OnceValue(func() []stage { return c.stages(func(c *course) []*course { return c.inputs }) }),
+		}
 	}
 	return records
 }
@@ -110,19 +146,32 @@ func (r record) summarize() Part {
 		Numbers:     r.Numbers(),
 		Origins:     make([]Origin, len(r.Origins)),
 		Route:       r.route(),
-		Chains:      r.chains(),
+		Chains:      r.course.chains,
+		Derived:     len(r.course.inputs) > 0 || r.Item.IsPortion(),
+		Kimberley:   r.course.kimberley,
+		Gaps:        r.course.gaps,
+		Screening:   r.screening(),
+	}
+	if isStone(r.Matter.Material) {
+		p.Grading = GradingWords(r.Part)
 	}
 	for i, o := range r.Origins {
 		p.Origins[i] = OriginOf(r.Matter, o)
+		p.Origins[i].Slips = r.slips(o, p.Origins[i].Earlier)
+		if len(r.history.Amendments) > 0 {
+			p.Origins[i].Former = r.former(o.Component)
+		}
 	}
+	var listed []*provenance.Attestation
 	for _, a := range r.history.Documents {
 		if r.lists(a) {
-			p.Documents = addDocument(p.Documents, a)
+			listed = append(listed, a)
 		}
-		if a.Objects() && !a.AboutSeveralStones() {
+		if a.Attest.Treatments != nil && a.Objects() && !a.AboutSeveralStones() {
 			p.FoundTreatments = union(p.FoundTreatments, r.found(a)...)
 		}
 	}
+	p.Documents = countDocuments(listed, documentOf)
 	return p
 }
 
@@ -148,6 +197,14 @@ func union(set []string, values ...string) []string {
 		}
 	}
 	return set
+}
+
+// joinSets returns the union of two ascending sets. It may be one of them.
+func joinSets(a, b []string) []string {
+	if len(a) == 0 {
+		return slices.Clip(b)
+	}
+	return union(a, b...)
 }
 
 // name returns the stable name of an enum value, such as "grading-report"; "" for zero.

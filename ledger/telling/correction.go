@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -71,6 +72,21 @@ func (n Names) Corrections(item *provenance.Item) (list []string) {
 				list = addOnce(list, what+" on "+n.Date(c.Event.RecordedAt)+": "+text+".")
 			}
 		}
+	}
+	return list
+}
+
+// CorrectionsOf has one sentence for each correction of a summary.
+func (n Names) CorrectionsOf(s *summary.Summary) (list []string) {
+	for _, c := range s.Corrections {
+		what := "Corrected"
+		if c.Of != "" {
+			what = "Corrected for the " + c.Of + " that went into it,"
+		}
+		list = addOnce(list, what+" on "+n.Date(c.At)+": "+strings.Join(Amended(c.Changes), "; ")+".")
+	}
+	if s.CorrectionsOmitted > 0 {
+		list = append(list, "The record has "+Count(s.CorrectionsOmitted, "earlier correction")+".")
 	}
 	return list
 }

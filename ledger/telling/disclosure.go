@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -64,6 +65,32 @@ func (n Names) Place(o summary.Origin) string {
 		return kind + "; some of it from " + n.Countries(o.Countries, "or")
 	}
 	return kind + " in " + n.Countries(o.Countries, "or")
+}
+
+// Reported says when a later document reported an origin: "reported on 5 March 2026" or, of a signed summary,
+// "reported in March 2026". It returns "" if none did.
+func (n Names) Reported(o summary.Origin) string {
+	switch {
+	case o.ReportedAt != 0:
+		return "reported on " + n.Date(o.ReportedAt)
+	case o.ReportedMonth != 0:
+		return "reported in " + Month(o.ReportedMonth)
+	}
+	return ""
+}
+
+// Month writes the month of a time in UTC: March 2026.
+func Month(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format("January 2006") }
+
+// Gap words one of summary.Part.Gaps as a sentence.
+func Gap(code string) string {
+	switch code {
+	case summary.GapOutside:
+		return "For a time, the goods or what they were made of were outside the ledger."
+	case summary.GapMissing:
+		return "For a time, the goods or what they were made of were lost or stolen."
+	}
+	return "For a time, the record does not show who had the goods."
 }
 
 // RefinedBy names the accredited refiners that refined goods on the ledger. There must be one.

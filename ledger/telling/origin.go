@@ -141,14 +141,15 @@ func weakestWord(origins []summary.Origin) (weakest summary.Word) {
 // other than those that the sentence has said.
 func asides(origins []summary.Origin, said ...string) string {
 	var refinedBy, refiners, earlier, notes []string
-	reported := uint64(0)
+	var latest summary.Origin
 	for _, o := range origins {
 		refinedBy = addOnce(refinedBy, o.RefinedBy...)
 		if o.Refiner != "" && !slices.Contains(o.RefinedBy, o.Refiner) {
 			refiners = addOnce(refiners, o.Refiner)
 		}
-		reported = max(reported, o.ReportedAt)
-		earlier = addOnce(earlier, append(strings.Fields(o.Countries), o.Earlier.Countries...)...)
+		latest.ReportedAt = max(latest.ReportedAt, o.ReportedAt)
+		latest.ReportedMonth = max(latest.ReportedMonth, o.ReportedMonth)
+		earlier = addOnce(earlier, append(strings.Fields(o.Countries), o.AlsoNamed().Countries...)...)
 		if !isUnknown(o) {
 			said = addOnce(said, strings.Fields(o.Countries)...)
 		}
@@ -163,8 +164,8 @@ func asides(origins []summary.Origin, said ...string) string {
 	if len(refiners) > 0 {
 		notes = append(notes, "refiner named: "+List(refiners, "and"))
 	}
-	if reported != 0 {
-		notes = append(notes, "reported on "+Day(reported))
+	if reported := (Names{InWords: true}).Reported(latest); reported != "" {
+		notes = append(notes, reported)
 	}
 	if earlier = slices.DeleteFunc(earlier, func(code string) bool { return slices.Contains(said, code) }); len(earlier) > 0 {
 		notes = append(notes, "the record also names "+Names{InWords: true}.Countries(phrase(earlier...), "and"))

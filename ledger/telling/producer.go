@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // placeholders are what people type for a name that they do not have, in lower case and without spaces and signs.
@@ -37,7 +39,12 @@ func Named(name string) string {
 
 // ProducerSaysSo is WhoSays for the producer of a component; "" if it has none, or the origin's clause holds for it too.
 func ProducerSaysSo(o provenance.Origin) string {
-	if text := WhoSays(o.ProducerWord()); Named(o.Said().Producer) != "" && text != WhoSays(o.Word()) {
+	return ProducerSaysSoOf(summary.OriginOf(rules.Matter{}, o))
+}
+
+// ProducerSaysSoOf is ProducerSaysSo for an origin of a summary.
+func ProducerSaysSoOf(o summary.Origin) string {
+	if text := WhoSaysOf(o.ProducerWord); Named(o.Producer) != "" && text != WhoSaysOf(o.Word) {
 		return text
 	}
 	return ""

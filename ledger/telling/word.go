@@ -2,7 +2,6 @@ package telling
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -80,43 +79,4 @@ func DocumentNameOf(d summary.Document) string {
 		return name + " of " + d.Issuer
 	}
 	return name
-}
-
-// Grading says whose word the grades and report number of a stone are; "" if it has neither.
-func Grading(stone provenance.Part) string {
-	d, g := Description(stone), summary.GradingOf(stone)
-	graded := phrase(d.GetColour(), d.GetClarity(), d.GetCut(), Grade(d)) != ""
-	numbered := len(PartNumbers(stone)) > 0
-	switch {
-	case g.Regraded:
-		text := "Grades " + WhoSays(g.Grades) + ", who changed them; they are not a laboratory's."
-		if numbered {
-			text += " Number " + WhoSays(g.Number) + "."
-		}
-		return text
-	case graded && numbered && g.Grades.Basis != g.Number.Basis:
-		return "Grades " + WhoSays(g.Grades) + ". Number " + WhoSays(g.Number) + "."
-	case graded && numbered:
-		return "Grades and number " + WhoSays(g.Grades) + "."
-	case graded:
-		return "Grades " + WhoSays(g.Grades) + "."
-	case numbered:
-		return "Number " + List(PartNumbers(stone), "and") + " " + WhoSays(g.Number) + "."
-	}
-	return ""
-}
-
-// Gradings is Grading for all stones of an item. Stones of which the same is said share one statement.
-func Gradings(item *provenance.Item) (list []string) {
-	var plain []string
-	for _, stone := range Stones(item) {
-		if text := Grading(stone); text != "" {
-			plain = addOnce(plain, text)
-			list = addOnce(list, Capital(PartName(stone))+": "+strings.ToLower(text[:1])+text[1:])
-		}
-	}
-	if len(plain) == 1 && len(list) == len(Stones(item)) {
-		return plain
-	}
-	return list
 }

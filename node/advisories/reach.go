@@ -1,6 +1,8 @@
 package advisories
 
 import (
+	"slices"
+
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -53,4 +55,24 @@ func (t *tables) indexes(prefix []byte) (list []uint64) {
 		return true
 	})
 	return list
+}
+
+// Refiled reports whether the document at an entry has the file of an earlier copy that another issuer denied.
+// Lists of version 1 leave that out. A confirmation by its own issuer, or a dismissal, clears it.
+func (v *View) Refiled(about ledger.ItemID, index uint64) bool {
+	if !v.flagged(about) {
+		return false
+	}
+	r := v.reviewed(index)
+	if r.denial != nil || len(v.vouchers(r)) > 0 {
+		return false
+	}
+	all := v.discredits.get(fileTopic(r.Hash[:]), func(about topic) []discredit { return v.discreditsOf(about, rivalsMax) })
+	return slices.ContainsFunc(all, func(e discredit) bool {
+		if e.Kind != denied || e.Filing >= index || !r.Own && namesIssuer(r.Issuer, e.Issuer) {
+			return false
+		}
+		denial := v.reviewed(e.Filing).denial
+		return denial != nil && denial.Index == e.Index && !v.dismissed(e.Event, 0) && !v.dismissed(r.Event, e.Index)
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -43,12 +44,13 @@ func (s Source) Payloads(ctx context.Context, subjects []signed.Subject) ([][]by
 	if err != nil {
 		return nil, err
 	}
+	cache := &summary.Cache{}
 	payloads := make([][]byte, len(subjects))
 	for i, subject := range subjects {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if payloads[i], err = signed.Compute(g, s.Head.Root, subject); err != nil {
+		if payloads[i], err = signed.ComputeWith(cache, g, s.Head.Root, subject); err != nil {
 			return nil, err
 		}
 	}
@@ -95,7 +97,12 @@ func (s Source) graph(ctx context.Context, chosen []uint64) (*provenance.Graph, 
 	if err != nil {
 		return nil, err
 	}
-	return b.Graph(provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise})
+	return b.Graph(s.Reading())
+}
+
+// Reading returns how a graph of the ledger must be read for signed.Compute.
+func (s Source) Reading() provenance.Reading {
+	return provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise, Refiled: s.View.Refiled}
 }
 
 func (s Source) advise(item ledger.ItemID, cutOff uint64) []advisory.Advisory {

@@ -109,7 +109,7 @@ func wholeGraph(s Source, entries [][]byte) *provenance.Graph {
 		}
 		state.Write(sequencer.Changes())
 	}
-	return must(b.Graph(provenance.Reading{Size: s.Head.Size, Time: s.Head.At, Whole: true, Advise: s.advise}))
+	return must(b.Graph(s.Reading()))
 }
 
 // histories calls use with random ledgers, each a little before its end.
@@ -123,7 +123,7 @@ func histories(t *testing.T, use func(*testing.T, Source, *provenance.Graph)) {
 				withSource(t, genesis, id, entries, len(entries)-10, func(s Source, g *provenance.Graph) { use(t, s, g) })
 			}
 			if seed%3 == 0 {
-				h := provenancetest.NewHistory(t, seed)
+				h := provenancetest.NewHistoryVersion4(t, seed)
 				h.Steps(100)
 				h.Recall(&custodyv1.Recall{Producer: "North Mining"})
 				h.Do(h.Associations[0], &custodyv1.AccreditRevoke{Party: h.Issuer.ID[:], ForCause: true})

@@ -128,8 +128,8 @@ func (d *Document) origin(origins []summary.Origin) string {
 		text := "not known"
 		if !o.Unknown() {
 			level := vocabulary.Word(o.Level)
-			if o.ReportedAt != 0 {
-				level += ", reported on " + d.names().Date(o.ReportedAt)
+			if reported := d.names().Reported(o); reported != "" {
+				level += ", " + reported
 			}
 			text = d.names().Place(o) + " (" + level + ")"
 		}

@@ -58,6 +58,8 @@ func (d *Document) checkOrigin(p part, o summary.Origin) {
 	case grown && named:
 		d.raise(GrownInRussia, p.about)
 	case grown || !naturalDiamond(p.Matter):
+	case named && o.Unknown() && p.Matter.NatureUnknown(): // it may have been grown there
+		d.raise(OnceRussian, p.about)
 	case named && len(countries) == 1:
 		d.raise(MinedInRussia, p.about)
 	case named:

@@ -67,11 +67,16 @@ type Summary struct {
 
 // Compute returns the payload for a subject of a graph that was built with provenance.Reading.Advise.
 func Compute(g *provenance.Graph, root merkle.Hash, subject Subject) ([]byte, error) {
+	return ComputeWith(&summary.Cache{}, g, root, subject)
+}
+
+// ComputeWith is Compute with a cache that the subjects of one graph share.
+func ComputeWith(cache *summary.Cache, g *provenance.Graph, root merkle.Hash, subject Subject) ([]byte, error) {
 	item, err := g.AsOf(subject.Item, subject.CutOff, subject.Portion)
 	if err != nil {
 		return nil, err
 	}
-	return Encode(Head{Version, g.Ledger, subject, g.Size, root, g.Time}, summary.Disclose(item))
+	return Encode(Head{Version, g.Ledger, subject, g.Size, root, g.Time}, cache.Disclose(item))
 }
 
 // Encode returns a payload.

@@ -310,7 +310,9 @@ func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
 	for _, c := range with.Item(item.Graph(), item, p.asOf).Components {
 		for _, reason := range c.Reasons {
 			switch {
-			case reason.Verdict != screen.Flagged:
+			case reason.OnceStated && reason.Rule != "":
+				causes = words.AppendOnce(causes, reason.Rule+", by an earlier statement")
+			case reason.Verdict != screen.Flagged && !reason.OnceStated:
 			case reason.Match != nil:
 				causes = words.AppendOnce(causes, "the list "+reason.Match.List)
 			case reason.Rule != "" && c.Verdict != screen.Flagged:

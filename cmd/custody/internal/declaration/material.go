@@ -65,7 +65,7 @@ func (m *Material) addOrigin(o summary.Origin, otherNature bool) {
 	m.Mass = massOf(o.Micrograms, m.unit)
 	m.Origin = originOf(o, o.Disputed || otherNature)
 	m.originDisputed = o.Disputed
-	m.otherNames = telling.List(slices.Concat(o.Earlier.Producers, o.Earlier.Refiners), "and")
+	m.otherNames = telling.List(slices.Concat(o.AlsoNamed().Producers, o.AlsoNamed().Refiners), "and")
 	m.Mine = telling.Named(o.Mine)
 	m.Producer = telling.Named(o.Producer)
 	m.RefinedBy = o.RefinedBy
@@ -97,7 +97,7 @@ var inWords = telling.Names{InWords: true}
 // are never added to those of a plain one.
 func originOf(s summary.Origin, disputed bool) Origin {
 	s.Kind = cmp.Or(s.Kind, custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN)
-	o := Origin{Kind: codeOf(s.Kind), Countries: strings.Fields(s.Countries), Others: s.Earlier.Countries, Disputed: disputed}
+	o := Origin{Kind: codeOf(s.Kind), Countries: strings.Fields(s.Countries), Others: s.AlsoNamed().Countries, Disputed: disputed}
 	if s.Harvested && (s.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || s.Kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT) {
 		o.Kind = harvested
 	}

@@ -145,13 +145,11 @@ func originText(o summary.Origin) string {
 	}
 	mine := words.After(", mine ", o.Mine)
 	producer := words.After(", producer ", o.Producer)
-	var ownership, later string
+	var ownership string
 	if o.StateOwnership != 0 {
 		ownership = ", state ownership " + words.Of(o.StateOwnership) + " on " + telling.Moment(o.OwnershipAsOf)
 	}
-	if o.ReportedAt != 0 {
-		later = ", reported on " + telling.Date(o.ReportedAt)
-	}
+	later := words.After(", ", telling.Names{}.Reported(o))
 	if len(o.RefinedBy) > 0 {
 		later += ", " + telling.RefinedBy(o.RefinedBy)
 	}

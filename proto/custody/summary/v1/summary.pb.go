@@ -192,10 +192,14 @@ type Summary struct {
 	Numbers []*v1.OutsideId        `protobuf:"bytes,3,rep,name=numbers,proto3" json:"numbers,omitempty"`
 	HsCode  string                 `protobuf:"bytes,4,opt,name=hs_code,json=hsCode,proto3" json:"hs_code,omitempty"`
 	// The item itself or, of a piece, its bill lines, then the parts of each item set in it.
-	Parts         []*Part    `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
-	Concerns      []*Concern `protobuf:"bytes,6,rep,name=concerns,proto3" json:"concerns,omitempty"` // the most serious first
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Parts              []*Part         `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
+	Concerns           []*Concern      `protobuf:"bytes,6,rep,name=concerns,proto3" json:"concerns,omitempty"`       // the most serious first
+	Description        *v1.Description `protobuf:"bytes,7,opt,name=description,proto3" json:"description,omitempty"` // of a piece as a whole
+	Owner              *Owner          `protobuf:"bytes,8,opt,name=owner,proto3" json:"owner,omitempty"`             // the managing owner at the cut-off
+	Corrections        []*Correction   `protobuf:"bytes,9,rep,name=corrections,proto3" json:"corrections,omitempty"` // the latest, in order
+	CorrectionsOmitted uint32          `protobuf:"varint,10,opt,name=corrections_omitted,json=correctionsOmitted,proto3" json:"corrections_omitted,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Summary) Reset() {
@@ -270,6 +274,95 @@ func (x *Summary) GetConcerns() []*Concern {
 	return nil
 }
 
+func (x *Summary) GetDescription() *v1.Description {
+	if x != nil {
+		return x.Description
+	}
+	return nil
+}
+
+func (x *Summary) GetOwner() *Owner {
+	if x != nil {
+		return x.Owner
+	}
+	return nil
+}
+
+func (x *Summary) GetCorrections() []*Correction {
+	if x != nil {
+		return x.Corrections
+	}
+	return nil
+}
+
+func (x *Summary) GetCorrectionsOmitted() uint32 {
+	if x != nil {
+		return x.CorrectionsOmitted
+	}
+	return 0
+}
+
+// Correction is a correction of a description.
+type Correction struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Of            string                 `protobuf:"bytes,1,opt,name=of,proto3" json:"of,omitempty"`  // the material of goods that went into the item; absent for the item itself
+	At            uint64                 `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"` // noon UTC of its day, Unix milliseconds
+	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Correction) Reset() {
+	*x = Correction{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Correction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Correction) ProtoMessage() {}
+
+func (x *Correction) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Correction.ProtoReflect.Descriptor instead.
+func (*Correction) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Correction) GetOf() string {
+	if x != nil {
+		return x.Of
+	}
+	return ""
+}
+
+func (x *Correction) GetAt() uint64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *Correction) GetChanges() []*Change {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
 // Matter is what goods are made of. An absent value is unknown or does not apply.
 type Matter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -296,7 +389,7 @@ type Matter struct {
 
 func (x *Matter) Reset() {
 	*x = Matter{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[1]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -308,7 +401,7 @@ func (x *Matter) String() string {
 func (*Matter) ProtoMessage() {}
 
 func (x *Matter) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[1]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -321,7 +414,7 @@ func (x *Matter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Matter.ProtoReflect.Descriptor instead.
 func (*Matter) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{1}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Matter) GetMaterial() v1.Material {
@@ -459,13 +552,18 @@ type Part struct {
 	Documents       []*Document            `protobuf:"bytes,11,rep,name=documents,proto3" json:"documents,omitempty"`                            // that still count
 	Files           []*File                `protobuf:"bytes,12,rep,name=files,proto3" json:"files,omitempty"`                                    // of the latest of them, except from behind a melt
 	NamesOmitted    bool                   `protobuf:"varint,13,opt,name=names_omitted,json=namesOmitted,proto3" json:"names_omitted,omitempty"` // more producers or refiners were stated than the origins list
+	Grading         *Grading               `protobuf:"bytes,14,opt,name=grading,proto3" json:"grading,omitempty"`                                // of stones
+	Derived         bool                   `protobuf:"varint,15,opt,name=derived,proto3" json:"derived,omitempty"`                               // made of, or taken from, another item
+	Kimberley       bool                   `protobuf:"varint,16,opt,name=kimberley,proto3" json:"kimberley,omitempty"`                           // certificates cover all of it, or all rough that it was cut from
+	Gaps            []string               `protobuf:"bytes,17,rep,name=gaps,proto3" json:"gaps,omitempty"`                                      // it was "missing" or "outside" the ledger, and came back
+	Screening       *Screening             `protobuf:"bytes,18,opt,name=screening,proto3" json:"screening,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Part) Reset() {
 	*x = Part{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[2]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -477,7 +575,7 @@ func (x *Part) String() string {
 func (*Part) ProtoMessage() {}
 
 func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[2]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -490,7 +588,7 @@ func (x *Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Part.ProtoReflect.Descriptor instead.
 func (*Part) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{2}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Part) GetMatter() *Matter {
@@ -584,6 +682,667 @@ func (x *Part) GetNamesOmitted() bool {
 	return false
 }
 
+func (x *Part) GetGrading() *Grading {
+	if x != nil {
+		return x.Grading
+	}
+	return nil
+}
+
+func (x *Part) GetDerived() bool {
+	if x != nil {
+		return x.Derived
+	}
+	return false
+}
+
+func (x *Part) GetKimberley() bool {
+	if x != nil {
+		return x.Kimberley
+	}
+	return false
+}
+
+func (x *Part) GetGaps() []string {
+	if x != nil {
+		return x.Gaps
+	}
+	return nil
+}
+
+func (x *Part) GetScreening() *Screening {
+	if x != nil {
+		return x.Screening
+	}
+	return nil
+}
+
+// Grading says whose word the grades and the report number are.
+type Grading struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Grades        *Word                  `protobuf:"bytes,1,opt,name=grades,proto3" json:"grades,omitempty"`
+	Number        *Word                  `protobuf:"bytes,2,opt,name=number,proto3" json:"number,omitempty"`
+	Regraded      bool                   `protobuf:"varint,3,opt,name=regraded,proto3" json:"regraded,omitempty"` // by a correction, with no report since
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Grading) Reset() {
+	*x = Grading{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Grading) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Grading) ProtoMessage() {}
+
+func (x *Grading) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Grading.ProtoReflect.Descriptor instead.
+func (*Grading) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Grading) GetGrades() *Word {
+	if x != nil {
+		return x.Grades
+	}
+	return nil
+}
+
+func (x *Grading) GetNumber() *Word {
+	if x != nil {
+		return x.Number
+	}
+	return nil
+}
+
+func (x *Grading) GetRegraded() bool {
+	if x != nil {
+		return x.Regraded
+	}
+	return false
+}
+
+// Screening is what screening rules ask of a part beside its matter and origins.
+type Screening struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Set           bool                   `protobuf:"varint,1,opt,name=set,proto3" json:"set,omitempty"`
+	Tariff        *Tariff                `protobuf:"bytes,2,opt,name=tariff,proto3" json:"tariff,omitempty"`
+	Hands         []string               `protobuf:"bytes,3,rep,name=hands,proto3" json:"hands,omitempty"`   // countries of all who owned or held it
+	Voided        []string               `protobuf:"bytes,4,rep,name=voided,proto3" json:"voided,omitempty"` // countries of voided releases
+	Gap           bool                   `protobuf:"varint,5,opt,name=gap,proto3" json:"gap,omitempty"`      // some hands are not on the record
+	ExportedFrom  *Place                 `protobuf:"bytes,6,opt,name=exported_from,json=exportedFrom,proto3" json:"exported_from,omitempty"`
+	ProcessedIn   *Place                 `protobuf:"bytes,7,opt,name=processed_in,json=processedIn,proto3" json:"processed_in,omitempty"`
+	CustomsOrigin *Place                 `protobuf:"bytes,8,opt,name=customs_origin,json=customsOrigin,proto3" json:"customs_origin,omitempty"`
+	PlacedLoose   bool                   `protobuf:"varint,9,opt,name=placed_loose,json=placedLoose,proto3" json:"placed_loose,omitempty"` // a customs origin or country of processing is from before it was set
+	Reentry       v1.Identity            `protobuf:"varint,10,opt,name=reentry,proto3,enum=custody.v1.Identity" json:"reentry,omitempty"`  // the weakest
+	Dates         *Dates                 `protobuf:"bytes,11,opt,name=dates,proto3" json:"dates,omitempty"`
+	FormerOmitted bool                   `protobuf:"varint,12,opt,name=former_omitted,json=formerOmitted,proto3" json:"former_omitted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Screening) Reset() {
+	*x = Screening{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Screening) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Screening) ProtoMessage() {}
+
+func (x *Screening) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Screening.ProtoReflect.Descriptor instead.
+func (*Screening) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Screening) GetSet() bool {
+	if x != nil {
+		return x.Set
+	}
+	return false
+}
+
+func (x *Screening) GetTariff() *Tariff {
+	if x != nil {
+		return x.Tariff
+	}
+	return nil
+}
+
+func (x *Screening) GetHands() []string {
+	if x != nil {
+		return x.Hands
+	}
+	return nil
+}
+
+func (x *Screening) GetVoided() []string {
+	if x != nil {
+		return x.Voided
+	}
+	return nil
+}
+
+func (x *Screening) GetGap() bool {
+	if x != nil {
+		return x.Gap
+	}
+	return false
+}
+
+func (x *Screening) GetExportedFrom() *Place {
+	if x != nil {
+		return x.ExportedFrom
+	}
+	return nil
+}
+
+func (x *Screening) GetProcessedIn() *Place {
+	if x != nil {
+		return x.ProcessedIn
+	}
+	return nil
+}
+
+func (x *Screening) GetCustomsOrigin() *Place {
+	if x != nil {
+		return x.CustomsOrigin
+	}
+	return nil
+}
+
+func (x *Screening) GetPlacedLoose() bool {
+	if x != nil {
+		return x.PlacedLoose
+	}
+	return false
+}
+
+func (x *Screening) GetReentry() v1.Identity {
+	if x != nil {
+		return x.Reentry
+	}
+	return v1.Identity(0)
+}
+
+func (x *Screening) GetDates() *Dates {
+	if x != nil {
+		return x.Dates
+	}
+	return nil
+}
+
+func (x *Screening) GetFormerOmitted() bool {
+	if x != nil {
+		return x.FormerOmitted
+	}
+	return false
+}
+
+type Tariff struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Code          string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
+	Earlier       []string               `protobuf:"bytes,2,rep,name=earlier,proto3" json:"earlier,omitempty"` // with "" if it once had none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Tariff) Reset() {
+	*x = Tariff{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Tariff) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Tariff) ProtoMessage() {}
+
+func (x *Tariff) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Tariff.ProtoReflect.Descriptor instead.
+func (*Tariff) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Tariff) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *Tariff) GetEarlier() []string {
+	if x != nil {
+		return x.Earlier
+	}
+	return nil
+}
+
+type Place struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Countries     []string               `protobuf:"bytes,1,rep,name=countries,proto3" json:"countries,omitempty"` // all that were ever stated
+	Known         bool                   `protobuf:"varint,2,opt,name=known,proto3" json:"known,omitempty"`        // one of the statements may count for the goods
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Place) Reset() {
+	*x = Place{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Place) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Place) ProtoMessage() {}
+
+func (x *Place) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Place.ProtoReflect.Descriptor instead.
+func (*Place) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Place) GetCountries() []string {
+	if x != nil {
+		return x.Countries
+	}
+	return nil
+}
+
+func (x *Place) GetKnown() bool {
+	if x != nil {
+		return x.Known
+	}
+	return false
+}
+
+// Dates has months, each as its start in UTC, in Unix milliseconds.
+type Dates struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Begun         uint64                 `protobuf:"varint,1,opt,name=begun,proto3" json:"begun,omitempty"` // of the last registration or listing
+	Lots          []*Lot                 `protobuf:"bytes,2,rep,name=lots,proto3" json:"lots,omitempty"`    // the goods are located if there is one, and each is
+	LotsOmitted   bool                   `protobuf:"varint,3,opt,name=lots_omitted,json=lotsOmitted,proto3" json:"lots_omitted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Dates) Reset() {
+	*x = Dates{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Dates) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Dates) ProtoMessage() {}
+
+func (x *Dates) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Dates.ProtoReflect.Descriptor instead.
+func (*Dates) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Dates) GetBegun() uint64 {
+	if x != nil {
+		return x.Begun
+	}
+	return 0
+}
+
+func (x *Dates) GetLots() []*Lot {
+	if x != nil {
+		return x.Lots
+	}
+	return nil
+}
+
+func (x *Dates) GetLotsOmitted() bool {
+	if x != nil {
+		return x.LotsOmitted
+	}
+	return false
+}
+
+// Lot is located by any of its locations.
+type Lot struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Locations     []*Location            `protobuf:"bytes,1,rep,name=locations,proto3" json:"locations,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Lot) Reset() {
+	*x = Lot{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Lot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Lot) ProtoMessage() {}
+
+func (x *Lot) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Lot.ProtoReflect.Descriptor instead.
+func (*Lot) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Lot) GetLocations() []*Location {
+	if x != nil {
+		return x.Locations
+	}
+	return nil
+}
+
+type Location struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Country       string                 `protobuf:"bytes,1,opt,name=country,proto3" json:"country,omitempty"`
+	Level         v1.Evidence            `protobuf:"varint,2,opt,name=level,proto3,enum=custody.v1.Evidence" json:"level,omitempty"`
+	Issued        uint64                 `protobuf:"varint,3,opt,name=issued,proto3" json:"issued,omitempty"`
+	Recorded      uint64                 `protobuf:"varint,4,opt,name=recorded,proto3" json:"recorded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Location) Reset() {
+	*x = Location{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Location) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Location) ProtoMessage() {}
+
+func (x *Location) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Location.ProtoReflect.Descriptor instead.
+func (*Location) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Location) GetCountry() string {
+	if x != nil {
+		return x.Country
+	}
+	return ""
+}
+
+func (x *Location) GetLevel() v1.Evidence {
+	if x != nil {
+		return x.Level
+	}
+	return v1.Evidence(0)
+}
+
+func (x *Location) GetIssued() uint64 {
+	if x != nil {
+		return x.Issued
+	}
+	return 0
+}
+
+func (x *Location) GetRecorded() uint64 {
+	if x != nil {
+		return x.Recorded
+	}
+	return 0
+}
+
+// Former is what the record said of a component until an amendment, without total weight and count.
+type Former struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Matter        *Matter                `protobuf:"bytes,1,opt,name=matter,proto3" json:"matter,omitempty"`
+	Origin        *Origin                `protobuf:"bytes,2,opt,name=origin,proto3" json:"origin,omitempty"`
+	Stone         *Size                  `protobuf:"bytes,3,opt,name=stone,proto3" json:"stone,omitempty"` // the largest
+	OnBill        bool                   `protobuf:"varint,4,opt,name=on_bill,json=onBill,proto3" json:"on_bill,omitempty"`
+	Unlisted      bool                   `protobuf:"varint,5,opt,name=unlisted,proto3" json:"unlisted,omitempty"`
+	Tariff        *Tariff                `protobuf:"bytes,6,opt,name=tariff,proto3" json:"tariff,omitempty"`
+	Dates         *Dates                 `protobuf:"bytes,7,opt,name=dates,proto3" json:"dates,omitempty"`    // the amendment, and evidence filed since
+	Partly        bool                   `protobuf:"varint,8,opt,name=partly,proto3" json:"partly,omitempty"` // the goods were since mixed with others
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Former) Reset() {
+	*x = Former{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Former) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Former) ProtoMessage() {}
+
+func (x *Former) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Former.ProtoReflect.Descriptor instead.
+func (*Former) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Former) GetMatter() *Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return nil
+}
+
+func (x *Former) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *Former) GetStone() *Size {
+	if x != nil {
+		return x.Stone
+	}
+	return nil
+}
+
+func (x *Former) GetOnBill() bool {
+	if x != nil {
+		return x.OnBill
+	}
+	return false
+}
+
+func (x *Former) GetUnlisted() bool {
+	if x != nil {
+		return x.Unlisted
+	}
+	return false
+}
+
+func (x *Former) GetTariff() *Tariff {
+	if x != nil {
+		return x.Tariff
+	}
+	return nil
+}
+
+func (x *Former) GetDates() *Dates {
+	if x != nil {
+		return x.Dates
+	}
+	return nil
+}
+
+func (x *Former) GetPartly() bool {
+	if x != nil {
+		return x.Partly
+	}
+	return false
+}
+
+// Size is a range of micrograms, both ends included.
+type Size struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Low           uint64                 `protobuf:"varint,1,opt,name=low,proto3" json:"low,omitempty"`
+	High          uint64                 `protobuf:"varint,2,opt,name=high,proto3" json:"high,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Size) Reset() {
+	*x = Size{}
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Size) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Size) ProtoMessage() {}
+
+func (x *Size) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Size.ProtoReflect.Descriptor instead.
+func (*Size) Descriptor() ([]byte, []int) {
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Size) GetLow() uint64 {
+	if x != nil {
+		return x.Low
+	}
+	return 0
+}
+
+func (x *Size) GetHigh() uint64 {
+	if x != nil {
+		return x.High
+	}
+	return 0
+}
+
 // Source is where matter came from.
 type Source struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -602,7 +1361,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[3]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -614,7 +1373,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[3]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -627,7 +1386,7 @@ func (x *Source) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Source.ProtoReflect.Descriptor instead.
 func (*Source) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{3}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Source) GetMetal() v1.Metal {
@@ -712,13 +1471,19 @@ type Origin struct {
 	Downgraded    bool                   `protobuf:"varint,14,opt,name=downgraded,proto3" json:"downgraded,omitempty"`    // laboratory-grown by an owner's correction
 	Alternatives  []*Source              `protobuf:"bytes,15,rep,name=alternatives,proto3" json:"alternatives,omitempty"` // also stated for all of it
 	Earlier       *Mentions              `protobuf:"bytes,16,opt,name=earlier,proto3" json:"earlier,omitempty"`           // all else that was ever stated
+	Slips         *Mentions              `protobuf:"bytes,17,opt,name=slips,proto3" json:"slips,omitempty"`               // those of earlier that only a slip stated; buyers are not told
+	Former        []*Former              `protobuf:"bytes,18,rep,name=former,proto3" json:"former,omitempty"`
+	Papers        []v1.DocumentKind      `protobuf:"varint,19,rep,packed,name=papers,proto3,enum=custody.v1.DocumentKind" json:"papers,omitempty"` // kinds of the documents that bear it out or report it
+	Answered      bool                   `protobuf:"varint,20,opt,name=answered,proto3" json:"answered,omitempty"`                                 // a supplier's answer about it stands
+	Supplied      bool                   `protobuf:"varint,21,opt,name=supplied,proto3" json:"supplied,omitempty"`                                 // such an answer gives the origin
+	SeveralLots   bool                   `protobuf:"varint,22,opt,name=several_lots,json=severalLots,proto3" json:"several_lots,omitempty"`        // each of several issuers may have confirmed only some of it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Origin) Reset() {
 	*x = Origin{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[4]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -730,7 +1495,7 @@ func (x *Origin) String() string {
 func (*Origin) ProtoMessage() {}
 
 func (x *Origin) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[4]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -743,7 +1508,7 @@ func (x *Origin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Origin.ProtoReflect.Descriptor instead.
 func (*Origin) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{4}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Origin) GetSource() *Source {
@@ -858,6 +1623,48 @@ func (x *Origin) GetEarlier() *Mentions {
 	return nil
 }
 
+func (x *Origin) GetSlips() *Mentions {
+	if x != nil {
+		return x.Slips
+	}
+	return nil
+}
+
+func (x *Origin) GetFormer() []*Former {
+	if x != nil {
+		return x.Former
+	}
+	return nil
+}
+
+func (x *Origin) GetPapers() []v1.DocumentKind {
+	if x != nil {
+		return x.Papers
+	}
+	return nil
+}
+
+func (x *Origin) GetAnswered() bool {
+	if x != nil {
+		return x.Answered
+	}
+	return false
+}
+
+func (x *Origin) GetSupplied() bool {
+	if x != nil {
+		return x.Supplied
+	}
+	return false
+}
+
+func (x *Origin) GetSeveralLots() bool {
+	if x != nil {
+		return x.SeveralLots
+	}
+	return false
+}
+
 type Mentions struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Countries     []string               `protobuf:"bytes,1,rep,name=countries,proto3" json:"countries,omitempty"`
@@ -870,7 +1677,7 @@ type Mentions struct {
 
 func (x *Mentions) Reset() {
 	*x = Mentions{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[5]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -882,7 +1689,7 @@ func (x *Mentions) String() string {
 func (*Mentions) ProtoMessage() {}
 
 func (x *Mentions) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[5]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -895,7 +1702,7 @@ func (x *Mentions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mentions.ProtoReflect.Descriptor instead.
 func (*Mentions) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{5}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Mentions) GetCountries() []string {
@@ -938,7 +1745,7 @@ type Word struct {
 
 func (x *Word) Reset() {
 	*x = Word{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[6]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -950,7 +1757,7 @@ func (x *Word) String() string {
 func (*Word) ProtoMessage() {}
 
 func (x *Word) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[6]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,7 +1770,7 @@ func (x *Word) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Word.ProtoReflect.Descriptor instead.
 func (*Word) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{6}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Word) GetBasis() Basis {
@@ -998,7 +1805,7 @@ type Issuer struct {
 
 func (x *Issuer) Reset() {
 	*x = Issuer{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[7]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1010,7 +1817,7 @@ func (x *Issuer) String() string {
 func (*Issuer) ProtoMessage() {}
 
 func (x *Issuer) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[7]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1023,7 +1830,7 @@ func (x *Issuer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Issuer.ProtoReflect.Descriptor instead.
 func (*Issuer) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{7}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Issuer) GetName() string {
@@ -1054,7 +1861,7 @@ type Document struct {
 
 func (x *Document) Reset() {
 	*x = Document{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[8]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1066,7 +1873,7 @@ func (x *Document) String() string {
 func (*Document) ProtoMessage() {}
 
 func (x *Document) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[8]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1079,7 +1886,7 @@ func (x *Document) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Document.ProtoReflect.Descriptor instead.
 func (*Document) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{8}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Document) GetKind() v1.DocumentKind {
@@ -1128,7 +1935,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[9]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1140,7 +1947,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[9]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1153,7 +1960,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{9}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *File) GetKind() v1.DocumentKind {
@@ -1185,7 +1992,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[10]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +2004,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[10]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +2017,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{10}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Route) GetProcessedIn() []string {
@@ -1260,15 +2067,16 @@ type Chain struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Gap           bool                   `protobuf:"varint,1,opt,name=gap,proto3" json:"gap,omitempty"` // owners before the first record are unknown
 	Earlier       *Earlier               `protobuf:"bytes,2,opt,name=earlier,proto3" json:"earlier,omitempty"`
-	Pooled        []*Owner               `protobuf:"bytes,3,rep,name=pooled,proto3" json:"pooled,omitempty"` // before a melt, as a set
-	Owners        []*Owner               `protobuf:"bytes,4,rep,name=owners,proto3" json:"owners,omitempty"` // in order of time
+	Pooled        []*Owner               `protobuf:"bytes,3,rep,name=pooled,proto3" json:"pooled,omitempty"`     // before a melt, as a set
+	Owners        []*Owner               `protobuf:"bytes,4,rep,name=owners,proto3" json:"owners,omitempty"`     // in order of time
+	Acquired      []string               `protobuf:"bytes,5,rep,name=acquired,proto3" json:"acquired,omitempty"` // how the registrants got the lots, such as "trade-in"; "added" in a workshop
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Chain) Reset() {
 	*x = Chain{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[11]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1280,7 +2088,7 @@ func (x *Chain) String() string {
 func (*Chain) ProtoMessage() {}
 
 func (x *Chain) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[11]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1293,7 +2101,7 @@ func (x *Chain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chain.ProtoReflect.Descriptor instead.
 func (*Chain) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{11}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Chain) GetGap() bool {
@@ -1324,6 +2132,13 @@ func (x *Chain) GetOwners() []*Owner {
 	return nil
 }
 
+func (x *Chain) GetAcquired() []string {
+	if x != nil {
+		return x.Acquired
+	}
+	return nil
+}
+
 // Earlier has the owners before the first record, on a supplier's word.
 type Earlier struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1335,7 +2150,7 @@ type Earlier struct {
 
 func (x *Earlier) Reset() {
 	*x = Earlier{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[12]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1347,7 +2162,7 @@ func (x *Earlier) String() string {
 func (*Earlier) ProtoMessage() {}
 
 func (x *Earlier) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[12]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1360,7 +2175,7 @@ func (x *Earlier) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Earlier.ProtoReflect.Descriptor instead.
 func (*Earlier) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{12}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Earlier) GetOwners() []*Owner {
@@ -1387,7 +2202,7 @@ type Owner struct {
 
 func (x *Owner) Reset() {
 	*x = Owner{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[13]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1399,7 +2214,7 @@ func (x *Owner) String() string {
 func (*Owner) ProtoMessage() {}
 
 func (x *Owner) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[13]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1412,7 +2227,7 @@ func (x *Owner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Owner.ProtoReflect.Descriptor instead.
 func (*Owner) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{13}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Owner) GetRole() string {
@@ -1453,7 +2268,7 @@ type Concern struct {
 
 func (x *Concern) Reset() {
 	*x = Concern{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[14]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1465,7 +2280,7 @@ func (x *Concern) String() string {
 func (*Concern) ProtoMessage() {}
 
 func (x *Concern) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[14]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1478,7 +2293,7 @@ func (x *Concern) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Concern.ProtoReflect.Descriptor instead.
 func (*Concern) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{14}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Concern) GetCode() string {
@@ -1601,7 +2416,7 @@ type Finding struct {
 
 func (x *Finding) Reset() {
 	*x = Finding{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[15]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1613,7 +2428,7 @@ func (x *Finding) String() string {
 func (*Finding) ProtoMessage() {}
 
 func (x *Finding) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[15]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1626,7 +2441,7 @@ func (x *Finding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Finding.ProtoReflect.Descriptor instead.
 func (*Finding) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{15}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Finding) GetKind() string {
@@ -1685,7 +2500,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[16]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1697,7 +2512,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_summary_v1_summary_proto_msgTypes[16]
+	mi := &file_custody_summary_v1_summary_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1710,7 +2525,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{16}
+	return file_custody_summary_v1_summary_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Change) GetOf() string {
@@ -1752,14 +2567,24 @@ var File_custody_summary_v1_summary_proto protoreflect.FileDescriptor
 
 const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	" custody/summary/v1/summary.proto\x12\x12custody.summary.v1\x1a\x16custody/v1/event.proto\"\xa4\x02\n" +
+	" custody/summary/v1/summary.proto\x12\x12custody.summary.v1\x1a\x16custody/v1/event.proto\"\x83\x04\n" +
 	"\aSummary\x122\n" +
 	"\x06status\x18\x01 \x01(\x0e2\x1a.custody.summary.v1.StatusR\x06status\x122\n" +
 	"\x06matter\x18\x02 \x01(\v2\x1a.custody.summary.v1.MatterR\x06matter\x12/\n" +
 	"\anumbers\x18\x03 \x03(\v2\x15.custody.v1.OutsideIdR\anumbers\x12\x17\n" +
 	"\ahs_code\x18\x04 \x01(\tR\x06hsCode\x12.\n" +
 	"\x05parts\x18\x05 \x03(\v2\x18.custody.summary.v1.PartR\x05parts\x127\n" +
-	"\bconcerns\x18\x06 \x03(\v2\x1b.custody.summary.v1.ConcernR\bconcerns\"\x8a\x05\n" +
+	"\bconcerns\x18\x06 \x03(\v2\x1b.custody.summary.v1.ConcernR\bconcerns\x129\n" +
+	"\vdescription\x18\a \x01(\v2\x17.custody.v1.DescriptionR\vdescription\x12/\n" +
+	"\x05owner\x18\b \x01(\v2\x19.custody.summary.v1.OwnerR\x05owner\x12@\n" +
+	"\vcorrections\x18\t \x03(\v2\x1e.custody.summary.v1.CorrectionR\vcorrections\x12/\n" +
+	"\x13corrections_omitted\x18\n" +
+	" \x01(\rR\x12correctionsOmitted\"b\n" +
+	"\n" +
+	"Correction\x12\x0e\n" +
+	"\x02of\x18\x01 \x01(\tR\x02of\x12\x0e\n" +
+	"\x02at\x18\x02 \x01(\x04R\x02at\x124\n" +
+	"\achanges\x18\x03 \x03(\v2\x1a.custody.summary.v1.ChangeR\achanges\"\x8a\x05\n" +
 	"\x06Matter\x120\n" +
 	"\bmaterial\x18\x01 \x01(\x0e2\x14.custody.v1.MaterialR\bmaterial\x12$\n" +
 	"\x04form\x18\x02 \x01(\x0e2\x10.custody.v1.FormR\x04form\x12*\n" +
@@ -1784,7 +2609,7 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"incomplete\x18\x0f \x01(\bR\n" +
 	"incomplete\x12'\n" +
 	"\x05metal\x18\x10 \x01(\x0e2\x11.custody.v1.MetalR\x05metal\x12\x1a\n" +
-	"\bfineness\x18\x11 \x01(\rR\bfineness\"\xd5\x04\n" +
+	"\bfineness\x18\x11 \x01(\rR\bfineness\"\x95\x06\n" +
 	"\x04Part\x122\n" +
 	"\x06matter\x18\x01 \x01(\v2\x1a.custody.summary.v1.MatterR\x06matter\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\rR\x04line\x12\x1a\n" +
@@ -1799,7 +2624,59 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	" \x03(\v2\x19.custody.summary.v1.ChainR\x06chains\x12:\n" +
 	"\tdocuments\x18\v \x03(\v2\x1c.custody.summary.v1.DocumentR\tdocuments\x12.\n" +
 	"\x05files\x18\f \x03(\v2\x18.custody.summary.v1.FileR\x05files\x12#\n" +
-	"\rnames_omitted\x18\r \x01(\bR\fnamesOmitted\"\xd1\x02\n" +
+	"\rnames_omitted\x18\r \x01(\bR\fnamesOmitted\x125\n" +
+	"\agrading\x18\x0e \x01(\v2\x1b.custody.summary.v1.GradingR\agrading\x12\x18\n" +
+	"\aderived\x18\x0f \x01(\bR\aderived\x12\x1c\n" +
+	"\tkimberley\x18\x10 \x01(\bR\tkimberley\x12\x12\n" +
+	"\x04gaps\x18\x11 \x03(\tR\x04gaps\x12;\n" +
+	"\tscreening\x18\x12 \x01(\v2\x1d.custody.summary.v1.ScreeningR\tscreening\"\x89\x01\n" +
+	"\aGrading\x120\n" +
+	"\x06grades\x18\x01 \x01(\v2\x18.custody.summary.v1.WordR\x06grades\x120\n" +
+	"\x06number\x18\x02 \x01(\v2\x18.custody.summary.v1.WordR\x06number\x12\x1a\n" +
+	"\bregraded\x18\x03 \x01(\bR\bregraded\"\xfc\x03\n" +
+	"\tScreening\x12\x10\n" +
+	"\x03set\x18\x01 \x01(\bR\x03set\x122\n" +
+	"\x06tariff\x18\x02 \x01(\v2\x1a.custody.summary.v1.TariffR\x06tariff\x12\x14\n" +
+	"\x05hands\x18\x03 \x03(\tR\x05hands\x12\x16\n" +
+	"\x06voided\x18\x04 \x03(\tR\x06voided\x12\x10\n" +
+	"\x03gap\x18\x05 \x01(\bR\x03gap\x12>\n" +
+	"\rexported_from\x18\x06 \x01(\v2\x19.custody.summary.v1.PlaceR\fexportedFrom\x12<\n" +
+	"\fprocessed_in\x18\a \x01(\v2\x19.custody.summary.v1.PlaceR\vprocessedIn\x12@\n" +
+	"\x0ecustoms_origin\x18\b \x01(\v2\x19.custody.summary.v1.PlaceR\rcustomsOrigin\x12!\n" +
+	"\fplaced_loose\x18\t \x01(\bR\vplacedLoose\x12.\n" +
+	"\areentry\x18\n" +
+	" \x01(\x0e2\x14.custody.v1.IdentityR\areentry\x12/\n" +
+	"\x05dates\x18\v \x01(\v2\x19.custody.summary.v1.DatesR\x05dates\x12%\n" +
+	"\x0eformer_omitted\x18\f \x01(\bR\rformerOmitted\"6\n" +
+	"\x06Tariff\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
+	"\aearlier\x18\x02 \x03(\tR\aearlier\";\n" +
+	"\x05Place\x12\x1c\n" +
+	"\tcountries\x18\x01 \x03(\tR\tcountries\x12\x14\n" +
+	"\x05known\x18\x02 \x01(\bR\x05known\"m\n" +
+	"\x05Dates\x12\x14\n" +
+	"\x05begun\x18\x01 \x01(\x04R\x05begun\x12+\n" +
+	"\x04lots\x18\x02 \x03(\v2\x17.custody.summary.v1.LotR\x04lots\x12!\n" +
+	"\flots_omitted\x18\x03 \x01(\bR\vlotsOmitted\"A\n" +
+	"\x03Lot\x12:\n" +
+	"\tlocations\x18\x01 \x03(\v2\x1c.custody.summary.v1.LocationR\tlocations\"\x84\x01\n" +
+	"\bLocation\x12\x18\n" +
+	"\acountry\x18\x01 \x01(\tR\acountry\x12*\n" +
+	"\x05level\x18\x02 \x01(\x0e2\x14.custody.v1.EvidenceR\x05level\x12\x16\n" +
+	"\x06issued\x18\x03 \x01(\x04R\x06issued\x12\x1a\n" +
+	"\brecorded\x18\x04 \x01(\x04R\brecorded\"\xd2\x02\n" +
+	"\x06Former\x122\n" +
+	"\x06matter\x18\x01 \x01(\v2\x1a.custody.summary.v1.MatterR\x06matter\x122\n" +
+	"\x06origin\x18\x02 \x01(\v2\x1a.custody.summary.v1.OriginR\x06origin\x12.\n" +
+	"\x05stone\x18\x03 \x01(\v2\x18.custody.summary.v1.SizeR\x05stone\x12\x17\n" +
+	"\aon_bill\x18\x04 \x01(\bR\x06onBill\x12\x1a\n" +
+	"\bunlisted\x18\x05 \x01(\bR\bunlisted\x122\n" +
+	"\x06tariff\x18\x06 \x01(\v2\x1a.custody.summary.v1.TariffR\x06tariff\x12/\n" +
+	"\x05dates\x18\a \x01(\v2\x19.custody.summary.v1.DatesR\x05dates\x12\x16\n" +
+	"\x06partly\x18\b \x01(\bR\x06partly\",\n" +
+	"\x04Size\x12\x10\n" +
+	"\x03low\x18\x01 \x01(\x04R\x03low\x12\x12\n" +
+	"\x04high\x18\x02 \x01(\x04R\x04high\"\xd1\x02\n" +
 	"\x06Source\x12'\n" +
 	"\x05metal\x18\x01 \x01(\x0e2\x11.custody.v1.MetalR\x05metal\x12*\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x16.custody.v1.OriginKindR\x04kind\x12\x1c\n" +
@@ -1810,7 +2687,7 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\x0fownership_as_of\x18\a \x01(\x04R\rownershipAsOf\x12\x18\n" +
 	"\arefiner\x18\b \x01(\tR\arefiner\x12\x1d\n" +
 	"\n" +
-	"refiner_id\x18\t \x01(\tR\trefinerId\"\xb4\x05\n" +
+	"refiner_id\x18\t \x01(\tR\trefinerId\"\xa9\a\n" +
 	"\x06Origin\x122\n" +
 	"\x06source\x18\x01 \x01(\v2\x1a.custody.summary.v1.SourceR\x06source\x12\x1e\n" +
 	"\n" +
@@ -1833,7 +2710,13 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"downgraded\x18\x0e \x01(\bR\n" +
 	"downgraded\x12>\n" +
 	"\falternatives\x18\x0f \x03(\v2\x1a.custody.summary.v1.SourceR\falternatives\x126\n" +
-	"\aearlier\x18\x10 \x01(\v2\x1c.custody.summary.v1.MentionsR\aearlier\"\x83\x01\n" +
+	"\aearlier\x18\x10 \x01(\v2\x1c.custody.summary.v1.MentionsR\aearlier\x122\n" +
+	"\x05slips\x18\x11 \x01(\v2\x1c.custody.summary.v1.MentionsR\x05slips\x122\n" +
+	"\x06former\x18\x12 \x03(\v2\x1a.custody.summary.v1.FormerR\x06former\x120\n" +
+	"\x06papers\x18\x13 \x03(\x0e2\x18.custody.v1.DocumentKindR\x06papers\x12\x1a\n" +
+	"\banswered\x18\x14 \x01(\bR\banswered\x12\x1a\n" +
+	"\bsupplied\x18\x15 \x01(\bR\bsupplied\x12!\n" +
+	"\fseveral_lots\x18\x16 \x01(\bR\vseveralLots\"\x83\x01\n" +
 	"\bMentions\x12\x1c\n" +
 	"\tcountries\x18\x01 \x03(\tR\tcountries\x12\x1c\n" +
 	"\tproducers\x18\x02 \x03(\tR\tproducers\x12\x1a\n" +
@@ -1865,12 +2748,13 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\n" +
 	"businesses\x18\x05 \x03(\tR\n" +
 	"businesses\x12\x1a\n" +
-	"\breplaced\x18\x06 \x03(\tR\breplaced\"\xb6\x01\n" +
+	"\breplaced\x18\x06 \x03(\tR\breplaced\"\xd2\x01\n" +
 	"\x05Chain\x12\x10\n" +
 	"\x03gap\x18\x01 \x01(\bR\x03gap\x125\n" +
 	"\aearlier\x18\x02 \x01(\v2\x1b.custody.summary.v1.EarlierR\aearlier\x121\n" +
 	"\x06pooled\x18\x03 \x03(\v2\x19.custody.summary.v1.OwnerR\x06pooled\x121\n" +
-	"\x06owners\x18\x04 \x03(\v2\x19.custody.summary.v1.OwnerR\x06owners\"Z\n" +
+	"\x06owners\x18\x04 \x03(\v2\x19.custody.summary.v1.OwnerR\x06owners\x12\x1a\n" +
+	"\bacquired\x18\x05 \x03(\tR\bacquired\"Z\n" +
 	"\aEarlier\x121\n" +
 	"\x06owners\x18\x01 \x03(\v2\x19.custody.summary.v1.OwnerR\x06owners\x12\x1c\n" +
 	"\tunordered\x18\x02 \x01(\bR\tunordered\"5\n" +
@@ -1940,98 +2824,134 @@ func file_custody_summary_v1_summary_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_summary_v1_summary_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_custody_summary_v1_summary_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_custody_summary_v1_summary_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_custody_summary_v1_summary_proto_goTypes = []any{
 	(Status)(0),            // 0: custody.summary.v1.Status
 	(Basis)(0),             // 1: custody.summary.v1.Basis
 	(Rank)(0),              // 2: custody.summary.v1.Rank
 	(*Summary)(nil),        // 3: custody.summary.v1.Summary
-	(*Matter)(nil),         // 4: custody.summary.v1.Matter
-	(*Part)(nil),           // 5: custody.summary.v1.Part
-	(*Source)(nil),         // 6: custody.summary.v1.Source
-	(*Origin)(nil),         // 7: custody.summary.v1.Origin
-	(*Mentions)(nil),       // 8: custody.summary.v1.Mentions
-	(*Word)(nil),           // 9: custody.summary.v1.Word
-	(*Issuer)(nil),         // 10: custody.summary.v1.Issuer
-	(*Document)(nil),       // 11: custody.summary.v1.Document
-	(*File)(nil),           // 12: custody.summary.v1.File
-	(*Route)(nil),          // 13: custody.summary.v1.Route
-	(*Chain)(nil),          // 14: custody.summary.v1.Chain
-	(*Earlier)(nil),        // 15: custody.summary.v1.Earlier
-	(*Owner)(nil),          // 16: custody.summary.v1.Owner
-	(*Concern)(nil),        // 17: custody.summary.v1.Concern
-	(*Finding)(nil),        // 18: custody.summary.v1.Finding
-	(*Change)(nil),         // 19: custody.summary.v1.Change
-	(*v1.OutsideId)(nil),   // 20: custody.v1.OutsideId
-	(v1.Material)(0),       // 21: custody.v1.Material
-	(v1.Form)(0),           // 22: custody.v1.Form
-	(v1.Nature)(0),         // 23: custody.v1.Nature
-	(v1.Stage)(0),          // 24: custody.v1.Stage
-	(v1.MassBasis)(0),      // 25: custody.v1.MassBasis
-	(v1.CountBasis)(0),     // 26: custody.v1.CountBasis
-	(*v1.Constituent)(nil), // 27: custody.v1.Constituent
-	(v1.Model)(0),          // 28: custody.v1.Model
-	(v1.Metal)(0),          // 29: custody.v1.Metal
-	(*v1.Description)(nil), // 30: custody.v1.Description
-	(v1.OriginKind)(0),     // 31: custody.v1.OriginKind
-	(v1.StateOwnership)(0), // 32: custody.v1.StateOwnership
-	(v1.Evidence)(0),       // 33: custody.v1.Evidence
-	(v1.DocumentKind)(0),   // 34: custody.v1.DocumentKind
+	(*Correction)(nil),     // 4: custody.summary.v1.Correction
+	(*Matter)(nil),         // 5: custody.summary.v1.Matter
+	(*Part)(nil),           // 6: custody.summary.v1.Part
+	(*Grading)(nil),        // 7: custody.summary.v1.Grading
+	(*Screening)(nil),      // 8: custody.summary.v1.Screening
+	(*Tariff)(nil),         // 9: custody.summary.v1.Tariff
+	(*Place)(nil),          // 10: custody.summary.v1.Place
+	(*Dates)(nil),          // 11: custody.summary.v1.Dates
+	(*Lot)(nil),            // 12: custody.summary.v1.Lot
+	(*Location)(nil),       // 13: custody.summary.v1.Location
+	(*Former)(nil),         // 14: custody.summary.v1.Former
+	(*Size)(nil),           // 15: custody.summary.v1.Size
+	(*Source)(nil),         // 16: custody.summary.v1.Source
+	(*Origin)(nil),         // 17: custody.summary.v1.Origin
+	(*Mentions)(nil),       // 18: custody.summary.v1.Mentions
+	(*Word)(nil),           // 19: custody.summary.v1.Word
+	(*Issuer)(nil),         // 20: custody.summary.v1.Issuer
+	(*Document)(nil),       // 21: custody.summary.v1.Document
+	(*File)(nil),           // 22: custody.summary.v1.File
+	(*Route)(nil),          // 23: custody.summary.v1.Route
+	(*Chain)(nil),          // 24: custody.summary.v1.Chain
+	(*Earlier)(nil),        // 25: custody.summary.v1.Earlier
+	(*Owner)(nil),          // 26: custody.summary.v1.Owner
+	(*Concern)(nil),        // 27: custody.summary.v1.Concern
+	(*Finding)(nil),        // 28: custody.summary.v1.Finding
+	(*Change)(nil),         // 29: custody.summary.v1.Change
+	(*v1.OutsideId)(nil),   // 30: custody.v1.OutsideId
+	(*v1.Description)(nil), // 31: custody.v1.Description
+	(v1.Material)(0),       // 32: custody.v1.Material
+	(v1.Form)(0),           // 33: custody.v1.Form
+	(v1.Nature)(0),         // 34: custody.v1.Nature
+	(v1.Stage)(0),          // 35: custody.v1.Stage
+	(v1.MassBasis)(0),      // 36: custody.v1.MassBasis
+	(v1.CountBasis)(0),     // 37: custody.v1.CountBasis
+	(*v1.Constituent)(nil), // 38: custody.v1.Constituent
+	(v1.Model)(0),          // 39: custody.v1.Model
+	(v1.Metal)(0),          // 40: custody.v1.Metal
+	(v1.Identity)(0),       // 41: custody.v1.Identity
+	(v1.Evidence)(0),       // 42: custody.v1.Evidence
+	(v1.OriginKind)(0),     // 43: custody.v1.OriginKind
+	(v1.StateOwnership)(0), // 44: custody.v1.StateOwnership
+	(v1.DocumentKind)(0),   // 45: custody.v1.DocumentKind
 }
 var file_custody_summary_v1_summary_proto_depIdxs = []int32{
 	0,  // 0: custody.summary.v1.Summary.status:type_name -> custody.summary.v1.Status
-	4,  // 1: custody.summary.v1.Summary.matter:type_name -> custody.summary.v1.Matter
-	20, // 2: custody.summary.v1.Summary.numbers:type_name -> custody.v1.OutsideId
-	5,  // 3: custody.summary.v1.Summary.parts:type_name -> custody.summary.v1.Part
-	17, // 4: custody.summary.v1.Summary.concerns:type_name -> custody.summary.v1.Concern
-	21, // 5: custody.summary.v1.Matter.material:type_name -> custody.v1.Material
-	22, // 6: custody.summary.v1.Matter.form:type_name -> custody.v1.Form
-	23, // 7: custody.summary.v1.Matter.nature:type_name -> custody.v1.Nature
-	24, // 8: custody.summary.v1.Matter.stage:type_name -> custody.v1.Stage
-	25, // 9: custody.summary.v1.Matter.basis:type_name -> custody.v1.MassBasis
-	26, // 10: custody.summary.v1.Matter.count_basis:type_name -> custody.v1.CountBasis
-	27, // 11: custody.summary.v1.Matter.composition:type_name -> custody.v1.Constituent
-	28, // 12: custody.summary.v1.Matter.model:type_name -> custody.v1.Model
-	29, // 13: custody.summary.v1.Matter.metal:type_name -> custody.v1.Metal
-	4,  // 14: custody.summary.v1.Part.matter:type_name -> custody.summary.v1.Matter
-	30, // 15: custody.summary.v1.Part.description:type_name -> custody.v1.Description
-	20, // 16: custody.summary.v1.Part.numbers:type_name -> custody.v1.OutsideId
-	7,  // 17: custody.summary.v1.Part.origins:type_name -> custody.summary.v1.Origin
-	13, // 18: custody.summary.v1.Part.route:type_name -> custody.summary.v1.Route
-	14, // 19: custody.summary.v1.Part.chains:type_name -> custody.summary.v1.Chain
-	11, // 20: custody.summary.v1.Part.documents:type_name -> custody.summary.v1.Document
-	12, // 21: custody.summary.v1.Part.files:type_name -> custody.summary.v1.File
-	29, // 22: custody.summary.v1.Source.metal:type_name -> custody.v1.Metal
-	31, // 23: custody.summary.v1.Source.kind:type_name -> custody.v1.OriginKind
-	32, // 24: custody.summary.v1.Source.state_ownership:type_name -> custody.v1.StateOwnership
-	6,  // 25: custody.summary.v1.Origin.source:type_name -> custody.summary.v1.Source
-	6,  // 26: custody.summary.v1.Origin.recorded:type_name -> custody.summary.v1.Source
-	33, // 27: custody.summary.v1.Origin.level:type_name -> custody.v1.Evidence
-	9,  // 28: custody.summary.v1.Origin.word:type_name -> custody.summary.v1.Word
-	33, // 29: custody.summary.v1.Origin.producer_level:type_name -> custody.v1.Evidence
-	9,  // 30: custody.summary.v1.Origin.producer_word:type_name -> custody.summary.v1.Word
-	6,  // 31: custody.summary.v1.Origin.alternatives:type_name -> custody.summary.v1.Source
-	8,  // 32: custody.summary.v1.Origin.earlier:type_name -> custody.summary.v1.Mentions
-	1,  // 33: custody.summary.v1.Word.basis:type_name -> custody.summary.v1.Basis
-	10, // 34: custody.summary.v1.Word.issuers:type_name -> custody.summary.v1.Issuer
-	11, // 35: custody.summary.v1.Word.documents:type_name -> custody.summary.v1.Document
-	34, // 36: custody.summary.v1.Document.kind:type_name -> custody.v1.DocumentKind
-	1,  // 37: custody.summary.v1.Document.basis:type_name -> custody.summary.v1.Basis
-	34, // 38: custody.summary.v1.File.kind:type_name -> custody.v1.DocumentKind
-	15, // 39: custody.summary.v1.Chain.earlier:type_name -> custody.summary.v1.Earlier
-	16, // 40: custody.summary.v1.Chain.pooled:type_name -> custody.summary.v1.Owner
-	16, // 41: custody.summary.v1.Chain.owners:type_name -> custody.summary.v1.Owner
-	16, // 42: custody.summary.v1.Earlier.owners:type_name -> custody.summary.v1.Owner
-	2,  // 43: custody.summary.v1.Concern.rank:type_name -> custody.summary.v1.Rank
-	10, // 44: custody.summary.v1.Concern.issuers:type_name -> custody.summary.v1.Issuer
-	18, // 45: custody.summary.v1.Concern.found:type_name -> custody.summary.v1.Finding
-	18, // 46: custody.summary.v1.Concern.was:type_name -> custody.summary.v1.Finding
-	19, // 47: custody.summary.v1.Concern.changes:type_name -> custody.summary.v1.Change
-	48, // [48:48] is the sub-list for method output_type
-	48, // [48:48] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	5,  // 1: custody.summary.v1.Summary.matter:type_name -> custody.summary.v1.Matter
+	30, // 2: custody.summary.v1.Summary.numbers:type_name -> custody.v1.OutsideId
+	6,  // 3: custody.summary.v1.Summary.parts:type_name -> custody.summary.v1.Part
+	27, // 4: custody.summary.v1.Summary.concerns:type_name -> custody.summary.v1.Concern
+	31, // 5: custody.summary.v1.Summary.description:type_name -> custody.v1.Description
+	26, // 6: custody.summary.v1.Summary.owner:type_name -> custody.summary.v1.Owner
+	4,  // 7: custody.summary.v1.Summary.corrections:type_name -> custody.summary.v1.Correction
+	29, // 8: custody.summary.v1.Correction.changes:type_name -> custody.summary.v1.Change
+	32, // 9: custody.summary.v1.Matter.material:type_name -> custody.v1.Material
+	33, // 10: custody.summary.v1.Matter.form:type_name -> custody.v1.Form
+	34, // 11: custody.summary.v1.Matter.nature:type_name -> custody.v1.Nature
+	35, // 12: custody.summary.v1.Matter.stage:type_name -> custody.v1.Stage
+	36, // 13: custody.summary.v1.Matter.basis:type_name -> custody.v1.MassBasis
+	37, // 14: custody.summary.v1.Matter.count_basis:type_name -> custody.v1.CountBasis
+	38, // 15: custody.summary.v1.Matter.composition:type_name -> custody.v1.Constituent
+	39, // 16: custody.summary.v1.Matter.model:type_name -> custody.v1.Model
+	40, // 17: custody.summary.v1.Matter.metal:type_name -> custody.v1.Metal
+	5,  // 18: custody.summary.v1.Part.matter:type_name -> custody.summary.v1.Matter
+	31, // 19: custody.summary.v1.Part.description:type_name -> custody.v1.Description
+	30, // 20: custody.summary.v1.Part.numbers:type_name -> custody.v1.OutsideId
+	17, // 21: custody.summary.v1.Part.origins:type_name -> custody.summary.v1.Origin
+	23, // 22: custody.summary.v1.Part.route:type_name -> custody.summary.v1.Route
+	24, // 23: custody.summary.v1.Part.chains:type_name -> custody.summary.v1.Chain
+	21, // 24: custody.summary.v1.Part.documents:type_name -> custody.summary.v1.Document
+	22, // 25: custody.summary.v1.Part.files:type_name -> custody.summary.v1.File
+	7,  // 26: custody.summary.v1.Part.grading:type_name -> custody.summary.v1.Grading
+	8,  // 27: custody.summary.v1.Part.screening:type_name -> custody.summary.v1.Screening
+	19, // 28: custody.summary.v1.Grading.grades:type_name -> custody.summary.v1.Word
+	19, // 29: custody.summary.v1.Grading.number:type_name -> custody.summary.v1.Word
+	9,  // 30: custody.summary.v1.Screening.tariff:type_name -> custody.summary.v1.Tariff
+	10, // 31: custody.summary.v1.Screening.exported_from:type_name -> custody.summary.v1.Place
+	10, // 32: custody.summary.v1.Screening.processed_in:type_name -> custody.summary.v1.Place
+	10, // 33: custody.summary.v1.Screening.customs_origin:type_name -> custody.summary.v1.Place
+	41, // 34: custody.summary.v1.Screening.reentry:type_name -> custody.v1.Identity
+	11, // 35: custody.summary.v1.Screening.dates:type_name -> custody.summary.v1.Dates
+	12, // 36: custody.summary.v1.Dates.lots:type_name -> custody.summary.v1.Lot
+	13, // 37: custody.summary.v1.Lot.locations:type_name -> custody.summary.v1.Location
+	42, // 38: custody.summary.v1.Location.level:type_name -> custody.v1.Evidence
+	5,  // 39: custody.summary.v1.Former.matter:type_name -> custody.summary.v1.Matter
+	17, // 40: custody.summary.v1.Former.origin:type_name -> custody.summary.v1.Origin
+	15, // 41: custody.summary.v1.Former.stone:type_name -> custody.summary.v1.Size
+	9,  // 42: custody.summary.v1.Former.tariff:type_name -> custody.summary.v1.Tariff
+	11, // 43: custody.summary.v1.Former.dates:type_name -> custody.summary.v1.Dates
+	40, // 44: custody.summary.v1.Source.metal:type_name -> custody.v1.Metal
+	43, // 45: custody.summary.v1.Source.kind:type_name -> custody.v1.OriginKind
+	44, // 46: custody.summary.v1.Source.state_ownership:type_name -> custody.v1.StateOwnership
+	16, // 47: custody.summary.v1.Origin.source:type_name -> custody.summary.v1.Source
+	16, // 48: custody.summary.v1.Origin.recorded:type_name -> custody.summary.v1.Source
+	42, // 49: custody.summary.v1.Origin.level:type_name -> custody.v1.Evidence
+	19, // 50: custody.summary.v1.Origin.word:type_name -> custody.summary.v1.Word
+	42, // 51: custody.summary.v1.Origin.producer_level:type_name -> custody.v1.Evidence
+	19, // 52: custody.summary.v1.Origin.producer_word:type_name -> custody.summary.v1.Word
+	16, // 53: custody.summary.v1.Origin.alternatives:type_name -> custody.summary.v1.Source
+	18, // 54: custody.summary.v1.Origin.earlier:type_name -> custody.summary.v1.Mentions
+	18, // 55: custody.summary.v1.Origin.slips:type_name -> custody.summary.v1.Mentions
+	14, // 56: custody.summary.v1.Origin.former:type_name -> custody.summary.v1.Former
+	45, // 57: custody.summary.v1.Origin.papers:type_name -> custody.v1.DocumentKind
+	1,  // 58: custody.summary.v1.Word.basis:type_name -> custody.summary.v1.Basis
+	20, // 59: custody.summary.v1.Word.issuers:type_name -> custody.summary.v1.Issuer
+	21, // 60: custody.summary.v1.Word.documents:type_name -> custody.summary.v1.Document
+	45, // 61: custody.summary.v1.Document.kind:type_name -> custody.v1.DocumentKind
+	1,  // 62: custody.summary.v1.Document.basis:type_name -> custody.summary.v1.Basis
+	45, // 63: custody.summary.v1.File.kind:type_name -> custody.v1.DocumentKind
+	25, // 64: custody.summary.v1.Chain.earlier:type_name -> custody.summary.v1.Earlier
+	26, // 65: custody.summary.v1.Chain.pooled:type_name -> custody.summary.v1.Owner
+	26, // 66: custody.summary.v1.Chain.owners:type_name -> custody.summary.v1.Owner
+	26, // 67: custody.summary.v1.Earlier.owners:type_name -> custody.summary.v1.Owner
+	2,  // 68: custody.summary.v1.Concern.rank:type_name -> custody.summary.v1.Rank
+	20, // 69: custody.summary.v1.Concern.issuers:type_name -> custody.summary.v1.Issuer
+	28, // 70: custody.summary.v1.Concern.found:type_name -> custody.summary.v1.Finding
+	28, // 71: custody.summary.v1.Concern.was:type_name -> custody.summary.v1.Finding
+	29, // 72: custody.summary.v1.Concern.changes:type_name -> custody.summary.v1.Change
+	73, // [73:73] is the sub-list for method output_type
+	73, // [73:73] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_custody_summary_v1_summary_proto_init() }
@@ -2045,7 +2965,7 @@ func file_custody_summary_v1_summary_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_summary_v1_summary_proto_rawDesc), len(file_custody_summary_v1_summary_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   17,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

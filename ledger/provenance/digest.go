@@ -1,0 +1,175 @@
+package provenance
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// digestedMax bounds the elements of all digests that a graph caches.
+const digestedMax = 1 << 22
+
+// digest is the history of a support and of all below it. Its slices are shared, and must not be modified.
+type digest struct {
+	ever      Mentions
+	warnings  []Warning // in the order of the walk
+	revisions []Revision
+	amended   []*support
+	lots      []*Item // at most two of the registrations
+
+	// These are ordered by entry.
+	documents, unconfirmed, papers []*Attestation
+}
+
+// link sets the shortcuts of the version's components, once its documents are applied.
+func (v *version) link() {
+	for _, components := range append([][]Component{v.components, v.unlisted}, v.lines...) {
+		for _, c := range components {
+			c.support.link()
+		}
+	}
+}
+
+// link sets g.same. Only blends below g are still unlinked, so the recursion is shallow.
+func (g *support) link() {
+	if g.same != nil {
+		return
+	}
+	g.same = g
+	for _, below := range g.from {
+		below.link()
+	}
+	if g.superseded != nil || len(g.from) == 0 ||
+		slices.ContainsFunc(g.from, func(below *support) bool { return below.same != g.from[0].same }) {
+		return
+	}
+	g.next = g.from[0].same
+	if g.at != nil {
+		sameSource := g.next.source != nil && *g.next.source == *g.source
+		if !sameSource || len(g.filed)+len(g.warnings) > 0 || g.at.item.graph.recalledItems[g.at.item.ID] {
+			return
+		}
+	}
+	g.same = g.next
+}
+
+// digest returns the history of a component. The part from its last mixing back is cached, so that all goods from one
+// melt share it.
+func (c Component) digest() *digest {
+	if c.support == nil {
+		return &digest{}
+	}
+	g := c.support.at.item.graph
+	var recent []*support
+	mixing := c.support.same
+	for ; mixing.next != nil; mixing = mixing.next {
+		recent = append(recent, mixing)
+	}
+	if len(mixing.from) == 0 && mixing.superseded == nil {
+		return g.digest(append(recent, mixing))
+	}
+	earlier := mixing.digested.Load()
+	if earlier == nil {
+		var all []*support
+		mixing.walk(func(at *support) { all = append(all, at) })
+		if earlier = g.digest(all); len(earlier.amended) > 0 {
+			earlier.papers = mixing.collect()
+		}
+		if g.digested.Add(int64(len(all)+len(earlier.documents))) <= digestedMax {
+			mixing.digested.Store(earlier)
+		}
+	}
+	return g.digest(recent).join(earlier)
+}
+
+func (g *Graph) digest(supports []*support) *digest {
+	d := &digest{}
+	var recalled []ledger.ItemID
+	for _, at := range supports {
+		if at.amendment != nil {
+			d.amended = append(d.amended, at)
+		}
+		if at.at == nil {
+			continue
+		}
+		item := at.at.item
+		if g.recalledItems[item.ID] {
+			recalled = append(recalled, item.ID)
+		}
+		if item.Begins() && len(d.lots) < 2 && !slices.Contains(d.lots, item) {
+			d.lots = append(d.lots, item)
+		}
+		d.ever.add(*at.source)
+		d.warnings = append(d.warnings, at.warnings...)
+		d.revisions = append(d.revisions, at.revisions...)
+		d.papers = append(d.papers, at.papers...)
+		for _, f := range at.filed {
+			d.addFiling(f)
+		}
+	}
+	d.ever.sort()
+	d.warnings = append(d.warnings, g.recalled(recalled, d.documents, d.ever)...)
+	d.documents = ordered(d.documents)
+	d.unconfirmed = ordered(d.unconfirmed)
+	d.papers = ordered(d.papers)
+	return d
+}
+
+func (d *digest) addFiling(f filing) {
+	if f.Unconfirmed {
+		d.unconfirmed = append(d.unconfirmed, f.Attestation)
+		return
+	}
+	d.documents = append(d.documents, f.Attestation)
+	if f.main {
+		d.ever.join(f.news())
+		d.ever.join(f.pastNews())
+	}
+	d.warnings = append(d.warnings, f.warnings()...)
+}
+
+// join adds another digest to d, and returns d.
+func (d *digest) join(other *digest) *digest {
+	for n, list := range d.ever.lists() {
+		*list = merged(*list, *other.ever.lists()[n], strings.Compare)
+	}
+	d.warnings = append(d.warnings, other.warnings...)
+	d.revisions = append(d.revisions, other.revisions...)
+	d.amended = append(d.amended, other.amended...)
+	d.lots = append(d.lots, other.lots...)
+	d.documents = merged(d.documents, other.documents, byEntry)
+	d.unconfirmed = merged(d.unconfirmed, other.unconfirmed, byEntry)
+	d.papers = merged(d.papers, other.papers, byEntry)
+	return d
+}
+
+func byEntry(a, b *Attestation) int { return cmp.Compare(a.Index, b.Index) }
+
+// merged returns the union of two ascending sets. It may be one of them.
+func merged[T comparable](a, b []T, compare func(T, T) int) []T {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	if slices.Equal(a, b) {
+		return b
+	}
+	var all []T
+	for _, x := range a {
+		if at, found := slices.BinarySearchFunc(b, x, compare); !found {
+			all = append(append(all, b[:at]...), x)
+			b = b[at:]
+		}
+	}
+	if all == nil {
+		return b
+	}
+	return append(all, b...)
+}
+
+// SeveralLots reports whether the component goes back to several registrations.
+func (c Component) SeveralLots() bool {
+	lots := c.digest().lots
+	return slices.ContainsFunc(lots, func(lot *Item) bool { return lot != lots[0] })
+}

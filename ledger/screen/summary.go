@@ -1,0 +1,173 @@
+package screen
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// askAssociation ends a reason that only the entries can settle.
+const askAssociation = "; ask your association to screen the full record"
+
+// Summary screens goods by their summary alone, which is as of the time at. asOf is as for Item, and the suppliers
+// are from the reader's own book. Where a rule needs a party, an exact day or something that the summary omits, the
+// goods are undetermined, with a reason that has NeedsEntries set.
+func (s *Screener) Summary(item ledger.ItemID, goods *summary.Summary, at, asOf uint64, suppliers ...string) Result {
+	asOf = cmp.Or(asOf, s.policy.AsOf, at)
+	result := s.goods(item, goods, Range{asOf, asOf}, nil, slices.Concat(suppliers, s.partners.Suppliers[item]))
+	if !goods.Concerns.Has(summary.NotChecked) {
+		result.AdvisedUntil = at
+	}
+	if len(goods.Parts) == 0 {
+		result.Verdict = Undetermined
+	}
+	return result
+}
+
+// goods screens a summary. record has the entries of each part, or is nil.
+func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range, record []entries, suppliers []string) Result {
+	result := Result{
+		Item: item, AsOf: when, Concerns: goods.Concerns, Notices: telling.Sentences(goods.Concerns.Notes()),
+		Route: goods.Route(), Treatments: telling.Treatments(goods),
+	}
+	for n, part := range goods.Parts {
+		origins := part.Origins
+		if len(origins) == 0 { // a line of which nothing is said
+			origins = []summary.Origin{{Micrograms: part.Matter.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}
+		}
+		for i, o := range origins {
+			f := s.factsOf(part, o, goods.Concerns.OfPart(n+1), when)
+			f.Suppliers = suppliers
+			if record != nil {
+				record[n].refine(f, i)
+			}
+			c := s.component(part, o, f)
+			c.Item = item
+			c.Part = n + 1
+			c.Component = min(i+1, len(part.Origins))
+			if record != nil {
+				record[n].addSteps(&c, i)
+			}
+			result.Verdict = max(result.Verdict, c.Verdict)
+			result.Components = append(result.Components, c)
+		}
+	}
+	return result
+}
+
+func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) ComponentResult {
+	verdict, reasons := s.Judge(f)
+	loose, looseReasons := s.judgeLoose(*f, part.Screening.PlacedLoose, verdict)
+	var producer string
+	if who := telling.ProducerSaysSoOf(o); who != "" {
+		producer = o.Producer + ", " + who
+		o.Producer = ""
+	}
+	c := ComponentResult{
+		Line: part.Line, What: what(part.Matter, o), Material: telling.Material(part.Matter, o.Metal),
+		Origin: originText(o), Unknown: o.Unknown(), SaysSo: telling.WhoSaysOf(o.Word), Producer: producer,
+		Verdict: verdict, Covered: s.Covers(f), Reasons: append(reasons, looseReasons...), Loose: loose,
+	}
+	if !o.Unknown() {
+		c.Basis = o.Word.Basis
+	}
+	return c
+}
+
+func what(m rules.Matter, o summary.Origin) string {
+	return telling.Material(m, o.Metal) + ", " + telling.GoodsWeight(o.Micrograms, m.Material)
+}
+
+const whileLoose = " while loose"
+
+// judgeLoose returns the verdict on a set stone as a loose one, or Clear if that is no worse. Rules may spare
+// jewelry, but setting a stone does not undo a banned import of it.
+func (s *Screener) judgeLoose(f Facts, placed bool, asSet Verdict) (Verdict, []Reason) {
+	wasSetStone := func(was Former) bool { return was.Set && telling.IsStone(was.Material) }
+	if !(f.Set && telling.IsStone(f.Material)) && !slices.ContainsFunc(f.Former, wasSetStone) {
+		return Clear, nil
+	}
+	f.Set = f.Set && !telling.IsStone(f.Material)
+	if !placed { // where it was set is not where it was cut
+		f.Silent[ProcessedIn] = true
+		f.Silent[CustomsOrigin] = true
+	}
+	f.Former = slices.Clone(f.Former)
+	for i, was := range f.Former {
+		if wasSetStone(was) {
+			f.Former[i].Set = false
+			f.Former[i].Silent = f.Silent
+		}
+	}
+	verdict, reasons := s.Judge(&f)
+	if verdict <= asSet {
+		return Clear, nil
+	}
+	for i, r := range reasons {
+		reasons[i].Loose = true
+		reasons[i].Texts = slices.Insert(r.Texts, 0, r.Verdict.String()+whileLoose)
+	}
+	return verdict, reasons
+}
+
+// factsOf returns the facts of one origin of a part.
+func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary.Concerns, when Range) *Facts {
+	past := part.Screening
+	f := &Facts{
+		Set: past.Set, Unlisted: part.Unlisted, When: when, Gap: past.Gap || len(past.Hands) == 0,
+		anonymous: true, namesOmitted: part.NamesOmitted, formerOmitted: past.FormerOmitted,
+	}
+	for i, country := range slices.Concat(past.Hands, past.Voided) {
+		f.Hands = append(f.Hands, Hand{Country: country, Voided: i >= len(past.Hands)})
+	}
+	for kind, place := range past.Places() {
+		f.Silent[kind] = !place.Known
+		for _, country := range place.Countries {
+			f.Places = append(f.Places, Saying{Place: Place(kind), Country: country})
+		}
+	}
+	if past.Reentry != 0 && past.Reentry < s.policy.Reentry {
+		f.Doubts = []Doubt{{Text: fmt.Sprintf("it was outside the ledger and came back with its identity %s; the rule file asks for %s",
+			vocabulary.Word(past.Reentry), vocabulary.Word(s.policy.Reentry))}}
+	}
+	f.addConcerns(concerns)
+	f.setGoods(part.Matter, o, part.LargestStone(o), past.Tariff)
+	f.months = &past.Dates
+	f.addFormer(part, o)
+	return f
+}
+
+// setGoods sets the facts of matter and origin.
+func (f *Facts) setGoods(m rules.Matter, o summary.Origin, stone summary.Size, tariff summary.Tariff) {
+	*f = Facts{
+		Material: m.Material, Metal: o.Metal, Species: m.Species, Nature: m.Nature, Stage: m.Stage,
+		Stone: Range(stone), NatureOpen: f.NatureOpen || m.NatureUnknown(), HSCode: tariff.Code, EarlierHS: tariff.Earlier,
+		Kind: o.Kind, Level: o.Level, Disputed: o.Disputed, Word: provenance.Word{Basis: o.Word.Basis}, Mixed: o.SeveralLots,
+		Producer: o.Producer, ProducerLevel: o.ProducerLevel, StateOwnership: o.StateOwnership,
+		Refiner: o.Refiner, RefinerID: o.RefinerID, RefinedBy: o.RefinedBy,
+		Reported: o.Recorded != nil, Alternatives: o.Alternatives, Earlier: o.Earlier,
+
+		Set: f.Set, Unlisted: f.Unlisted, When: f.When, Hands: f.Hands, Places: f.Places, Gap: f.Gap, Silent: f.Silent,
+		Doubts: f.Doubts, Alerts: f.Alerts, anonymous: f.anonymous, namesOmitted: f.namesOmitted, formerOmitted: f.formerOmitted,
+	}
+	for _, issuer := range o.Word.Issuers {
+		f.Word.Issuers = append(f.Word.Issuers, provenance.Issuer{Name: issuer.Name, Associations: issuer.Associations})
+	}
+	if o.Unknown() {
+		f.someFrom = strings.Fields(o.Countries)
+	} else {
+		f.Countries = strings.Fields(o.Countries)
+	}
+}
+
+// anyStone is the size of a stone that nobody weighed.
+var anyStone = Range{1, ledger.MassMicrogramsMax}
