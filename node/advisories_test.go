@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -42,6 +43,14 @@ func TestOnlyTheTrueAdvisoriesGetAQuorum(t *testing.T) {
 		must(t, err)
 		if len(lists) != 2 || !lists[stone.Item].Red() || len(lists[clean.Item].Advisories) > 0 {
 			t.Fatalf("%+v", lists)
+		}
+		summaries, err := asker.Summaries(ctx, stone.Item)
+		must(t, err)
+		declarant := signed.Declarant{Party: dealer.Party(), Key: dealer.Key.Public().ID()}
+		_, endorsed, err := asker.Endorse(ctx, declarant, []signed.Subject{summaries[stone.Item].Subject})
+		must(t, err)
+		if len(summaries[stone.Item].Body.Concerns) == 0 || endorsed.Relations[0] != signed.Owner {
+			t.Fatalf("%+v, %v", summaries[stone.Item].Body, endorsed.Relations)
 		}
 		return lists[stone.Item].List
 	}

@@ -53,10 +53,15 @@ func withoutValues(snapshot *store.Snapshot, submission ledger.Submission, said 
 	}
 	r := *said.Rejection
 	tells := r.Reason == ledger.PaperSpent || r.Reason == ledger.PaperDiffers || r.Reason == ledger.OccurredBehind
+	made := map[ledger.ItemID]bool{}
 	for _, candidate := range submission {
 		for _, id := range candidate.Names() {
 			item, ok := snapshot.Item(id)
-			tells = tells || !ok || !access.Has(snapshot, candidate.Party, item) && !access.Owns(snapshot, candidate.Party, item)
+			own := ok && (access.Has(snapshot, candidate.Party, item) || access.Owns(snapshot, candidate.Party, item))
+			tells = tells || !own && (ok || !made[id])
+		}
+		for _, id := range candidate.Outputs() {
+			made[id] = true
 		}
 	}
 	if tells {

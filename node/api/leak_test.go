@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -227,6 +228,7 @@ func (s *spy) about(known bool, item ledger.ItemID, offer ledger.EventID, partne
 		"bundle":     {custodyv1.LedgerService_GetBundle_FullMethodName, &custodyv1.GetBundleRequest{Items: [][]byte{item[:]}}},
 		"offer":      {custodyv1.LedgerService_GetBundle_FullMethodName, &custodyv1.GetBundleRequest{Offer: offer[:]}},
 		"advisories": {custodyv1.AdvisoryService_GetAdvisories_FullMethodName, &custodyv1.GetAdvisoriesRequest{Subjects: []*custodyv1.AdvisorySubject{{Item: item[:]}}}},
+		"summary":    {custodyv1.SummaryService_GetSummaries_FullMethodName, &custodyv1.GetSummariesRequest{Version: 1, Items: [][]byte{item[:]}}},
 		"notice":     {custodyv1.AdvisoryService_ListAdvisories_FullMethodName, &custodyv1.ListAdvisoriesRequest{Item: item[:]}},
 		"trace":      {custodyv1.AdvisoryService_Trace_FullMethodName, &custodyv1.TraceRequest{From: &custodyv1.TraceRequest_Item{Item: item[:]}}},
 		"mail keys":  {custodyv1.MailService_GetMailKeys_FullMethodName, &custodyv1.GetMailKeysRequest{Party: partner[:], Trade: offer[:]}},
@@ -287,28 +289,19 @@ func (s *spy) isEnd(entry *custodyv1.RawEntry) bool {
 
 // answerOf makes an empty answer of a method.
 func answerOf(method string) proto.Message {
-	service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
-	for _, file := range []protoreflect.FileDescriptor{custodyv1.File_custody_v1_ledger_proto, custodyv1.File_custody_v1_audit_proto, custodyv1.File_custody_v1_advisory_proto, custodyv1.File_custody_v1_mail_proto, custodyv1.File_custody_v1_office_proto, custodyv1.File_custody_v1_issuer_proto} {
-		s := file.Services().ByName(protoreflect.FullName(service).Name())
-		if s == nil {
-			continue
-		}
-		for _, message := range answers {
-			if message.ProtoReflect().Descriptor() == s.Methods().ByName(protoreflect.Name(name)).Output() {
-				return message.ProtoReflect().New().Interface()
-			}
-		}
+	d, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(strings.ReplaceAll(method[1:], "/", ".")))
+	if err != nil {
+		panic(err)
 	}
-	panic("no answer is known for " + method)
+	return newMessage(d.(protoreflect.MethodDescriptor).Output()).Interface()
 }
 
-var answers = []proto.Message{
-	&custodyv1.GetItemResponse{}, &custodyv1.ItemHistoryResponse{}, &custodyv1.ListItemsResponse{}, &custodyv1.GetPartyResponse{}, &custodyv1.ListChangedResponse{},
-	&custodyv1.GetBundleResponse{}, &custodyv1.WatchResponse{}, &custodyv1.GetStatusResponse{}, &custodyv1.EntriesResponse{},
-	&custodyv1.GetPolicyResponse{}, &custodyv1.GetPolicyProofResponse{}, &custodyv1.GetCheckpointResponse{}, &custodyv1.GetInclusionProofResponse{},
-	&custodyv1.GetAdvisoriesResponse{}, &custodyv1.ListAdvisoriesResponse{}, &custodyv1.TraceResponse{},
-	&custodyv1.GetMailKeysResponse{}, &custodyv1.PutMailResponse{}, &custodyv1.ListMailResponse{}, &custodyv1.ReadMailResponse{}, &custodyv1.GetMailStatusResponse{},
-	&custodyv1.ListPartiesResponse{}, &custodyv1.ListCasesResponse{}, &custodyv1.ListDraftsResponse{}, &custodyv1.ListCopiesResponse{},
+func newMessage(d protoreflect.MessageDescriptor) protoreflect.Message {
+	kind, err := protoregistry.GlobalTypes.FindMessageByName(d.FullName())
+	if err != nil {
+		panic(err)
+	}
+	return kind.New()
 }
 
 // fetch keeps what a page says.

@@ -31,6 +31,7 @@ const (
 type batch struct {
 	name        string // plural
 	payloadType string
+	large       bool  // it may take long to compute
 	unsupported error // for a quorum that runs an older release
 	// compute is called once the size is final.
 	compute func(ctx context.Context, size uint64) ([][]byte, error)
@@ -40,6 +41,14 @@ type batch struct {
 
 // gatherBatch has a quorum sign a batch at one final size of at least size.
 func (s *Cosigner) gatherBatch(ctx context.Context, b batch, size uint64) (note []byte, signed []*custodyv1.FinalStatement, err error) {
+	if b.large {
+		select {
+		case s.gatheringLarge <- struct{}{}:
+			defer func() { <-s.gatheringLarge }()
+		case <-ctx.Done():
+			return nil, nil, ctx.Err()
+		}
+	}
 	err = s.atFinal(ctx, size, func(final store.Final) error {
 		select {
 		case s.listing <- struct{}{}:

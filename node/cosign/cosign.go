@@ -203,11 +203,12 @@ type Cosigner struct {
 	signing  sync.Mutex
 	signedAt uint64 // under signing: unix seconds, no cosignature is dated before
 
-	computing  chan struct{} // places for computing large batches
-	listing    chan struct{} // places for gathering advisory lists
-	lastStated atomic.Pointer[statedHead]
-	signatures *sigqueue.Queue
-	slow       atomic.Uint32 // how often a node that was asked for a statement was slow
+	gatheringLarge chan struct{} // fewer places than listing has, so that share links get one
+	computing      chan struct{} // places for computing large batches
+	listing        chan struct{} // places for gathering advisory lists
+	lastStated     atomic.Pointer[statedHead]
+	signatures     *sigqueue.Queue
+	slow           atomic.Uint32 // how often a node that was asked for a statement was slow
 
 	cases   chan differing // investigations to come
 	ctx     context.Context
@@ -237,8 +238,9 @@ func New(c Config) (*Cosigner, error) {
 	s := &Cosigner{
 		config: c, node: c.Node, ledger: c.Ledger, peers: c.Peers, clock: c.Clock, logger: c.Logger,
 		metrics: m, cases: make(chan differing, 1), demand: demand{lead: make(chan struct{}, 1), relay: make(chan struct{}, 1)},
-		computing: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
-		listing:   make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
+		gatheringLarge: make(chan struct{}, listsAtOnce/2),
+		computing:      make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		listing:        make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
 	s.recall.init(s.otherIDs)

@@ -65,9 +65,7 @@ func (s *tiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	snapshot := s.log.Snapshot() // before the check, lest trade become confidential in between
-	defer snapshot.Close()
-	if t.Entries && !s.mayReadContents(r) {
+	if t.Entries && !s.openReads && !s.mayReadLocally(r) {
 		answer(w, http.StatusForbidden, "this node shows entries over HTTP only where its configuration says open_reads or, to its own machine, local_reads; an association's readers get them with 'custody audit' and 'custody export'")
 		return
 	}
@@ -76,6 +74,8 @@ func (s *tiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer give(s.places)
+	snapshot := s.log.Snapshot()
+	defer snapshot.Close()
 	final, ok := snapshot.Final()
 	switch err := snapshot.Err(); {
 	case err != nil:
@@ -87,6 +87,8 @@ func (s *tiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		content(w, r, "text/plain; charset=utf-8", final.Note)
 	case !t.Within(final.Size):
 		answer(w, http.StatusNotFound, fmt.Sprintf("the last final checkpoint has %d entries, and no such tile", final.Size))
+	case t.Entries && !s.isOpen(snapshot) && !s.mayReadLocally(r):
+		answer(w, http.StatusForbidden, "trade on this ledger is confidential; an association's readers get entries with 'custody export'")
 	case t.Entries:
 		s.bundle(w, r, snapshot, t)
 	default:
@@ -118,22 +120,14 @@ func (s *tiles) unreadable(w http.ResponseWriter, err error) {
 }
 
 // isOpen reports whether everybody may see entries. Confidential trade voids the setting.
-func (s *tiles) isOpen() bool {
-	if !s.openReads {
-		return false
-	}
-	snapshot := s.log.Snapshot()
-	defer snapshot.Close()
-	return snapshot.ConfidentialFrom() == 0
+func (s *tiles) isOpen(snapshot *store.Snapshot) bool {
+	return s.openReads && snapshot.ConfidentialFrom() == 0
 }
 
-// mayReadContents tells whether a caller may see entries. A request that a proxy on this
+// mayReadLocally reports whether local reads admit a caller. A request that a proxy on this
 // machine passed on, or that a web page made under another name of it, is not
 // one of this machine.
-func (s *tiles) mayReadContents(r *http.Request) bool {
-	if s.isOpen() {
-		return true
-	}
+func (s *tiles) mayReadLocally(r *http.Request) bool {
 	if !s.localReads {
 		return false
 	}
@@ -197,7 +191,7 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 		etag += "-gzip"
 	}
 	header.Set("Etag", `"`+etag+`"`)
-	header.Set("Cache-Control", s.bundleCaching())
+	header.Set("Cache-Control", s.bundleCaching(snapshot))
 	if namesTag(r.Header.Values("If-None-Match"), etag) {
 		w.WriteHeader(http.StatusNotModified)
 		return
@@ -225,8 +219,8 @@ func (s *tiles) bundle(w http.ResponseWriter, r *http.Request, snapshot *store.S
 }
 
 // bundleCaching keeps contents that not everybody may read out of shared caches.
-func (s *tiles) bundleCaching() string {
-	if s.isOpen() {
+func (s *tiles) bundleCaching(snapshot *store.Snapshot) string {
+	if s.isOpen(snapshot) {
 		return "public, " + foreverCaching
 	}
 	return "private, " + foreverCaching

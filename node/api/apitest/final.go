@@ -158,3 +158,12 @@ var (
 	_ api.Finality = (*Backend)(nil)
 	_ api.Signer   = Signer{}
 )
+
+// VoteConfidential makes trade confidential on a ledger of rules version 4.
+func (w *World) VoteConfidential() {
+	w.TB.Helper()
+	id := w.Record(w.governed(0, &custodyv1.MembersPropose{Confidential: true}))[0].Event
+	w.Record(w.governed(1, &custodyv1.PolicyApprove{Proposal: id[:]}))
+	w.Finalize() // appends the handover
+	w.Finalize()
+}
