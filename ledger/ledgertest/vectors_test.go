@@ -62,9 +62,12 @@ func golden(t *testing.T, path string, content []byte) {
 }
 
 func TestVectors(t *testing.T) {
-	foundings := map[string][]func(*ledger.Genesis){"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4}}
+	foundings := map[string][]func(*ledger.Genesis){
+		"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4},
+		"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential},
+	}
 	scripts := map[string]string{"stops": stopsScript(t)}
-	for _, name := range []string{"rules", "goods", "members", "version3", "version4", "checks"} {
+	for _, name := range []string{"rules", "goods", "members", "version3", "version4", "checks", "confidential", "format3"} {
 		scripts[name] = string(must(os.ReadFile("testdata/" + name + ".txt")))
 	}
 	for name, text := range scripts {

@@ -263,7 +263,7 @@ func (h *mixed) samePolicy() {
 		h.equal("open proposals", len(state.Proposals), len(t.proposals))
 		return
 	}
-	got, want := []any{c.Cluster, c.NextRules.Name}, []any{t.cluster, t.nextRules.GetRelease()}
+	got, want := []any{c.Cluster, c.NextRules.Name, c.ConfidentialFrom != 0}, []any{t.cluster, t.nextRules.GetRelease(), t.confidential}
 	for _, p := range c.Open {
 		got = append(got, p.Event, p.Ends)
 		for _, a := range p.Approvals {

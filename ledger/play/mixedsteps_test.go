@@ -163,6 +163,10 @@ func (h *mixed) proposeMembers() {
 			b.RecoveryKey = h.newKey()
 		}
 	}
+	if h.twin.version >= ledger.RulesVersion4 && h.chance(40) {
+		b = pick(h, b, &custodyv1.MembersPropose{})
+		b.Confidential = true
+	}
 	h.send(h.association(), b)
 }
 

@@ -21,6 +21,7 @@ type twinMembers struct {
 	version, cluster uint32
 	size, since      uint64 // of the ledger; index of the last handover or recovery
 	policy, previous ledger.Policy
+	confidential     bool
 	nextRules        *custodyv1.RulesRelease
 	proposals        []*twinProposal
 	adopted          *twinProposal
@@ -142,7 +143,9 @@ func (p *twinProposal) next(old ledger.Policy) (ledger.Policy, ledger.Reason) {
 	return next, cmp.Or(p.names(old), when(!fits || len(next.Nodes) == 0 || len(next.Associations) > 64, ledger.ChangeInvalid), checkQuorum(next.Quorum, next))
 }
 
-func (p *twinProposal) onlyQuorum() bool {
+func (p *twinProposal) onlyQuorum() bool { return p.keepsMembersAndRules() && !p.Confidential }
+
+func (p *twinProposal) keepsMembersAndRules() bool {
 	return len(p.keys) == 0 && p.RemoveAssociation+p.RemoveNode == "" && p.Rules == nil
 }
 
@@ -172,7 +175,7 @@ func (t *twin) proposeMembers(b *custodyv1.MembersPropose) ledger.Reason {
 		return ledger.InvalidField
 	case b.Rules != nil && b.Rules.Version != t.version+1:
 		return ledger.ChangeInvalid
-	case p.onlyQuorum() && (b.Quorum == 0 || b.Quorum == t.policy.Quorum):
+	case p.onlyQuorum() && (b.Quorum == 0 || b.Quorum == t.policy.Quorum), b.Confidential && t.confidential:
 		return ledger.PolicyUnchanged
 	}
 	return t.propose(p)
@@ -348,6 +351,7 @@ func (t *twin) handOver(note twinNote) ledger.Reason {
 		gone.left = t.now
 		t.revoke(t.liveKeys(gone.id)...)
 	}
+	t.confidential = t.confidential || p.Confidential
 	t.nextRules = cmp.Or(p.Rules, t.nextRules)
 	for _, o := range t.proposals {
 		o.approvals = without(o.approvals, func(key sign.PublicKey) bool { return !t.votes(t.keys[key].party) })
@@ -356,6 +360,7 @@ func (t *twin) handOver(note twinNote) ledger.Reason {
 		return o.names(next) != "" || o.addsNodeOf(p.RemoveAssociation) ||
 			o.nodeKeys != nil && o.nodeKeys.NodeId == p.nodeKeys.GetNodeId() ||
 			o.Rules != nil && p.Rules != nil || o.onlyQuorum() && p.Quorum != 0 ||
+			p.Confidential && o.Confidential && o.keepsMembersAndRules() && o.Quorum == 0 ||
 			o.RecoveryKey != nil && (p.RecoveryKey != nil && o.by == p.by || !t.votes(o.by))
 	})
 	return ""

@@ -24,8 +24,9 @@ def read_genesis(file):
     except (ValueError, RecursionError):
         raise Refused("the genesis is no JSON text") from None
     check(len(file) <= 60000 and (json.dumps(g, indent=2) + "\n").encode() == file and has_fields(g, TOP))
-    second = g["format"] == "custody-genesis/v2"
-    check(3 <= g["rules_version"] <= NEWEST if second else (g["format"], g["rules_version"]) == ("custody-genesis/v1", 1))
+    least = {"custody-genesis/v2": 3, "custody-genesis/v3": 4}.get(g["format"])
+    second = least is not None
+    check(least <= g["rules_version"] <= NEWEST if second else (g["format"], g["rules_version"]) == ("custody-genesis/v1", 1))
     check(is_name(g["name"], 100, "./-") and 1 <= g["created_ms"] <= 253402300799999)
     associations, nodes = g["associations"], g["nodes"]
     check(1 <= len(associations) <= 64 and len(nodes) // 2 < g["quorum"] <= len(nodes) <= 64)

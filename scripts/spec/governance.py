@@ -68,9 +68,10 @@ def members_propose(s, e):
         need(is_association(newcomer.name), "INVALID_FIELD")
         need(newcomer.country in COUNTRIES, "COUNTRY_INVALID")
     actions = Actions(newcomer, body.remove_association, body.add_node and read_node(body.add_node), body.remove_node,
-                      quorum=body.quorum, rules=body.rules, recovery_key=body.recovery_key)
+                      quorum=body.quorum, rules=body.rules, recovery_key=body.recovery_key, confidential=bool(body.confidential))
     need(not body.rules or body.rules.version == s.version + 1, "CHANGE_INVALID")
     need(actions != Actions(quorum=s.policy.quorum), "POLICY_UNCHANGED")
+    need(not (actions.confidential and s.confidential), "POLICY_UNCHANGED")
     propose(s, e, actions)
 
 
@@ -183,6 +184,7 @@ def enact(s, done, new):
         former = s.parties[s.policy.associations[actions.remove_association]]
         former.left = s.now
         s.revoke_keys(former, former.keys)
+    s.confidential = s.confidential or actions.confidential
     s.next_rules = actions.rules or s.next_rules
     drop_approvals(s, lambda party, _: not new.node_of(party))
     end_proposals(s, lambda p: overtaken(p, done, new))
@@ -194,5 +196,6 @@ def overtaken(p, done, new):
             or a.add_node and a.add_node.association == b.remove_association
             or a.node_keys and b.node_keys and a.node_keys.node_id == b.node_keys.node_id
             or a.rules and b.rules
+            or a == Actions(confidential=True) and b.confidential
             or a.recovery_key and (b.recovery_key and p.proposer == done.proposer or not new.node_of(p.proposer))
             or a == Actions(quorum=a.quorum) and b.quorum)

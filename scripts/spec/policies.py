@@ -103,6 +103,7 @@ class Actions:
     quorum: int = 0
     rules: object = None  # RulesRelease
     recovery_key: bytes = None
+    confidential: bool = False
 
     def keys(self):
         keys = [self.add_association.governance_key, self.add_association.recovery_key] if self.add_association else []

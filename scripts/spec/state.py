@@ -136,6 +136,7 @@ class State:
         self.attestations, self.documents, self.references = {}, {}, {}
         self.policy, self.previous_policy, self.policy_index = first_policy(self.genesis), None, 0
         self.proposals, self.adopted, self.quotas, self.next_rules = {}, None, {}, None
+        self.confidential = self.genesis["format"] == "custody-genesis/v3"
         self.cluster, self.governance_index = 1, 0
         for a in self.genesis["associations"]:
             party = self.add_party(self.policy.associations[a["name"]], association=True)
