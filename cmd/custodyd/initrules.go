@@ -62,5 +62,5 @@ func tradeMeans(confidential bool) string {
 		return "confidential: buyers see a signed summary, and no seller's suppliers or other customers"
 	}
 	return "open: buyers see sellers' suppliers and other customers. " +
-		"Recommended: found with --confidential, or vote with 'custody gov propose confidential'"
+		"Recommended: found with --confidential, or vote with 'custody gov confidential'"
 }

@@ -3,6 +3,7 @@ package doctor
 import (
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custodyd/internal/pilot"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -13,8 +14,18 @@ import (
 // since one that was left behind still reports the one before.
 func (e *examination) checkRules(lines []*line) {
 	version := e.setup.RulesVersion
+	var confidentialFrom uint64
 	for _, l := range lines {
+		confidentialFrom = max(confidentialFrom, l.GetConfidentialFrom())
 		version = max(version, l.GetRulesVersion())
+	}
+	switch answered := slices.ContainsFunc(lines, func(l *line) bool { return l.GetRulesVersion() > 0 }); {
+	case confidentialFrom != 0 && e.config.OpenReads:
+		e.add("trade", Warning, "trade is confidential, so this node ignores open_reads and will not start again with it; set open_reads: false")
+	case confidentialFrom != 0:
+		e.add("trade", OK, "confidential from entry %d on", confidentialFrom)
+	case answered && version >= ledger.RulesVersion4:
+		e.add("trade", OK, "open: buyers see sellers' suppliers and other customers; `custody gov confidential` proposes to end that")
 	}
 	if version > ledger.RulesVersion1 {
 		e.add("rules", OK, "the ledger follows rules version %d", version)

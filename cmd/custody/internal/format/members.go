@@ -34,6 +34,7 @@ func (word wording) members(body any) string {
 			clause{b.RemoveNode != "", "remove the node " + b.RemoveNode},
 			clause{b.Quorum > 0, fmt.Sprint("set the quorum to ", b.Quorum)},
 			clause{b.Rules != nil, fmt.Sprint("move to rules version ", b.Rules.GetVersion())},
+			clause{b.Confidential, "make trade confidential"},
 			clause{len(b.RecoveryKey) > 0, "replace its own recovery key"})
 	case *custodyv1.ProposalWithdraw:
 		return fmt.Sprintf("withdrew its support for the proposal %x", b.Proposal)

@@ -92,6 +92,18 @@ func (s *VoteState) PlanProposal(proposer string, body *custodyv1.MembersPropose
 	return s.planActions(proposer, actions, body)
 }
 
+// PlanConfidential plans to propose confidential trade.
+func (s *VoteState) PlanConfidential(proposer string) (*VotePlan, error) {
+	switch {
+	case s.RulesVersion() < ledger.RulesVersion4:
+		return nil, fault.New(fault.Invalid, "",
+			"confidential trade needs rules version 4, and the ledger has version %d; vote for the next rules first", s.RulesVersion())
+	case s.ConfidentialFrom() != 0:
+		return nil, fault.New(fault.Invalid, "", "trade is confidential already")
+	}
+	return s.PlanProposal(proposer, &custodyv1.MembersPropose{Confidential: true})
+}
+
 // PlanExpulsion plans to propose that an association, or only its node, is removed.
 func (s *VoteState) PlanExpulsion(proposer string, target client.Association, nodeOnly bool) (*VotePlan, error) {
 	if !nodeOnly {

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -66,6 +67,13 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 		for _, change := range rulesChanges[a.Rules.Version] {
 			s.Add("%s", change)
 		}
+	}
+	if a.Confidential {
+		s.Add("Trade becomes confidential, for good: buyers no longer see a seller's suppliers or other customers.")
+		s.Add("Dealers lose the history and the full proof of goods that they buy from then on. " +
+			"They get a summary that the associations sign, and cannot screen earlier owners by name.")
+		s.Add("Every dealer and node needs this release (%s) or a later one. Nodes must not have open_reads.", version.Release())
+		s.Add("What dealers can read today stays readable, and printed QR codes keep working. Associations and auditors still see all trade.")
 	}
 	if a.RecoveryKey != nil {
 		s.Add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))

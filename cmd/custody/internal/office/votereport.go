@@ -23,11 +23,12 @@ type Governance struct {
 	AdoptedAt uint64        `json:"adopted_index,omitempty"`
 	Size      uint64        `json:"size"`
 
-	Rules        uint32        `json:"rules_version"`
-	Cluster      uint32        `json:"cluster"`
-	Associations []Association `json:"associations"`
-	WaitsFor     Sentences     `json:"waits_for,omitempty"`
-	Notes        Sentences     `json:"notes,omitempty"`
+	Rules            uint32        `json:"rules_version"`
+	ConfidentialFrom uint64        `json:"confidential_from,omitempty"` // absent while trade is open
+	Cluster          uint32        `json:"cluster"`
+	Associations     []Association `json:"associations"`
+	WaitsFor         Sentences     `json:"waits_for,omitempty"`
+	Notes            Sentences     `json:"notes,omitempty"`
 }
 
 // Association is a present or former member.
@@ -66,6 +67,11 @@ type Proposal struct {
 // Report describes the policy in force and what is to follow.
 func (s *VoteState) Report() *Governance {
 	g := &Governance{Size: s.NodePolicy.ReadAt.GetSize(), Rules: s.RulesVersion(), Cluster: s.Revision().Cluster}
+	if g.ConfidentialFrom = s.ConfidentialFrom(); g.ConfidentialFrom != 0 {
+		g.Notes.Add("Trade is confidential from entry %d on: buyers get a signed summary in place of the history.", g.ConfidentialFrom)
+	} else if g.Rules >= ledger.RulesVersion4 {
+		g.Notes.Add("Trade is open: buyers see sellers' suppliers and other customers. A vote can make it confidential.")
+	}
 	if s.Council == nil {
 		s.reportVersion1(g)
 	} else {

@@ -19,7 +19,7 @@ func Gov(a *cli.App) *cobra.Command {
 	cmd := cli.Group("gov", "Associations: vote on members, nodes, keys and rules",
 		govShowCommand(a), proposeCommand(a), approveCommand(a), withdrawCommand(a),
 		activateCommand(a), signCommand(a), setAsideCommand(a),
-		applyCommand(a), addCommand(a), replaceCommand(a), leaveCommand(a), expelCommand(a), quorumCommand(a), rulesCommand(a),
+		applyCommand(a), addCommand(a), replaceCommand(a), leaveCommand(a), expelCommand(a), quorumCommand(a), rulesCommand(a), confidentialCommand(a),
 		moveCommand(a), keysCommand(a), recoveryKeyCommand(a), exportCommand(a), importCommand(a))
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if a.GenesisPath == "" {

@@ -145,3 +145,19 @@ func expelCommand(a *cli.App) *cobra.Command {
 		return t.commit(plan, proposed)
 	})
 }
+
+func confidentialCommand(a *cli.App) *cobra.Command {
+	return records(a, &cobra.Command{
+		Use:   "confidential --key GOVERNANCE_KEY",
+		Short: "Propose that buyers no longer see sellers' suppliers and other customers",
+		Long: `Propose confidential trade. It needs rules version 4, and cannot be turned off again.
+The command shows what dealers gain and lose before you sign.`,
+		Args: cli.Arguments(),
+	}, func(t *act, _ []string) error {
+		plan, err := t.PlanConfidential(t.own.Name)
+		if err != nil {
+			return err
+		}
+		return t.commit(plan, proposed)
+	})
+}

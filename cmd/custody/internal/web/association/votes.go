@@ -23,6 +23,8 @@ var voteForms = []*form{
 		Fields: []site.Field{{Name: "quorum", Label: "Number of associations", Type: "number", Required: true, Wide: true}}},
 	{Name: "rules", Title: "Propose the next rules", Button: "Continue", run: proposeRules,
 		Note: "Once the proposal is adopted, every association updates its node. Then one operator activates the rules by a command."},
+	{Name: "confidential", Title: "Propose confidential trade", Button: "Continue", run: proposeConfidential,
+		Note: "Buyers then no longer see a seller's suppliers or other customers. The next page says what dealers lose."},
 	{Name: "expel", Title: "Propose to expel an association", Button: "Continue", run: proposeExpulsion, complete: offerAssociations,
 		Note: "This takes the whole quorum.",
 		Fields: []site.Field{
@@ -90,6 +92,12 @@ func proposeRules(t *task) error {
 		}
 		next := &custodyv1.RulesRelease{Version: s.RulesVersion() + 1, Release: version.Release()}
 		return s.PlanProposal(t.desk.association.Name, &custodyv1.MembersPropose{Rules: next})
+	})
+}
+
+func proposeConfidential(t *task) error {
+	return t.vote(proposalRecorded, func(s *office.VoteState) (*office.VotePlan, error) {
+		return s.PlanConfidential(t.desk.association.Name)
 	})
 }
 
