@@ -23,7 +23,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race windows-test chaos chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-all test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -64,6 +64,9 @@ bench-page: ## time the shop's page with 20,000 pieces that have photos, and the
 
 bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeDeclaration ./cmd/custody
+
+bench-summaries: ## time the signed summaries of 10,000 rings from 1,000 melted lots, one link, and writes meanwhile
+	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -timeout 30m -run TestSummarySpeed ./node/localnet
 
 ITEMS ?= 20000
 ENTRIES ?= 1000000

@@ -152,6 +152,7 @@ func (o *Origin) hearFinding(a advisory.Advisory) {
 		return
 	}
 	o.Disputed = true
+	o.Ever = o.Ever.without(Mentions{}) // a copy
 	if a.Finding == advisory.Producer {
 		o.Ever.add(rules.Source{Producer: a.Detail})
 	}
@@ -203,18 +204,25 @@ func (i *Item) UpstreamChecked() bool {
 // Warnings returns all that counts against the item: the warnings of its parts, and the red advisories of its list
 // that fit no part.
 func (i *Item) Warnings() []Warning {
-	return sortWarnings(append(Warnings(Origins(i)...), i.news(true)...))
+	warnings, _ := i.WarningsAndNotices(Origins(i))
+	return warnings
 }
 
 // Notices returns what a reader should know of the item, though it does not count against it.
 func (i *Item) Notices() []Warning {
-	list := i.news(false)
-	for _, part := range Origins(i) {
+	_, notices := i.WarningsAndNotices(Origins(i))
+	return notices
+}
+
+// WarningsAndNotices returns both, for a caller that has the item's origins.
+func (i *Item) WarningsAndNotices(parts []PartOrigin) (warnings, notices []Warning) {
+	notices = i.news(false)
+	for _, part := range parts {
 		for _, o := range part.Origins {
-			list = append(list, o.Notices...)
+			notices = append(notices, o.Notices...)
 		}
 	}
-	return sortWarnings(list)
+	return sortWarnings(append(Warnings(parts...), i.news(true)...)), sortWarnings(slices.Compact(notices))
 }
 
 func (i *Item) news(red bool) []Warning {

@@ -48,13 +48,16 @@ func (m *mix) of(c rules.Component, result []rules.Component) *blend {
 	if alike == nil || m.sources[c.Source] == nil {
 		return alike
 	}
-	kept := 0
-	for _, other := range result {
-		if alike.sources[other.Source] {
-			kept++
+	if alike.keptIn != &result[0] {
+		alike.keptIn = &result[0]
+		alike.kept = 0
+		for _, other := range result {
+			if alike.sources[other.Source] {
+				alike.kept++
+			}
 		}
 	}
-	if kept < len(alike.sources) {
+	if alike.kept < len(alike.sources) {
 		return alike
 	}
 	return m.sources[c.Source]
@@ -64,6 +67,8 @@ func (m *mix) of(c rules.Component, result []rules.Component) *blend {
 type blend struct {
 	count           int
 	sources         map[rules.Source]bool // of a blend of one likeness
+	kept            int                   // of those, in the last result that was asked about
+	keptIn          *rules.Component
 	level, producer custodyv1.Evidence
 	basis           Basis
 	producerBasis   Basis

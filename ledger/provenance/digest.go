@@ -21,6 +21,7 @@ type digest struct {
 
 	// These are ordered by entry.
 	documents, unconfirmed, papers []*Attestation
+	current                        []*Attestation // documents and unconfirmed ones that no amendment supersedes
 }
 
 // link sets the shortcuts of the version's components, once its documents are applied.
@@ -47,12 +48,16 @@ func (g *support) link() {
 	}
 	g.next = g.from[0].same
 	if g.at != nil {
-		sameSource := g.next.source != nil && *g.next.source == *g.source
-		if !sameSource || len(g.filed)+len(g.warnings) > 0 || g.at.item.graph.recalledItems[g.at.item.ID] {
+		if g.next.source == nil || *g.next.source != *g.source || !g.isPlain() {
 			return
 		}
 	}
 	g.same = g.next
+}
+
+// isPlain reports whether the support of a component has nothing but its source.
+func (g *support) isPlain() bool {
+	return len(g.filed)+len(g.warnings) == 0 && !g.at.item.graph.recalledItems[g.at.item.ID]
 }
 
 // digest returns the history of a component. The part from its last mixing back is cached, so that all goods from one
@@ -76,10 +81,15 @@ func (c Component) digest() *digest {
 		mixing.walk(func(at *support) { all = append(all, at) })
 		if earlier = g.digest(all); len(earlier.amended) > 0 {
 			earlier.papers = mixing.collect()
+			earlier.current = mixing.filedCurrent()
 		}
 		if g.digested.Add(int64(len(all)+len(earlier.documents))) <= digestedMax {
 			mixing.digested.Store(earlier)
 		}
+	}
+	// The output of a mixing usually adds nothing to it.
+	if len(recent) == 1 && recent[0].isPlain() && earlier.ever.has(*recent[0].source) {
+		return earlier
 	}
 	return g.digest(recent).join(earlier)
 }
@@ -113,6 +123,7 @@ func (g *Graph) digest(supports []*support) *digest {
 	d.warnings = append(d.warnings, g.recalled(recalled, d.documents, d.ever)...)
 	d.documents = ordered(d.documents)
 	d.unconfirmed = ordered(d.unconfirmed)
+	d.current = merged(d.documents, d.unconfirmed, byEntry)
 	d.papers = ordered(d.papers)
 	return d
 }
@@ -140,6 +151,7 @@ func (d *digest) join(other *digest) *digest {
 	d.amended = append(d.amended, other.amended...)
 	d.lots = append(d.lots, other.lots...)
 	d.documents = merged(d.documents, other.documents, byEntry)
+	d.current = merged(d.current, other.current, byEntry)
 	d.unconfirmed = merged(d.unconfirmed, other.unconfirmed, byEntry)
 	d.papers = merged(d.papers, other.papers, byEntry)
 	return d
@@ -172,4 +184,29 @@ func merged[T comparable](a, b []T, compare func(T, T) int) []T {
 func (c Component) SeveralLots() bool {
 	lots := c.digest().lots
 	return slices.ContainsFunc(lots, func(lot *Item) bool { return lot != lots[0] })
+}
+
+// Key is equal for components of one graph that give the same result. It lets callers cache such results.
+type Key struct {
+	support              *support
+	reported             *Reported
+	producer             string
+	basis, producerBasis Basis
+}
+
+// HistoryKey is the key of all that the entries ever stated about the component.
+func (c Component) HistoryKey() Key {
+	if c.support == nil {
+		return Key{}
+	}
+	return Key{support: c.support.same}
+}
+
+// WordKey is the key of Papers, Origin.Word and Origin.ProducerWord.
+func (c Component) WordKey() Key {
+	at := c.HistoryKey().support
+	for at != nil && at.next != nil && len(at.papers) == 0 {
+		at = at.next
+	}
+	return Key{at, c.Reported, c.Producer, c.Basis, c.ProducerBasis}
 }

@@ -81,13 +81,26 @@ func supportOf(parts ...Part) *support {
 
 // superseded returns the documents that are about none of the parts as they are recorded today.
 func superseded(documents []*Attestation, parts ...Part) []*Attestation {
-	current := map[*Attestation]bool{}
-	supportOf(parts...).walkCurrent(func(at *support) {
+	var current []*Attestation
+	for _, p := range parts {
+		for _, c := range p.Components {
+			current = merged(current, c.digest().current, byEntry)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(documents), func(a *Attestation) bool {
+		_, found := slices.BinarySearchFunc(current, a, byEntry)
+		return found
+	})
+}
+
+// filedCurrent returns the documents that no amendment supersedes, by entry.
+func (g *support) filedCurrent() (list []*Attestation) {
+	g.walkCurrent(func(at *support) {
 		for _, f := range at.filed {
-			current[f.Attestation] = true
+			list = append(list, f.Attestation)
 		}
 	})
-	return slices.DeleteFunc(slices.Clone(documents), func(a *Attestation) bool { return current[a] })
+	return ordered(list)
 }
 
 // noteRevision records a report that revises the one before it.

@@ -22,6 +22,13 @@ func (m *Mentions) add(s rules.Source) {
 	m.RefinerIDs = addNames(m.RefinerIDs, s.RefinerID)
 }
 
+// has reports whether sorted mentions have all of a source.
+func (m Mentions) has(s rules.Source) bool {
+	var own Mentions
+	own.add(s)
+	return own.without(m).empty()
+}
+
 func addNames(list []string, names ...string) []string {
 	for _, name := range names {
 		if name != "" {
@@ -66,9 +73,7 @@ func (m Mentions) without(others Mentions) Mentions {
 // news returns what a document names and the record of its goods did not. The rest belongs to the
 // components that record it.
 func (a *Attestation) news() Mentions {
-	var m Mentions
-	m.add(a.source())
-	return m.without(*a.subject.recorded)
+	return *a.subject.news
 }
 
 func sameName(a, b string) bool { return strings.EqualFold(a, b) }

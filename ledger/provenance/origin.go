@@ -23,7 +23,7 @@ type Origin struct {
 	// before a correction, or by a document that still counts.
 	Alternatives []rules.Source
 	// Ever has every country and name that the chain or an accredited issuer stated about the
-	// component or what it was made of, even if that was corrected or withdrawn since.
+	// component or what it was made of, even if that was corrected or withdrawn since. Its lists may be shared.
 	Ever     Mentions
 	Warnings []Warning // by entry
 	// Notices do not count against the goods: advisories about related goods or from behind a melt, and warnings
@@ -69,7 +69,10 @@ func (c Component) recorded() (o Origin, documents []*Attestation) {
 	for piece := item.Piece; piece != nil; piece = piece.Piece {
 		pieces = append(pieces, piece.ID)
 	}
-	o.Ever.join(d.ever)
+	o.Ever = d.ever
+	for _, list := range o.Ever.lists() {
+		*list = slices.Clip(*list)
+	}
 	o.Unconfirmed = slices.Clone(d.unconfirmed)
 	o.Warnings = slices.Concat(d.warnings, item.graph.recalled(pieces, nil, Mentions{}))
 	o.Warnings = slices.DeleteFunc(sortWarnings(o.Warnings), func(w Warning) bool { return item.graph.dismissed[w.Event.ID] != nil })

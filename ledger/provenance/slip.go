@@ -5,36 +5,31 @@ import (
 	"slices"
 )
 
-// Slips returns those of Ever that only slips stated. The function is asked about documents, and about the events
+// Slips returns the countries and names that only slips stated. The function is asked about documents, and about the events
 // that replaced a record.
-func (o Origin) Slips(isSlip func(*Event) bool) Mentions {
-	if o.support == nil {
+func (c Component) Slips(isSlip func(*Event) bool) Mentions {
+	if c.support == nil {
 		return Mentions{}
 	}
 	type visit struct {
 		*support
 		replaced bool // as a slip
 	}
-	var firm Origin
-	for _, w := range o.Warnings {
-		if w.Advisory != nil {
-			firm.hearFinding(*w.Advisory)
-		}
-	}
+	var firm Mentions
 	seen := map[visit]bool{}
-	for open := []visit{{o.support, false}}; len(open) > 0; open = open[1:] {
+	for open := []visit{{c.support, false}}; len(open) > 0; open = open[1:] {
 		at := open[0]
 		if seen[at] {
 			continue
 		}
 		seen[at] = true
 		if at.source != nil && !at.replaced {
-			firm.Ever.add(*at.source)
+			firm.add(*at.source)
 		}
 		for _, f := range at.filed {
 			if f.main && !f.Unconfirmed && !isSlip(f.Event) {
-				firm.Ever.add(f.source())
-				firm.Ever.join(f.pastNews())
+				firm.add(f.source())
+				firm.join(f.pastNews())
 			}
 		}
 		corrected := slices.ContainsFunc(at.warnings, func(w Warning) bool { return w.Document == nil && isSlip(w.Event) })
@@ -45,6 +40,6 @@ func (o Origin) Slips(isSlip func(*Event) bool) Mentions {
 			open = append(open, visit{old, at.replaced || isSlip(old.amendment.Event)})
 		}
 	}
-	firm.Ever.sort()
-	return o.Ever.without(firm.Ever)
+	firm.sort()
+	return c.digest().ever.without(firm)
 }

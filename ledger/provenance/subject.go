@@ -16,6 +16,7 @@ type subject struct {
 	natureUnknown bool
 	contradicted  bool
 	recorded      *Mentions
+	news          *Mentions
 	stones        int // parts that are not metal
 	treatments    frozen[string]
 }
@@ -47,6 +48,9 @@ func (a *Attestation) attach() {
 	}
 	s.recorded.sort()
 	said := a.source()
+	var named Mentions
+	named.add(said)
+	s.news = new(named.without(*s.recorded))
 	// Under rules versions 1 and 2 a document had to list the countries of all parts and metals.
 	if a.Attest.OriginKind == 0 && slices.Equal(a.Attest.Countries, s.recorded.Countries) {
 		said.Kind = 0

@@ -69,10 +69,11 @@ type Facts struct {
 	someFrom []string // the countries beside an unknown Kind
 
 	// These say what a summary leaves out.
-	anonymous     bool // Hands and Word have no parties
-	namesOmitted  bool
-	formerOmitted bool
-	months        *summary.Dates // in place of Begun and Shown
+	anonymous      bool // Hands and Word have no parties
+	namesOmitted   bool
+	formerOmitted  bool
+	issuersOmitted bool
+	months         *summary.Dates // in place of Begun and Shown
 }
 
 // Range is from Low to High, both possible.

@@ -57,7 +57,7 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 	}
 	add(id(f.RefinerID), "refined by %s", f.RefinerID)
 	if why := j.unconfirmed(f); why != "" && j.needsIssuerID(f) {
-		omitted("give the party ids of issuers")
+		omitted("identify every issuer")
 	} else if why != "" {
 		add(maybe, "%s", why)
 	}

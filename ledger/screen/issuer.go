@@ -23,17 +23,17 @@ func (r *Rule) unconfirmed(f *Facts) string {
 		}
 	}
 	// Of mixed goods, each issuer may have confirmed only a part.
-	if len(r.Issuers) == 0 || named > 0 && (!f.Mixed || named == len(f.Word.Issuers)) {
+	if len(r.Issuers) == 0 || named > 0 && (!f.Mixed || named == len(f.Word.Issuers) && !f.issuersOmitted) {
 		return ""
 	}
 	return "not all of the origin is confirmed by " + telling.List(r.Issuers, "or")
 }
 
-// needsIssuerID reports whether the party id of an issuer, which a summary lacks, may meet the rule's demand.
+// needsIssuerID reports whether an issuer or a party id that a summary lacks may meet the rule's demand.
 func (r *Rule) needsIssuerID(f *Facts) bool {
 	return f.anonymous && len(f.Word.Issuers) > 0 && slices.ContainsFunc(r.Issuers, func(name string) bool {
 		_, err := ledger.ParsePartyID(name)
-		return err == nil
+		return err == nil || f.issuersOmitted
 	})
 }
 

@@ -162,6 +162,7 @@ func (f *Facts) setGoods(m rules.Matter, o summary.Origin, stone summary.Size, t
 	for _, issuer := range o.Word.Issuers {
 		f.Word.Issuers = append(f.Word.Issuers, provenance.Issuer{Name: issuer.Name, Associations: issuer.Associations})
 	}
+	f.issuersOmitted = o.Word.MoreIssuers > 0
 	if o.Unknown() {
 		f.someFrom = strings.Fields(o.Countries)
 	} else {

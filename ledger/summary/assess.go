@@ -98,7 +98,10 @@ func (a *assessment) addState(part int, item *provenance.Item) {
 func (a *assessment) addWarnings(part int, r record) {
 	list, _ := r.Item.Advisories()
 	hasOwnList := list.Item == r.Item.ID && r.Item.ID != a.item.ID
-	for _, o := range r.Origins {
+	for n, o := range r.Origins {
+		if n > 0 && slices.Equal(o.Warnings, r.Origins[n-1].Warnings) && slices.Equal(o.Notices, r.Origins[n-1].Notices) {
+			continue
+		}
 		for i, w := range slices.Concat(o.Warnings, o.Notices) {
 			if w.Advisory != nil && w.Document == nil && !hasOwnList {
 				continue // a piece's list does not say which part it means
@@ -134,7 +137,11 @@ func (a *assessment) addAdvisories() {
 		return
 	}
 	placed := a.found
-	for _, w := range slices.Concat(item.Warnings(), item.Notices()) {
+	parts := make([]provenance.PartOrigin, len(a.records))
+	for i, r := range a.records {
+		parts[i] = r.PartOrigin
+	}
+	for _, w := range slices.Concat(item.WarningsAndNotices(parts)) {
 		if w.Advisory == nil || a.isPlaced(w.Document) && w.Advisory.Red() && slices.ContainsFunc(placed, sameDocument(w)) {
 			continue
 		}

@@ -10,31 +10,45 @@ import (
 // The zero value is ready for use. It is not safe for concurrent use.
 type Cache struct {
 	courses    memo[point, *course]
-	screenings memo[point, Screening]
+	screenings memo[point, *Screening]
 	lots       memo[sighting, Dates]
 	melts      memo[stopAt, meltOutcome]
 	exposures  memo[*provenance.Event, string]
 	changes    memo[*provenance.Amendment, Changes]
+	words      memo[provenance.Key, Origin]
+	slips      memo[slipKey, provenance.Mentions]
+
+	limited bool // the summaries are to be signed
 }
 
 type memo[K comparable, V any] map[K]V
 
 func (m *memo[K, V]) get(key K, compute func(K) V) V {
-	return m.fold(key, func(K) []K { return nil }, func(key K, _ []V) V { return compute(key) })
+	if *m == nil {
+		*m = memo[K, V]{}
+	}
+	value, done := (*m)[key]
+	if !done {
+		value = compute(key)
+		(*m)[key] = value
+	}
+	return value
 }
 
 // fold computes the value of a vertex of an acyclic graph from those of its inputs, without recursion.
+// compute must not keep its slice.
 func (m *memo[K, V]) fold(root K, inputsOf func(K) []K, compute func(K, []V) V) V {
 	if *m == nil {
 		*m = memo[K, V]{}
 	}
+	var values []V
 	for open := []K{root}; len(open) > 0; {
 		top := len(open) - 1
 		if _, done := (*m)[open[top]]; done {
 			open = open[:top]
 			continue
 		}
-		var values []V
+		values = values[:0]
 		for _, input := range inputsOf(open[top]) {
 			if value, done := (*m)[input]; done {
 				values = append(values, value)

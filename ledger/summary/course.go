@@ -47,6 +47,8 @@ func (cache *Cache) courseOf(part provenance.Part) *course {
 	}
 	return cache.courses.fold(last, inputs, func(p point, inputs []*course) *course {
 		switch {
+		case p.isInputs() && len(inputs) == 1:
+			return inputs[0]
 		case p.isInputs():
 			return joinCourses(inputs)
 		case p.isSelective():
@@ -79,7 +81,7 @@ func follow(h provenance.History, left uint64) *course {
 }
 
 func joinCourses(inputs []*course) *course {
-	c := &course{inputs: inputs, kimberley: len(inputs) > 0}
+	c := &course{inputs: slices.Clone(inputs), kimberley: len(inputs) > 0}
 	for _, in := range inputs {
 		c.route.join(in.route)
 		c.chains = addChains(c.chains, in.chains...)

@@ -39,6 +39,7 @@ func Disclose(item *provenance.Item) *Summary { return new(Cache).Disclose(item)
 
 // Disclose is like the function of that name. The summaries share memory, and must not be modified.
 func (cache *Cache) Disclose(item *provenance.Item) *Summary {
+	cache.limited = true
 	records := cache.read(item)
 	a := cache.assess(item, records)
 	for i, r := range records {

@@ -105,6 +105,9 @@ func (a *assessment) addDocuments(part int, r record) {
 		}
 	}
 	for _, d := range r.history.Documents {
+		if d.Attest.Treatments == nil && d.Attest.Past == nil && !d.Refiled && !d.Expired {
+			continue
+		}
 		if found := r.undisclosed(d); d.Objects() && len(found) > 0 {
 			c := about(d, TreatmentFound, Finding{Treatments: found})
 			if d.AboutSeveralStones() {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Limits of a signed summary. None of them drops a country or a stop.
@@ -14,7 +13,7 @@ const (
 	formerMax      = 8 // replaced records of a part
 	correctionsMax = 16
 	namesMax       = 48 // earlier producers and refiners of a part
-	issuersMax     = 8  // named issuers in a list of documents
+	issuersMax     = 16 // named issuers of one kind of document, or of the origins of a part
 	repeatsMax     = 8  // warnings or notes with the same code, rank and part
 )
 
@@ -41,10 +40,9 @@ func (p *Part) limit() {
 				o.Former = append(o.Former, f)
 			}
 		}
-		o.Word.Documents = limitIssuers(o.Word.Documents)
-		o.ProducerWord.Documents = limitIssuers(o.ProducerWord.Documents)
+		o.Word.limit(max(1, issuersMax/len(p.Origins)))
+		o.ProducerWord.limit(max(1, issuersMax/len(p.Origins)))
 	}
-	p.Documents = limitIssuers(p.Documents)
 }
 
 // limitNames drops the lists of earlier names that do not fit, and returns the room that is left.
@@ -61,22 +59,16 @@ func (p *Part) limitNames(o *Origin, room int) int {
 	return room
 }
 
-// limitIssuers counts the documents of a frequent kind by basis alone.
-func limitIssuers(documents []Document) []Document {
-	if len(documents) <= issuersMax {
-		return documents
+// limit names at most so many issuers.
+func (w *Word) limit(issuers int) {
+	if len(w.Documents) > issuers {
+		w.Documents = countDocuments(w.Documents, func(d Document) Document { return d }, issuers)
 	}
-	ofKind := map[custodyv1.DocumentKind]int{}
-	for _, d := range documents {
-		ofKind[d.Kind]++
-	}
-	return countDocuments(documents, func(d Document) Document {
-		if ofKind[d.Kind] > issuersMax {
-			d.Issuer = ""
-		}
-		return d
-	})
+	w.MoreIssuers = max(0, len(w.Issuers)-issuers)
+	w.Issuers = w.Issuers[:len(w.Issuers)-w.MoreIssuers]
 }
+
+var keptFields = []Field{FieldCountries, FieldProcessedIn, FieldCustomsOrigin, FieldExportedFrom, FieldNature, FieldTreatments}
 
 // limitConcerns drops further repeats of a warning or a note, unless they name another country, nature, treatment or ground.
 func limitConcerns(list Concerns) (limited Concerns) {
@@ -90,7 +82,7 @@ func limitConcerns(list Concerns) (limited Concerns) {
 		k := kind{c.Code, c.Rank, c.Part}
 		values := slices.Concat(c.Found.Countries, c.Was.Countries, c.Found.Treatments, []string{c.Found.Nature, c.Ground})
 		for _, change := range c.Changes {
-			if slices.Contains([]Field{FieldCountries, FieldProcessedIn, FieldCustomsOrigin, FieldExportedFrom, FieldNature, FieldTreatments}, change.Field) {
+			if slices.Contains(keptFields, change.Field) {
 				values = append(values, strings.Fields(change.Was+" "+change.Now)...)
 			}
 		}

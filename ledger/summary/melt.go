@@ -93,7 +93,7 @@ func walkMelts(item *provenance.Item, cause *provenance.Event, document *provena
 			return meltOutcome{reached: true}
 		}
 		if isMelted(at) {
-			if (cause == nil || cause.Index > at.MadeBy.Index) && countLots(at) > 1 {
+			if (cause == nil || cause.Index > at.MadeBy.Index) && hasSeveralLots(at) {
 				mixed = true
 				continue
 			}
@@ -130,12 +130,7 @@ func isMelted(item *provenance.Item) bool {
 	return made.GetProcess() == custodyv1.Process_PROCESS_MELT || made.GetProcess() == custodyv1.Process_PROCESS_REFINE
 }
 
-// countLots counts the registrations behind an item.
-func countLots(item *provenance.Item) (count int) {
-	for _, up := range provenance.Upstream(item) {
-		if _, ok := up.MadeBy.Body.(*custodyv1.ItemRegister); ok {
-			count++
-		}
-	}
-	return count
+// hasSeveralLots reports whether more than one registration is behind an item.
+func hasSeveralLots(item *provenance.Item) bool {
+	return slices.ContainsFunc(item.Origin, provenance.Component.SeveralLots) || len(provenance.Begins(item)) > 1
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -53,6 +52,8 @@ type Origin struct {
 	Supplied bool `json:"supplied,omitempty"`
 	// SeveralLots means that each of its several issuers may have confirmed only some of it.
 	SeveralLots bool `json:"several_lots,omitempty"`
+	// SameCountries is set only within a payload; see package signed.
+	SameCountries bool `json:"-"`
 }
 
 // AlsoNamed returns what a buyer is told of Earlier. Details, screening and statements on sanctions use all of that.
@@ -80,22 +81,45 @@ func (o Origin) Refiners() []string {
 
 // OriginOf summarizes one component of a part.
 func OriginOf(part rules.Matter, o provenance.Origin) Origin {
-	s := Origin{
-		Source:        o.Said(),
-		Micrograms:    o.Micrograms,
-		Alloying:      o.Metal != provenance.MainMetal(part),
-		Harvested:     part.Material == custodyv1.Material_MATERIAL_PEARL,
-		RefinedBy:     o.RefinedBy(),
-		Level:         o.Level,
-		Word:          WordOf(o.Word()),
-		ProducerLevel: o.ProducerLevel,
-		ProducerWord:  WordOf(o.ProducerWord()),
-		Disputed:      o.Disputed,
-		Downgraded:    o.GrownBy() != nil,
-		Alternatives:  o.Alternatives,
-	}
+	return completeOrigin(new(Cache).wordsOf(o), part, o)
+}
+
+// wordsOf returns the fields of an origin that take a pass over its documents.
+func (cache *Cache) wordsOf(o provenance.Origin) Origin {
+	s := Origin{Word: cache.wordOf(o.Word()), ProducerWord: cache.wordOf(o.ProducerWord())}
 	s.SeveralLots = len(s.Word.Issuers) > 1 && o.SeveralLots()
-	s.addPapers(o)
+	papers := o.Papers()
+	if o.Reported != nil {
+		papers = append(papers, o.Reported.Document)
+	}
+	for _, d := range papers {
+		if !slices.Contains(s.Papers, d.Attest.Kind) {
+			s.Papers = append(s.Papers, d.Attest.Kind)
+		}
+		s.Supplied = s.Supplied || d.Attest.Kind == supplierAnswer && provenance.Stated(d.Attest).Kind != 0
+	}
+	slices.Sort(s.Papers)
+	return s
+}
+
+const supplierAnswer = custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+
+// completeOrigin adds the other fields to the result of wordsOf.
+func completeOrigin(s Origin, part rules.Matter, o provenance.Origin) Origin {
+	s.Source = o.Said()
+	s.Micrograms = o.Micrograms
+	s.Alloying = o.Metal != provenance.MainMetal(part)
+	s.Harvested = part.Material == custodyv1.Material_MATERIAL_PEARL
+	s.RefinedBy = o.RefinedBy()
+	s.Level = o.Level
+	s.ProducerLevel = o.ProducerLevel
+	s.Disputed = o.Disputed
+	s.Downgraded = o.GrownBy() != nil
+	s.Alternatives = o.Alternatives
+	s.Answered = slices.Contains(s.Papers, supplierAnswer) || slices.ContainsFunc(o.Warnings, func(w provenance.Warning) bool {
+		d := w.Document
+		return w.Code == provenance.WarningContrary && d != nil && d.Stands() && d.Attest.Kind == supplierAnswer
+	})
 	if o.Reported != nil {
 		s.ReportedAt = o.Reported.Document.RecordedAt
 		s.Recorded = new(o.Source)
@@ -112,97 +136,13 @@ func OriginOf(part rules.Matter, o provenance.Origin) Origin {
 	return s
 }
 
-func (o *Origin) addPapers(from provenance.Origin) {
-	const answer = custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-	papers := from.Papers()
-	if from.Reported != nil {
-		papers = append(papers, from.Reported.Document)
+// without returns the values that are not among others. The result may share their memory.
+func without(values []string, others ...string) []string {
+	if slices.ContainsFunc(others, func(v string) bool { return slices.Contains(values, v) }) {
+		values = slices.DeleteFunc(slices.Clone(values), func(v string) bool { return slices.Contains(others, v) })
 	}
-	for _, d := range papers {
-		if !slices.Contains(o.Papers, d.Attest.Kind) {
-			o.Papers = append(o.Papers, d.Attest.Kind)
-		}
-		o.Supplied = o.Supplied || d.Attest.Kind == answer && provenance.Stated(d.Attest).Kind != 0
+	if len(values) == 0 {
+		return nil
 	}
-	slices.Sort(o.Papers)
-	o.Answered = slices.Contains(o.Papers, answer) || slices.ContainsFunc(from.Warnings, func(w provenance.Warning) bool {
-		d := w.Document
-		return w.Code == provenance.WarningContrary && d != nil && d.Stands() && d.Attest.Kind == answer
-	})
-}
-
-func without(values []string, others ...string) (rest []string) {
-	if len(values) > 0 && !slices.ContainsFunc(others, func(v string) bool { return slices.Contains(values, v) }) {
-		return slices.Clip(values)
-	}
-	for _, v := range values {
-		if !slices.Contains(others, v) {
-			rest = append(rest, v)
-		}
-	}
-	return rest
-}
-
-// Word says whose word a claim rests on.
-type Word struct {
-	Basis     provenance.Basis `json:"basis"`
-	Issuers   []Issuer         `json:"issuers,omitempty"`   // if Basis is provenance.BasisIssuer
-	Documents []Document       `json:"documents,omitempty"` // that have this basis
-}
-
-// Issuer is an accredited party.
-type Issuer struct {
-	Name         string   `json:"name"`
-	Associations []string `json:"accredited_by"`
-}
-
-// Document stands for Count documents of one kind, basis and issuer.
-type Document struct {
-	Kind  custodyv1.DocumentKind `json:"kind"`
-	Basis provenance.Basis       `json:"basis"`
-	// Issuer is the name on the document or, of an accredited party's own, that party. It never names a supplier.
-	Issuer string `json:"issuer,omitempty"`
-	// ConfirmedByOther means that the accredited party that confirmed a copy is not the issuer on it.
-	ConfirmedByOther bool `json:"confirmed_by_other,omitempty"`
-	Count            int  `json:"count"`
-}
-
-// WordOf returns w without ids.
-func WordOf(w provenance.Word) Word {
-	word := Word{Basis: w.Basis}
-	for _, issuer := range w.Issuers {
-		word.Issuers = append(word.Issuers, Issuer{issuer.Name, issuer.Associations})
-	}
-	word.Documents = countDocuments(w.Documents, documentOf)
-	return word
-}
-
-func documentOf(a *provenance.Attestation) Document {
-	d := Document{Kind: a.Attest.Kind, Basis: a.Basis, Count: 1}
-	switch {
-	case a.Attest.Own && len(a.Issuers()) > 0:
-		d.Issuer = a.Issuers()[0].Name
-	case !a.Attest.Own && !vocabulary.IsCommercial(d.Kind):
-		d.Issuer = a.Attest.Issuer
-		d.ConfirmedByOther = a.Basis == provenance.BasisIssuer && a.NamesOther(a.Issuers()...)
-	}
-	return d
-}
-
-// countDocuments adds up equal documents, in the order in which they first appear.
-func countDocuments[T any](all []T, describe func(T) Document) (list []Document) {
-	positions := map[Document]int{}
-	for _, one := range all {
-		d := describe(one)
-		count := d.Count
-		d.Count = 0
-		at, known := positions[d]
-		if !known {
-			at = len(list)
-			positions[d] = at
-			list = append(list, d)
-		}
-		list[at].Count += count
-	}
-	return list
+	return slices.Clip(values)
 }

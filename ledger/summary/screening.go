@@ -71,7 +71,7 @@ func (s *Screening) addReentry(identity custodyv1.Identity) {
 	}
 }
 
-func (s *Screening) join(other Screening) {
+func (s *Screening) join(other *Screening) {
 	s.Hands = joinSets(s.Hands, other.Hands)
 	s.Voided = joinSets(s.Voided, other.Voided)
 	s.Gap = s.Gap || other.Gap
@@ -85,7 +85,11 @@ func (s *Screening) join(other Screening) {
 }
 
 func (r record) screening() Screening {
-	s := r.cache.screenings.fold(point{r.Item, r.Item.End()}, point.inputs, func(p point, inputs []Screening) (s Screening) {
+	s := *r.cache.screenings.fold(point{r.Item, r.Item.End()}, point.inputs, func(p point, inputs []*Screening) *Screening {
+		if p.isInputs() && len(inputs) == 1 {
+			return inputs[0]
+		}
+		s := &Screening{}
 		for _, in := range inputs {
 			s.join(in)
 		}

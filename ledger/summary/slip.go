@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -14,24 +15,45 @@ func (cache *Cache) isSlip(event *provenance.Event) bool {
 	return len(event.Changes.Items) == 1 && event.Changes.Items[0].Amendable && cache.exposures.get(event, exposure) == ""
 }
 
-// slips returns those of an origin's earlier countries and names that only slips stated.
-func (r record) slips(o provenance.Origin, earlier provenance.Mentions) provenance.Mentions {
-	isDowngrade := func(w provenance.Warning) bool { return w.Code == provenance.WarningDowngraded }
-	if !o.Corrected && len(r.history.Amendments) == 0 && !slices.ContainsFunc(o.Warnings, isDowngrade) &&
-		!slices.ContainsFunc(r.history.Documents, isMistakenPaperwork) {
-		return provenance.Mentions{}
-	}
-	slips := o.Slips(func(e *provenance.Event) bool {
-		d := r.Item.Graph().Attestation(e.ID)
-		if d == nil {
-			return r.cache.isSlip(e)
-		}
+// mistakenDocuments returns the entries of the documents that were withdrawn as slips.
+func (r record) mistakenDocuments() (entries []uint64) {
+	for _, d := range r.history.Documents {
 		if !isMistakenPaperwork(d) {
-			return false
+			continue
 		}
 		c := r.weighWithdrawal(Concern{Code: DocumentWithdrawn, Ground: string(advisory.Mistake)}, d)
-		return c.Code == AnswerWithdrawn || c.Rank == Note
+		if c.Code == AnswerWithdrawn || c.Rank == Note {
+			entries = append(entries, d.Index)
+		}
+	}
+	return entries
+}
+
+type slipKey struct {
+	history  provenance.Key
+	mistaken string
+}
+
+// slips returns those of an origin's earlier countries and names that only slips stated.
+func (r record) slips(o provenance.Origin, earlier provenance.Mentions, mistaken []uint64) provenance.Mentions {
+	isDowngrade := func(w provenance.Warning) bool { return w.Code == provenance.WarningDowngraded }
+	if !o.Corrected && len(r.history.Amendments)+len(mistaken) == 0 && !slices.ContainsFunc(o.Warnings, isDowngrade) {
+		return provenance.Mentions{}
+	}
+	slips := r.cache.slips.get(slipKey{o.HistoryKey(), fmt.Sprint(mistaken)}, func(slipKey) provenance.Mentions {
+		return o.Slips(func(e *provenance.Event) bool {
+			if _, isDocument := e.Body.(*custodyv1.Attest); isDocument {
+				return slices.Contains(mistaken, e.Index)
+			}
+			return r.cache.isSlip(e)
+		})
 	})
+	for _, w := range o.Warnings {
+		if w.Advisory != nil {
+			slips.Countries = without(slips.Countries, provenance.FoundCountries(*w.Advisory)...)
+			slips.Producers = without(slips.Producers, w.Advisory.Detail)
+		}
+	}
 	return mentionsWithout(slips, mentionsWithout(slips, earlier))
 }
 

@@ -155,14 +155,16 @@ func (r record) summarize() Part {
 	if isStone(r.Matter.Material) {
 		p.Grading = GradingWords(r.Part)
 	}
+	mistaken := r.mistakenDocuments()
 	for i, o := range r.Origins {
-		p.Origins[i] = OriginOf(r.Matter, o)
-		p.Origins[i].Slips = r.slips(o, p.Origins[i].Earlier)
+		words := r.cache.words.get(o.WordKey(), func(provenance.Key) Origin { return r.cache.wordsOf(o) })
+		p.Origins[i] = completeOrigin(words, r.Matter, o)
+		p.Origins[i].Slips = r.slips(o, p.Origins[i].Earlier, mistaken)
 		if len(r.history.Amendments) > 0 {
 			p.Origins[i].Former = r.former(o.Component)
 		}
 	}
-	var listed []*provenance.Attestation
+	listed := make([]*provenance.Attestation, 0, len(r.history.Documents))
 	for _, a := range r.history.Documents {
 		if r.lists(a) {
 			listed = append(listed, a)
@@ -171,7 +173,7 @@ func (r record) summarize() Part {
 			p.FoundTreatments = union(p.FoundTreatments, r.found(a)...)
 		}
 	}
-	p.Documents = countDocuments(listed, documentOf)
+	p.Documents = r.cache.count(listed)
 	return p
 }
 

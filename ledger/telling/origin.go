@@ -131,6 +131,7 @@ func weakestWord(origins []summary.Origin) (weakest summary.Word) {
 	for _, o := range origins {
 		if o.Word.Basis == weakest.Basis {
 			weakest.Issuers = append(weakest.Issuers, o.Word.Issuers...)
+			weakest.MoreIssuers += o.Word.MoreIssuers
 			weakest.Documents = append(weakest.Documents, o.Word.Documents...)
 		}
 	}

@@ -43,14 +43,18 @@ func SayerOf(w summary.Word, seller string) string {
 			copies = addOnce(copies, DocumentNameOf(d))
 			named = addOnce(named, cmp.Or(d.Issuer, "its issuer"))
 		case w.Basis == provenance.BasisIssuer && d.ConfirmedByOther:
-			named = addOnce(named, d.Issuer)
+			named = addOnce(named, cmp.Or(d.Issuer, "the party"))
 		}
+	}
+	issuers := accredited(w.Issuers)
+	if w.MoreIssuers > 0 {
+		issuers += ", and other accredited issuers"
 	}
 	switch {
 	case w.Basis == provenance.BasisIssuer && len(named) > 0:
-		return accredited(w.Issuers) + ", not by " + List(named, "or") + ", which the filed copy names as its issuer"
+		return issuers + ", not by " + List(named, "or") + ", which the filed copy names as its issuer"
 	case w.Basis == provenance.BasisIssuer:
-		return accredited(w.Issuers)
+		return issuers
 	case w.Basis == provenance.BasisCopy && len(copies) == 0:
 		return "a document that " + seller + " filed; not checked with its issuer"
 	case w.Basis == provenance.BasisCopy:

@@ -37,6 +37,8 @@ type batch struct {
 	compute func(ctx context.Context, size uint64) ([][]byte, error)
 	// ask requests another node's signatures.
 	ask func(ctx context.Context, node string, size uint64, digest []byte) ([][]byte, error)
+	// took is how long compute ran here. The other nodes get twice as long on top of hedge and patience.
+	took time.Duration
 }
 
 // gatherBatch has a quorum sign a batch at one final size of at least size.
@@ -56,7 +58,9 @@ func (s *Cosigner) gatherBatch(ctx context.Context, b batch, size uint64) (note 
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+		began := time.Now()
 		payloads, err := b.compute(ctx, final.Size)
+		b.took = time.Since(began)
 		if err != nil {
 			return err
 		}
@@ -124,7 +128,7 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64, paylo
 		signatures [][]byte
 		err        error
 	}
-	ctx, cancel := context.WithTimeout(ctx, listsPatience)
+	ctx, cancel := context.WithTimeout(ctx, listsPatience+2*b.took)
 	defer cancel()
 	others := s.askOrder(policy)
 	answers := make(chan answer, len(others))
@@ -142,7 +146,7 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64, paylo
 		add(s.node, b.sign(keys.statement, payloads))
 		signed++
 	}
-	hedge := time.NewTicker(listsHedge)
+	hedge := time.NewTicker(listsHedge + 2*b.took)
 	defer hedge.Stop()
 	for signed < quorum {
 		for len(others) > 0 && signed+waiting < quorum {

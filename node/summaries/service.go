@@ -2,6 +2,7 @@ package summaries
 
 import (
 	"context"
+	"runtime"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -18,10 +19,19 @@ import (
 type Service struct {
 	genesis *ledger.Genesis
 	index   *advisories.Index
+	// Large requests have their own few workers, so that they delay neither links nor writes.
+	small, large chan struct{}
+	cache        cache
 }
 
+// smallMax is the number of subjects up to which a request is small.
+const smallMax = 16
+
 // New returns the service of a ledger.
-func New(genesis *ledger.Genesis, index *advisories.Index) *Service { return &Service{genesis, index} }
+func New(genesis *ledger.Genesis, index *advisories.Index) *Service {
+	cores := runtime.GOMAXPROCS(0)
+	return &Service{genesis: genesis, index: index, small: make(chan struct{}, max(2, cores/2)), large: make(chan struct{}, max(1, cores/4))}
+}
 
 // Payloads returns the summary of each subject. The head has the ledger, size, root and time.
 func (s *Service) Payloads(
@@ -35,9 +45,26 @@ func (s *Service) Payloads(
 		}
 		subjects = append(subjects, signed.Subject{Item: ledger.ItemID(subject.Item), CutOff: subject.CutOff, Portion: subject.Portion})
 	}
+	workers := s.large
+	if len(subjects) <= smallMax {
+		workers = s.small
+	}
+	select {
+	case workers <- struct{}{}:
+		defer func() { <-workers }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if payloads = s.cache.get(head, subjects); payloads != nil {
+		return payloads, nil
+	}
 	err = s.index.Read(ctx, log, head.Size, func(view *advisories.View) (err error) {
 		payloads, err = Source{s.genesis, log, view, head}.Payloads(ctx, subjects)
 		return err
 	})
-	return payloads, err
+	if err != nil {
+		return nil, err
+	}
+	s.cache.put(head, subjects, payloads)
+	return payloads, nil
 }

@@ -202,11 +202,7 @@ func (w *World) Bundle(subjects ...ledger.ItemID) ([]byte, *bundle.Report) {
 	b := w.ledger.Bundle(note, subjects...)
 	for _, id := range b.Subjects {
 		payload := w.Item(id).Statement(w.ID, w.Matter(id), false, note.Checkpoint, w.Now).Payload()
-		stated := bundle.Statement{Payload: payload}
-		for n, node := range w.Genesis.Policy().Nodes {
-			signature := w.ledger.Private(node.Statement)[0].Sign(sign.PAE(sign.StatementPayloadType, payload))
-			stated.Signatures = append(stated.Signatures, bundle.Signature{Node: uint8(n), Bytes: [64]byte(signature)})
-		}
+		stated := bundle.Statement{Payload: payload, Signatures: w.SignedByNodes(sign.StatementPayloadType, payload)}
 		b.Statements = append(b.Statements, stated)
 	}
 	file, err := b.Encode()
@@ -224,10 +220,7 @@ func (w *World) Advise(report *bundle.Report, item ledger.ItemID, advisories ...
 		Version: advisory.Version, Ledger: w.ID, Item: item, CutOff: w.Item(item).LastIndex, Size: head.Size, Root: head.Root, At: w.Now,
 		Advisories: slices.SortedFunc(slices.Values(advisories), advisory.Compare),
 	}}
-	for n, node := range w.Genesis.Policy().Nodes {
-		signature := w.ledger.Private(node.Statement)[0].Sign(sign.PAE(sign.AdvisoriesPayloadType, signed.Payload()))
-		signed.Signatures = append(signed.Signatures, bundle.Signature{Node: uint8(n), Bytes: [64]byte(signature)})
-	}
+	signed.Signatures = w.SignedByNodes(sign.AdvisoriesPayloadType, signed.Payload())
 	file, err := advisory.Lists{item: signed}.Encode()
 	if err != nil {
 		w.Fatal(err)

@@ -112,6 +112,14 @@ func testVersion3(t *testing.T, b *browsertest.Browser) {
 	b.Hides("partly", "0.00 g", "The record begins", "Planted Laboratory")
 	b.Inspect("check-mixed-ring")
 
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	stone := w.Make(shop, pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Unknown(pt.Carat)))[0]
+	slip := w.Do(shop, w.Declaration(stone, 0, "PE"))
+	w.Do(shop, &custodyv1.AttestWithdraw{Item: stone[:], Attestation: slip[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE})
+	show(stone)
+	b.Shows("withdrawn as a mistake")
+	b.Hides("also names")
+
 	ring, _ = w.EventfulRing()
 	show(ring)
 	b.Shows("Recalled", "mined in Peru, confirmed by Example Refinery", "refiner named: Example Refinery", "It does not count",

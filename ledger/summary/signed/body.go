@@ -1,12 +1,14 @@
 package signed
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
@@ -34,50 +36,51 @@ func bindingsOf(t reflect.Type, message protoreflect.MessageDescriptor) []bindin
 		}
 		list[i] = binding{field, match.Index[0]}
 	}
+	slices.SortFunc(list, func(a, b binding) int { return cmp.Compare(a.Number(), b.Number()) })
 	bindings.Store(t, list)
 	return list
 }
 
-// fill copies a struct into an empty message, and reports whether it set any field.
-func fill(m protoreflect.Message, from reflect.Value) (set bool) {
+// appendMessage appends the canonical encoding of a struct. Package proto does not promise to keep its own.
+func appendMessage(out []byte, message protoreflect.MessageDescriptor, from reflect.Value) []byte {
 	from = reflect.Indirect(from)
-	for _, b := range bindingsOf(from.Type(), m.Descriptor()) {
-		field, value := b.FieldDescriptor, from.Field(b.index)
-		switch {
-		case value.IsZero():
-		case field.IsList():
-			list := m.Mutable(field).List()
+	for _, b := range bindingsOf(from.Type(), message) {
+		switch value := from.Field(b.index); {
+		case value.IsZero(), value.Kind() == reflect.Slice && value.Len() == 0:
+		case b.IsPacked():
+			var packed []byte
 			for i := range value.Len() {
-				if field.Message() != nil {
-					fill(list.AppendMutable().Message(), value.Index(i))
-				} else {
-					list.Append(scalar(field, value.Index(i)))
-				}
+				packed = protowire.AppendVarint(packed, number(value.Index(i)))
 			}
-		case field.Message() == nil:
-			m.Set(field, scalar(field, value))
-		case !fill(m.Mutable(field).Message(), value):
-			m.Clear(field)
+			out = protowire.AppendBytes(protowire.AppendTag(out, b.Number(), protowire.BytesType), packed)
+		case b.IsList():
+			for i := range value.Len() {
+				out = appendField(out, b.FieldDescriptor, value.Index(i))
+			}
+		default:
+			out = appendField(out, b.FieldDescriptor, value)
 		}
-		set = set || m.Has(field)
 	}
-	return set
+	return out
 }
 
-func scalar(field protoreflect.FieldDescriptor, v reflect.Value) protoreflect.Value {
+func appendField(out []byte, field protoreflect.FieldDescriptor, v reflect.Value) []byte {
+	tag := func(t protowire.Type) []byte { return protowire.AppendTag(out, field.Number(), t) }
 	switch field.Kind() {
-	case protoreflect.BoolKind:
-		return protoreflect.ValueOfBool(v.Bool())
+	case protoreflect.MessageKind:
+		inner := appendMessage(make([]byte, 0, 64), field.Message(), v)
+		if len(inner) == 0 && !field.IsList() {
+			return out
+		}
+		return protowire.AppendBytes(tag(protowire.BytesType), inner)
 	case protoreflect.StringKind:
-		return protoreflect.ValueOfString(v.String())
+		return protowire.AppendString(tag(protowire.BytesType), v.String())
 	case protoreflect.BytesKind:
-		return protoreflect.ValueOfBytes(v.Bytes())
-	case protoreflect.EnumKind:
-		return protoreflect.ValueOfEnum(protoreflect.EnumNumber(number(v)))
-	case protoreflect.Uint32Kind:
-		return protoreflect.ValueOfUint32(uint32(number(v)))
+		return protowire.AppendBytes(tag(protowire.BytesType), v.Bytes())
+	case protoreflect.BoolKind:
+		return protowire.AppendVarint(tag(protowire.VarintType), protowire.EncodeBool(v.Bool()))
 	}
-	return protoreflect.ValueOfUint64(number(v))
+	return protowire.AppendVarint(tag(protowire.VarintType), number(v))
 }
 
 func number(v reflect.Value) uint64 {
@@ -87,7 +90,7 @@ func number(v reflect.Value) uint64 {
 	return v.Uint()
 }
 
-// extract is the inverse of fill. It rejects unknown values of enums, and text with control characters.
+// extract copies a message into a struct. It rejects unknown values of enums, and text with control characters.
 func extract(m protoreflect.Message, to reflect.Value) error {
 	if to.Kind() == reflect.Pointer {
 		to.Set(reflect.New(to.Type().Elem()))
@@ -128,5 +131,3 @@ func extractValue(field protoreflect.FieldDescriptor, v protoreflect.Value, to r
 }
 
 func isControl(r rune) bool { return r < 0x20 || r >= 0x7f && r <= 0x9f }
-
-var canonical = proto.MarshalOptions{Deterministic: true}

@@ -85,12 +85,11 @@ func Encode(head Head, body *summary.Summary) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	message := &summaryv1.Summary{}
-	fill(message.ProtoReflect(), reflect.ValueOf(body))
-	if payload, err = canonical.MarshalAppend(payload, message); len(payload) > PayloadBytesMax {
+	payload = appendMessage(payload, new(summaryv1.Summary).ProtoReflect().Descriptor(), reflect.ValueOf(pack(*body)))
+	if len(payload) > PayloadBytesMax {
 		return nil, fmt.Errorf("item %s: %w: %d bytes, at most %d", head.Item, ErrTooLarge, len(payload), PayloadBytesMax)
 	}
-	return payload, err
+	return payload, nil
 }
 
 // Parse reads exactly what Encode writes. The result has no signatures, and shares the payload.
@@ -115,6 +114,9 @@ func (s *Summary) decode() error {
 		return err
 	}
 	if err := extract(message.ProtoReflect(), reflect.ValueOf(&s.Body).Elem()); err != nil {
+		return err
+	}
+	if err := unpack(s.Body); err != nil {
 		return err
 	}
 	if again, _ := Encode(s.Head, s.Body); !bytes.Equal(again, s.Payload) {

@@ -1,4 +1,8 @@
 // Whether a correction or downgrade came before anybody could rely on the record, as ledger/summary has it.
+import { foundCountries } from './advice.js';
+import { soldWith, stagesOf } from './route.js';
+import { pastsOf } from './sources.js';
+/** @import { Component, Paper, Warning } from './sources.js' */
 
 /**
  * @typedef {object} LotEvent
@@ -26,8 +30,7 @@ export function isSlip({ amendable, index, party, named: [first] }) {
   while (first.events[0].named.length) [first] = first.events[0].named;
   const lot = new Set([first]);
   /** @type {(paper: LotEvent) => boolean} */
-  const isRetracted = ({ body, withdrawn }) =>
-    withdrawn?.body.reason === 'mistake' && withdrawn.index < index && (body.kind === 'invoice' || body.kind === 'supplier_declaration');
+  const isRetracted = paper => isMistaken(paper) && (paper.withdrawn?.index ?? index) < index;
   for (const item of lot) {
     const spans = item.spans.filter(span => span.from < index), events = item.events.filter(event => event.index < index);
     if (spans.some(({ owners }) => owners.length > 1 || owners[0] !== party)) return false;
@@ -37,4 +40,32 @@ export function isSlip({ amendable, index, party, named: [first] }) {
     for (const { within } of spans) if (within) lot.add(within);
   }
   return true;
+}
+
+/** @type {(paper: LotEvent | Paper) => boolean} */
+const isMistaken = ({ body, withdrawn }) =>
+  withdrawn?.body.reason === 'mistake' && (body.kind === 'invoice' || body.kind === 'supplier_declaration');
+
+/**
+ * Returns the countries that were ever stated about a component, except those that only slips stated.
+ * @param {Component & {history: () => {countries: string[], warnings: Warning[]}}} component
+ */
+export function toldCountries(component) {
+  const part = /** @type {any} */ ({ item: component.past.item, origin: [component] });
+  /** @type {(paper: Paper) => boolean} */
+  const isSlipped = paper => isMistaken(paper) && !paper.subject.contradicted && !paper.body.found_count &&
+    !paper.body.treatments && !soldWith(stagesOf(part), paper);
+  const unreplaced = new Set([component.past]);
+  for (const { warnings, from } of unreplaced) {
+    if (warnings.some(({ paper, event }) => !paper && isSlip(/** @type {any} */ (event)))) continue;
+    for (const earlier of from) unreplaced.add(earlier);
+  }
+  const { countries, warnings } = component.history();
+  const filed = pastsOf([component]).flatMap(past => past.filed);
+  const firm = new Set([
+    ...[...unreplaced].flatMap(({ source }) => source.countries),
+    ...filed.flatMap(({ paper, main }) => main && !paper.unconfirmed && !isSlipped(paper) && paper.body.countries || []),
+    ...warnings.flatMap(({ advisory }) => advisory ? foundCountries(advisory) : []),
+  ]);
+  return countries.filter(code => firm.has(code));
 }

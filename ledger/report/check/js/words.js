@@ -6,6 +6,7 @@ import { partsOf } from './goods.js';
 import { findsOtherNature } from './papers.js';
 import { saidOf } from './reports.js';
 import { schema } from './schema.js';
+import { toldCountries } from './slip.js';
 import { COPY, ISSUER, countriesOf, isMined, isPrecious } from './sources.js';
 import { confirmersOf, gradesKey, gradingOf, namesOther, wordOfOrigins } from './standing.js';
 
@@ -192,7 +193,7 @@ export function originOf(components, material) {
   const sources = components.map(saidOf), refiners = unique(sources.flatMap(source => source.refiner ?? []));
   const reported = Math.max(0, ...components.map(source => source.reported?.paper.time ?? 0));
   const findings = contraryFindings(components), place = placeOf(components, findings, material), said = countriesOf([...sources, ...place ? findings : []]);
-  const earlier = countriesOf(components.map(source => source.history())).filter(code => !said.includes(code));
+  const earlier = unique(components.flatMap(toldCountries)).sort().filter(code => !said.includes(code));
   const notes = [
     refiners.length && `refiner named: ${listed(refiners)}`, reported && `reported on ${day(reported)}`,
     earlier.length && `the record also names ${listed(earlier.map(country))}`,

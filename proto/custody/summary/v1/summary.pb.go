@@ -1477,6 +1477,8 @@ type Origin struct {
 	Answered      bool                   `protobuf:"varint,20,opt,name=answered,proto3" json:"answered,omitempty"`                                 // a supplier's answer about it stands
 	Supplied      bool                   `protobuf:"varint,21,opt,name=supplied,proto3" json:"supplied,omitempty"`                                 // such an answer gives the origin
 	SeveralLots   bool                   `protobuf:"varint,22,opt,name=several_lots,json=severalLots,proto3" json:"several_lots,omitempty"`        // each of several issuers may have confirmed only some of it
+	// In place of earlier.countries: they are those of the previous origin, present and earlier, except its own.
+	SameCountries bool `protobuf:"varint,23,opt,name=same_countries,json=sameCountries,proto3" json:"same_countries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1665,6 +1667,13 @@ func (x *Origin) GetSeveralLots() bool {
 	return false
 }
 
+func (x *Origin) GetSameCountries() bool {
+	if x != nil {
+		return x.SameCountries
+	}
+	return false
+}
+
 type Mentions struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Countries     []string               `protobuf:"bytes,1,rep,name=countries,proto3" json:"countries,omitempty"`
@@ -1739,6 +1748,7 @@ type Word struct {
 	Basis         Basis                  `protobuf:"varint,1,opt,name=basis,proto3,enum=custody.summary.v1.Basis" json:"basis,omitempty"`
 	Issuers       []*Issuer              `protobuf:"bytes,2,rep,name=issuers,proto3" json:"issuers,omitempty"`
 	Documents     []*Document            `protobuf:"bytes,3,rep,name=documents,proto3" json:"documents,omitempty"`
+	MoreIssuers   uint32                 `protobuf:"varint,4,opt,name=more_issuers,json=moreIssuers,proto3" json:"more_issuers,omitempty"` // that are not listed; say "and others"
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1792,6 +1802,13 @@ func (x *Word) GetDocuments() []*Document {
 		return x.Documents
 	}
 	return nil
+}
+
+func (x *Word) GetMoreIssuers() uint32 {
+	if x != nil {
+		return x.MoreIssuers
+	}
+	return 0
 }
 
 // Issuer is an accredited party.
@@ -2687,7 +2704,7 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\x0fownership_as_of\x18\a \x01(\x04R\rownershipAsOf\x12\x18\n" +
 	"\arefiner\x18\b \x01(\tR\arefiner\x12\x1d\n" +
 	"\n" +
-	"refiner_id\x18\t \x01(\tR\trefinerId\"\xa9\a\n" +
+	"refiner_id\x18\t \x01(\tR\trefinerId\"\xd0\a\n" +
 	"\x06Origin\x122\n" +
 	"\x06source\x18\x01 \x01(\v2\x1a.custody.summary.v1.SourceR\x06source\x12\x1e\n" +
 	"\n" +
@@ -2716,17 +2733,19 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\x06papers\x18\x13 \x03(\x0e2\x18.custody.v1.DocumentKindR\x06papers\x12\x1a\n" +
 	"\banswered\x18\x14 \x01(\bR\banswered\x12\x1a\n" +
 	"\bsupplied\x18\x15 \x01(\bR\bsupplied\x12!\n" +
-	"\fseveral_lots\x18\x16 \x01(\bR\vseveralLots\"\x83\x01\n" +
+	"\fseveral_lots\x18\x16 \x01(\bR\vseveralLots\x12%\n" +
+	"\x0esame_countries\x18\x17 \x01(\bR\rsameCountries\"\x83\x01\n" +
 	"\bMentions\x12\x1c\n" +
 	"\tcountries\x18\x01 \x03(\tR\tcountries\x12\x1c\n" +
 	"\tproducers\x18\x02 \x03(\tR\tproducers\x12\x1a\n" +
 	"\brefiners\x18\x03 \x03(\tR\brefiners\x12\x1f\n" +
 	"\vrefiner_ids\x18\x04 \x03(\tR\n" +
-	"refinerIds\"\xa9\x01\n" +
+	"refinerIds\"\xcc\x01\n" +
 	"\x04Word\x12/\n" +
 	"\x05basis\x18\x01 \x01(\x0e2\x19.custody.summary.v1.BasisR\x05basis\x124\n" +
 	"\aissuers\x18\x02 \x03(\v2\x1a.custody.summary.v1.IssuerR\aissuers\x12:\n" +
-	"\tdocuments\x18\x03 \x03(\v2\x1c.custody.summary.v1.DocumentR\tdocuments\"@\n" +
+	"\tdocuments\x18\x03 \x03(\v2\x1c.custody.summary.v1.DocumentR\tdocuments\x12!\n" +
+	"\fmore_issuers\x18\x04 \x01(\rR\vmoreIssuers\"@\n" +
 	"\x06Issuer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
 	"\fassociations\x18\x02 \x03(\tR\fassociations\"\xc5\x01\n" +

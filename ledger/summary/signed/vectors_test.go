@@ -1,0 +1,97 @@
+package signed
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/hex"
+	"encoding/json"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+)
+
+type hexBytes []byte
+
+func (b *hexBytes) UnmarshalText(text []byte) (err error) {
+	*b, err = hex.AppendDecode(nil, text)
+	return err
+}
+
+type fileVector struct {
+	Name          string
+	Accept        bool
+	File, Payload hexBytes
+}
+
+// readVectors returns what TestVectors in node/summaries writes.
+func readVectors(t testing.TB) (bundle.Trust, []fileVector) {
+	var v struct {
+		Genesis hexBytes
+		Files   []fileVector
+	}
+	raw, err := os.ReadFile("../../testdata/vectors/summaries.json")
+	if err = cmp.Or(err, json.Unmarshal(raw, &v)); err != nil {
+		t.Fatal(err)
+	}
+	trust, err := bundle.TrustGenesis(v.Genesis)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trust, v.Files
+}
+
+func TestVerify(t *testing.T) {
+	trust, files := readVectors(t)
+	for _, v := range files {
+		if _, err := Verify(v.File, trust); (err == nil) != v.Accept {
+			t.Errorf("%s: %v", v.Name, err)
+		}
+	}
+}
+
+func TestEveryDamageIsRefused(t *testing.T) {
+	trust, files := readVectors(t)
+	file := files[0].File
+	good, err := Verify(file, trust)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := range file {
+		if _, err := Verify(file[:n], trust); err == nil {
+			t.Fatalf("accepted the first %d bytes", n)
+		}
+	}
+	s := good.Summaries[0]
+	for n := range s.Payload {
+		altered := bytes.Clone(s.Payload)
+		altered[n] ^= 1
+		if _, err := Check(bundle.Statement{Payload: altered, Signatures: s.Signatures}, good.Members); err == nil {
+			t.Fatalf("accepted another byte %d", n)
+		}
+	}
+}
+
+// FuzzSummary takes its input for a file and for a payload.
+func FuzzSummary(f *testing.F) {
+	trust, files := readVectors(f)
+	genuine := map[string]bool{}
+	for _, v := range files {
+		if v.Payload != nil {
+			genuine[string(v.Payload)] = true
+			f.Add([]byte(v.Payload))
+			f.Add([]byte(v.File))
+		}
+	}
+	f.Fuzz(func(t *testing.T, input []byte) {
+		if r, err := Verify(input, trust); err == nil && slices.ContainsFunc(r.Summaries, func(s *Summary) bool { return !genuine[string(s.Payload)] }) {
+			t.Fatal("accepted a summary that nobody signed")
+		}
+		if s, err := Parse(input); err == nil {
+			if again, _ := Encode(s.Head, s.Body); !bytes.Equal(again, input) {
+				t.Fatal("a payload has two forms")
+			}
+		}
+	})
+}

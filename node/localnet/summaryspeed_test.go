@@ -1,0 +1,90 @@
+package localnet_test
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
+)
+
+// TestSummarySpeed logs the figures of 'make bench-summaries'.
+func TestSummarySpeed(t *testing.T) {
+	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
+		t.Skip("run 'make bench-summaries'")
+	}
+	n := start(t, nil)
+	n.ctx = t.Context()
+	rings := n.meltRings()
+	var all, link, idle, busy []time.Duration
+	for run := range 4 {
+		quiet := n.writesDuring(func() { <-time.After(5 * time.Second) })
+		shared := ledger.ShareLink{Item: rings[len(rings)/2+run], Expires: uint32(time.Now().Unix()) + 3600}
+		token, err := shared.Sign(n.LedgerID(), n.dealers[0].Key)
+		n.must(err)
+		began := time.Now()
+		_, _, err = n.client.LinkedSummary(n.ctx, token)
+		n.must(err)
+		if run == 0 { // the nodes were still indexing
+			continue
+		}
+		link = append(link, time.Since(began))
+		idle = append(idle, quiet)
+		busy = append(busy, n.writesDuring(func() {
+			began := time.Now()
+			found, err := n.client.Summaries(n.ctx, rings...)
+			all = append(all, time.Since(began))
+			if len(found) != len(rings) {
+				t.Errorf("%d summaries of %d rings: %v", len(found), len(rings), err)
+			}
+		}))
+	}
+	median := func(runs []time.Duration) time.Duration {
+		return slices.Sorted(slices.Values(runs))[1].Round(time.Millisecond)
+	}
+	t.Logf("%d rings: %v; one link: %v; p99 of writes: %v idle, %v meanwhile", len(rings), median(all), median(link), median(idle), median(busy))
+}
+
+func (n *network) meltRings() []ledger.ItemID {
+	var events []ledger.SignedEvent
+	rings := pt.Foundry(func(body proto.Message) ledger.EventID {
+		draft, err := n.dealers[0].Draft(ledger.EventOf(body), nil)
+		n.must(err)
+		event, err := draft.Signed()
+		n.must(err)
+		events = append(events, event)
+		return event.ID()
+	}).MeltedRings(1000, 10_000, 100)
+	n.must(trade.Load(n.ctx, []*client.Client{n.client}, []trade.Chain{trade.Writes(events...)}, n.note))
+	return rings
+}
+
+// writesDuring returns the 99th percentile of another dealer's writes, at up to 50 a second.
+func (n *network) writesDuring(work func()) time.Duration {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		work()
+	}()
+	var took []time.Duration
+	for tick := time.Tick(20 * time.Millisecond); ; {
+		event, err := n.dealers[1].Register(trade.Polished(140_000, nil))
+		n.must(err)
+		began := time.Now()
+		_, err = n.client.Append(n.ctx, event)
+		n.must(err)
+		took = append(took, time.Since(began))
+		select {
+		case <-tick:
+		case <-done:
+			slices.Sort(took)
+			return took[len(took)*99/100]
+		}
+	}
+}

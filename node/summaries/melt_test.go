@@ -1,0 +1,60 @@
+package summaries
+
+import (
+	"fmt"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// meltedRings returns rings that a recall of one of their lots has flagged.
+func (w *world) meltedRings(lots, rings, atATime int) (subjects []signed.Subject) {
+	foundry := pt.Foundry(func(body proto.Message) ledger.EventID { return w.Do(w.seller, body) })
+	for _, ring := range foundry.MeltedRings(lots, rings, atATime) {
+		subjects = append(subjects, w.now(ring))
+	}
+	w.Recall(&custodyv1.Recall{Producer: "Mine 7"})
+	return subjects
+}
+
+func TestRingFromAThousandLots(t *testing.T) {
+	if racetest.Enabled {
+		t.Skip("it has one goroutine")
+	}
+	t.Parallel()
+	w := newWorld(t)
+	ring := w.summarize(w.meltedRings(1000, 1, 1)[0])
+	part := ring.Body.Parts[0]
+	t.Logf("%d bytes", len(ring.Payload))
+	if len(ring.Payload) > 8000 || len(part.Origins) != 30 || len(part.Origins[29].Earlier.Countries) != 29 || part.Documents[0].Count != 1000 {
+		t.Errorf("%d bytes: %+v", len(ring.Payload), part)
+	}
+	w.want(ring.Body, "note recalled")
+	w.wantVerdict(ring, screen.Rule{MinedIn: []string{"RU"}}, screen.Clear)
+	w.wantVerdict(ring, screen.Rule{MinedIn: []string{"ZA"}}, screen.Flagged)
+	if r := w.wantVerdict(ring, screen.Rule{Producers: []string{"Other Works"}}, screen.Undetermined); !r.NeedsEntries {
+		t.Errorf("omitted names give %+v", r)
+	}
+}
+
+func BenchmarkThousandRings(b *testing.B) {
+	for _, c := range [][2]int{{100, 100}, {1000, 100}, {1000, 1}} {
+		b.Run(fmt.Sprintf("lots=%d/split=%d", c[0], c[1]), func(b *testing.B) {
+			w := newWorld(b)
+			rings := w.meltedRings(c[0], 1000, c[1])
+			w.read(func(s Source, _ *provenance.Graph) {
+				for b.Loop() {
+					must(s.Payloads(b.Context(), rings))
+				}
+			})
+		})
+	}
+}
