@@ -79,7 +79,7 @@ Founding a ledger with others, once:
 		doctorCommand(),
 		followerCommand(),
 		demoCommand(),
-		readDataCommand(),
+		readDataCommand(), recomputeCommand(),
 		bench.Command(),
 	)
 	return root

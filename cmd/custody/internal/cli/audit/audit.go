@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,7 +25,7 @@ import (
 func Audit(a *cli.App) *cobra.Command {
 	var flags auditFlags
 	cmd := &cobra.Command{
-		Use:   "audit [--data DIR] [--dir DIR] [--tiles URL] [--state FILE] [--evidence DIR] [--watch]",
+		Use:   "audit [--data DIR] [--dir DIR] [--tiles URL] [--state FILE] [--summaries FILE] [--evidence DIR] [--watch]",
 		Short: "Verify the whole ledger: signatures, rules, chain, tree and final checkpoints",
 		Long: `Verify a ledger from its entries alone: decode every entry again, verify every
 signature, run every rule, and demand the same bytes, the same chain and the same
@@ -49,6 +50,10 @@ have the outside witnesses that the file demands. --dir then needs no genesis fi
 With --evidence every finding that signatures prove is kept as a file, which
 'custody verify' checks offline.
 
+With --summaries the signed summaries in a file or a declaration are computed again
+from the audited entries. One that differs is evidence against its signers. This
+needs custodyd, and holds the ledger in memory.
+
 With --watch the audit goes on: it looks every second, prints a line for every new
 final checkpoint, and ends with exit code 5 at the first finding.
 
@@ -61,7 +66,10 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 	cmd.Flags().StringVar(&flags.evidence, "evidence", "", "`folder` for evidence of what is found")
 	cmd.Flags().BoolVar(&flags.watch, "watch", false, "go on until something does not hold")
 	cmd.Flags().StringVar(&flags.policyPath, "policy", "", "policy `file` that the ledger is checked against")
+	cmd.Flags().StringArrayVar(&flags.summaryPaths, "summaries", nil, "`file` or declaration with signed summaries to check; may be repeated")
 	cmd.MarkFlagsMutuallyExclusive("policy", "watch")
+	cmd.MarkFlagsMutuallyExclusive("summaries", "watch")
+	cmd.MarkFlagsMutuallyExclusive("summaries", "state")
 	return cmd
 }
 
@@ -73,6 +81,9 @@ type auditFlags struct {
 
 	policyPath string
 	policy     *checkpoint.Policy // read from it
+
+	summaryPaths []string
+	summaries    *summaryCheck // of those files
 }
 
 func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
@@ -99,6 +110,13 @@ func runAudit(ctx context.Context, a *cli.App, flags auditFlags) (err error) {
 		nodes := newTodaysNodes(a, flags.log, state)
 		defer func() { nodes.close() }()
 		return watchAudit(ctx, a, flags, auditor, nodes, &progress)
+	}
+	if len(flags.summaryPaths) > 0 {
+		checking, stop := context.WithCancel(ctx)
+		defer stop()
+		if flags.summaries, err = startSummaryCheck(checking, flags.summaryPaths, auditor); err != nil {
+			return err
+		}
 	}
 	report, err := auditor.Run(ctx)
 	if err == nil {
@@ -161,10 +179,16 @@ func conclude(a *cli.App, flags auditFlags, report *audit.Report, state *audit.S
 		}
 		r.State = flags.state
 	}
+	if r.findings == 0 && r.read > 0 && flags.summaries != nil {
+		if r.Summaries, err = flags.summaries.finish(state, flags.evidence); err != nil {
+			return err
+		}
+		r.OK = r.OK && r.Summaries.verdict() == nil
+	}
 	if err := a.Print(r); err != nil {
 		return err
 	}
-	return r.verdict()
+	return cmp.Or(r.Summaries.verdict(), r.verdict())
 }
 
 // startState loads the saved state, or starts at the genesis.

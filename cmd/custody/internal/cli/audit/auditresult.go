@@ -29,6 +29,7 @@ type auditResult struct {
 	Sources    []sourceResult    `json:"sources"`
 	State      string            `json:"state_file,omitempty"`
 	Recoveries format.Recoveries `json:"recoveries,omitempty"`
+	Summaries  *summariesResult  `json:"summaries,omitempty"`
 	findings   int
 	read       int // sources that were read to their end
 	unread     error
@@ -113,11 +114,16 @@ func (r *auditResult) Text(w io.Writer) {
 		verdict := "ok"
 		if r.unread != nil {
 			verdict = "not every source"
+		} else if !r.OK {
+			verdict = "the entries hold"
 		}
 		fmt.Fprintf(w, "audit: %s: %s, %d items, root %s\n", verdict, r.verified(), r.Items, r.Root)
 	}
 	if r.Final != nil && r.findings == 0 {
 		fmt.Fprintf(w, "final: entries 0 to %d, root %s\n", r.Final.Size-1, r.Final.Root)
+	}
+	if r.Summaries != nil {
+		r.Summaries.text(w)
 	}
 	if r.State != "" {
 		fmt.Fprintf(w, "verified state saved in %s\n", r.State)
