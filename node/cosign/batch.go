@@ -37,8 +37,8 @@ type batch struct {
 	compute func(ctx context.Context, size uint64) ([][]byte, error)
 	// ask requests another node's signatures.
 	ask func(ctx context.Context, node string, size uint64, digest []byte) ([][]byte, error)
-	// took is how long compute ran here. The other nodes get twice as long on top of hedge and patience.
-	took time.Duration
+	// eager asks the other nodes at once, without a digest, so that all compute at the same time.
+	eager bool
 }
 
 // gatherBatch has a quorum sign a batch at one final size of at least size.
@@ -58,27 +58,14 @@ func (s *Cosigner) gatherBatch(ctx context.Context, b batch, size uint64) (note 
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		began := time.Now()
-		payloads, err := b.compute(ctx, final.Size)
-		b.took = time.Since(began)
-		if err != nil {
-			return err
-		}
 		note = final.Note
-		signed = make([]*custodyv1.FinalStatement, len(payloads))
-		for i, payload := range payloads {
-			signed[i] = &custodyv1.FinalStatement{Payload: payload}
-		}
-		return s.collectBatch(ctx, b, final.Size, payloads, func(node string, signatures [][]byte) {
-			for i, statement := range signed {
-				statement.Signatures = append(statement.Signatures, &custodyv1.NodeSignature{NodeId: node, Signature: signatures[i]})
-			}
-		})
+		signed, err = s.collectBatch(ctx, b, final.Size)
+		return err
 	})
 	return note, signed, err
 }
 
-// signBatch answers another node. It signs only payloads that equal its own, and none while its index lags.
+// signBatch answers another node. It signs only its own payloads, and none while its index lags.
 func (s *Cosigner) signBatch(ctx context.Context, b batch, size uint64, theirs []byte) ([][]byte, error) {
 	waiting, cancel := context.WithTimeout(ctx, statePatience)
 	defer cancel()
@@ -89,7 +76,7 @@ func (s *Cosigner) signBatch(ctx context.Context, b batch, size uint64, theirs [
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(digest(payloads), theirs) {
+	if (len(theirs) > 0 || !b.eager) && !bytes.Equal(digest(payloads), theirs) {
 		s.logger.Warn("peer "+b.name+" differ from local ones", "size", size)
 		return nil, unstated(codes.FailedPrecondition, NotSigning, "this node has other %s at size %d", b.name, size)
 	}
@@ -116,71 +103,102 @@ func (b batch) sign(key sign.PrivateKey, payloads [][]byte) [][]byte {
 	return signatures
 }
 
-// collectBatch hands the verified signatures of each node to add until a quorum has signed. It asks no more nodes
-// than that needs, unless one fails or is slow.
-func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64, payloads [][]byte, add func(string, [][]byte)) error {
+// batchRound is the state of one collection of signatures.
+type batchRound struct {
+	batch
+	size     uint64
+	digest   []byte // nil until this node has computed the payloads
+	unasked  []*ledger.PolicyNode
+	answers  chan batchAnswer
+	awaiting int
+}
+
+type batchAnswer struct {
+	node       *ledger.PolicyNode
+	signatures [][]byte
+	err        error
+}
+
+// askUntil asks further nodes until so many answers are awaited.
+func (r *batchRound) askUntil(ctx context.Context, awaiting int) {
+	for ; len(r.unasked) > 0 && r.awaiting < awaiting; r.awaiting++ {
+		node, digest := r.unasked[0], r.digest
+		r.unasked = r.unasked[1:]
+		go func() {
+			signatures, err := r.ask(ctx, node.ID, r.size, digest)
+			r.answers <- batchAnswer{node, signatures, err}
+		}()
+	}
+}
+
+// collectBatch returns the payloads with the verified signatures of a quorum. It asks no more nodes than that needs,
+// unless one fails or is slow.
+func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*custodyv1.FinalStatement, error) {
 	policy, err := s.ledger.Policy()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	type answer struct {
-		node       *ledger.PolicyNode
-		signatures [][]byte
-		err        error
-	}
-	ctx, cancel := context.WithTimeout(ctx, listsPatience+2*b.took)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	others := s.askOrder(policy)
-	answers := make(chan answer, len(others))
-	quorum, signed, waiting, older := int(policy.Quorum), 0, 0, 0
-	ask := func() {
-		node := others[0]
-		others = others[1:]
-		waiting++
-		go func() {
-			signatures, err := b.ask(ctx, node.ID, size, digest(payloads))
-			answers <- answer{node, signatures, err}
-		}()
+	r := &batchRound{batch: b, size: size, unasked: s.askOrder(policy), answers: make(chan batchAnswer, len(policy.Nodes))}
+	quorum := int(policy.Quorum)
+	if b.eager {
+		r.askUntil(ctx, quorum-1)
+	}
+	began := time.Now()
+	payloads, err := b.compute(ctx, size)
+	if err != nil {
+		return nil, err
+	}
+	r.digest = digest(payloads)
+	allowance := 2 * time.Since(began) // the others have the same work
+	defer time.AfterFunc(listsPatience+allowance, cancel).Stop()
+	hedge := time.NewTicker(listsHedge + allowance)
+	defer hedge.Stop()
+
+	statements := make([]*custodyv1.FinalStatement, len(payloads))
+	for i, payload := range payloads {
+		statements[i] = &custodyv1.FinalStatement{Payload: payload}
+	}
+	var signed, older int
+	add := func(node string, signatures [][]byte) {
+		for i, statement := range statements {
+			statement.Signatures = append(statement.Signatures, &custodyv1.NodeSignature{NodeId: node, Signature: signatures[i]})
+		}
+		signed++
 	}
 	if keys, err := s.config.Keys.under(policy, s.node); err == nil {
 		add(s.node, b.sign(keys.statement, payloads))
-		signed++
 	}
-	hedge := time.NewTicker(listsHedge + 2*b.took)
-	defer hedge.Stop()
 	for signed < quorum {
-		for len(others) > 0 && signed+waiting < quorum {
-			ask()
-		}
+		r.askUntil(ctx, quorum-signed)
 		if len(policy.Nodes)-older < quorum {
-			return b.unsupported
+			return nil, b.unsupported
 		}
-		if waiting == 0 {
-			return unstated(codes.Unavailable, NoQuorum, "%d of %d nodes signed the same %s at size %d", signed, quorum, b.name, size)
+		if r.awaiting == 0 {
+			return nil, unstated(codes.Unavailable, NoQuorum, "%d of %d nodes signed the same %s at size %d", signed, quorum, b.name, size)
 		}
 		select {
-		case a := <-answers:
-			waiting--
+		case a := <-r.answers:
+			r.awaiting--
 			if status.Code(a.err) == codes.Unimplemented {
 				older++
 			}
-			if a.err == nil {
-				a.err = s.verifyBatch(b, a.node, payloads, a.signatures)
-			}
 			if a.err != nil {
 				s.logger.Debug("failed to get a batch signed", "kind", b.name, "node", a.node.ID, "error", a.err)
-				continue
+			} else if err := s.verifyBatch(b, a.node, payloads, a.signatures); err != nil {
+				s.logger.Warn("peer "+b.name+" differ from local ones", "size", size, "node", a.node.ID)
+			} else {
+				add(a.node.ID, a.signatures)
 			}
-			add(a.node.ID, a.signatures)
-			signed++
 		case <-hedge.C:
-			if len(others) > 0 {
+			if len(r.unasked) > 0 {
 				s.slow.Add(1)
-				ask()
+				r.askUntil(ctx, r.awaiting+1)
 			}
 		}
 	}
-	return nil
+	return statements, nil
 }
 
 func (s *Cosigner) verifyBatch(b batch, node *ledger.PolicyNode, payloads, signatures [][]byte) error {

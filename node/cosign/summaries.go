@@ -60,7 +60,7 @@ func (s *Cosigner) computeAt(ctx context.Context, size uint64, items int, comput
 // summaryBatch adds the time that it computes to work.
 func (s *Cosigner) summaryBatch(version uint32, subjects []*custodyv1.SummarySubject, work *time.Duration) batch {
 	return batch{
-		name: "summaries", payloadType: signed.PayloadType, unsupported: contract.ErrNoSummaries, large: len(subjects) > smallBatch,
+		name: "summaries", eager: true, payloadType: signed.PayloadType, unsupported: contract.ErrNoSummaries, large: len(subjects) > smallBatch,
 		compute: func(ctx context.Context, size uint64) ([][]byte, error) {
 			if s.config.Summarize == nil || version != signed.Version {
 				return nil, contract.ErrNoSummaries

@@ -29,55 +29,10 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// memoryLog is a Log that may be longer than the size asked about.
-type memoryLog struct {
-	entries [][]byte
-	items   map[ledger.ItemID][]uint64
-}
-
-func newLog(entries [][]byte) memoryLog {
-	l := memoryLog{entries, map[ledger.ItemID][]uint64{}}
-	for _, raw := range entries {
-		if a, err := decode(raw); err == nil {
-			for _, id := range a.Event.Touches() {
-				l.items[id] = append(l.items[id], a.Index)
-			}
-		}
-	}
-	return l
-}
-
-func (l memoryLog) Size() uint64                       { return uint64(len(l.entries)) }
-func (l memoryLog) Entry(index uint64) ([]byte, error) { return l.entries[index], nil }
-
-func (l memoryLog) Entries(from, to uint64, use func(uint64, []byte) error) (err error) {
-	for ; from < to && err == nil; from++ {
-		err = use(from, l.entries[from])
-	}
-	return err
-}
-
-func (l memoryLog) ItemEntries(item ledger.ItemID, _ uint64, use func(uint64, []byte) (bool, error)) error {
-	for _, index := range l.items[item] {
-		if more, err := use(index, l.entries[index]); !more || err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (l memoryLog) GovernanceEntries(size uint64) (list []uint64, _ error) {
-	for _, raw := range l.entries[1:size] {
-		if e := must(ledger.DecodeEntry(raw)); e.Kind.Governs() {
-			list = append(list, e.Index)
-		}
-	}
-	return list, nil
-}
-
 // withSource calls use with a ledger at a size, and with the graph of all its entries up to there.
 func withSource(t testing.TB, genesis *ledger.Genesis, id ledger.LedgerID, entries [][]byte, size int, use func(Source, *provenance.Graph)) {
-	log := newLog(entries)
+	log := must(NewCopy(must(genesis.Encode())))
+	must(0, log.Append(entries[1:]...))
 	index := must(advisories.Open(advisories.Config{Genesis: genesis, Ledger: id}, log))
 	defer index.Close()
 	for index.Size() < log.Size() {
