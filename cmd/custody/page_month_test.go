@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -33,7 +35,11 @@ type shopMonth struct {
 // TestShopMonth prints the clicks of each task with -v.
 func TestShopMonth(t *testing.T) {
 	b := browsertest.New(t)
-	m := &shopMonth{t: t, net: pageLedgerOnVersion3(t)}
+	options := localnet.Options{RulesVersion: ledger.RulesVersion3}
+	if businesstest.IsConfidential(1) {
+		options = localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true}
+	}
+	m := &shopMonth{t: t, net: pageLedgerWith(t, 1, options)}
 	m.office = officeOf(t, m.net)
 	for range 4 {
 		m.computers = append(m.computers, newClickedComputer(t, b))

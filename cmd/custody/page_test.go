@@ -61,10 +61,15 @@ func pageLedgerOnVersion3(t *testing.T) *localnet.Net {
 }
 
 func pageLedgerOn(t *testing.T, members int, rulesVersion uint32) *localnet.Net {
-	n := sure(localnet.Run(t.Context(), localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:members], ClosedReads: true,
-		RulesVersion: rulesVersion,
-	}))
+	return pageLedgerWith(t, members, localnet.Options{RulesVersion: rulesVersion})
+}
+
+func pageLedgerWith(t *testing.T, members int, o localnet.Options) *localnet.Net {
+	o.Dir = t.TempDir()
+	o.Program = programtest.Path(t, "custodyd")
+	o.Members = localnet.MadeUp()[:members]
+	o.ClosedReads = true
+	n := sure(localnet.Run(t.Context(), o))
 	t.Cleanup(n.Close)
 	return n
 }

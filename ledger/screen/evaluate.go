@@ -67,6 +67,7 @@ type Screener struct {
 	producers []nameList
 	lists     *Watchlist // nil if there are none
 	partners  Partners
+	parties   []ledger.PartyID // see WithParties
 	// partnerListed reports whether a list may name one of partners.Parties.
 	partnerListed func() bool
 }

@@ -27,6 +27,13 @@ type Result struct {
 	Treatments   string // in words
 }
 
+// NeedsEntries reports whether the entries would settle a reason that a summary cannot.
+func (r Result) NeedsEntries() bool {
+	return slices.ContainsFunc(r.Components, func(c ComponentResult) bool {
+		return slices.ContainsFunc(c.Reasons, func(reason Reason) bool { return reason.NeedsEntries })
+	})
+}
+
 // ComponentResult is the verdict on one origin component of one part.
 type ComponentResult struct {
 	Item      ledger.ItemID // the part, or the piece on whose bill it stands; without entries, the screened item
@@ -58,8 +65,14 @@ type Moved struct {
 // Item screens an item of a graph as of a time in unix milliseconds; 0: the day of the
 // rule file, or if it names none the time that the graph was read at.
 func (s *Screener) Item(g *provenance.Graph, item *provenance.Item, asOf uint64) Result {
+	return s.Summarized(item, summary.Of(item), cmp.Or(asOf, s.policy.AsOf, g.Time))
+}
+
+// Summarized is like Item for a result of summary.Of whose concerns the caller may have replaced.
+func (s *Screener) Summarized(item *provenance.Item, goods *summary.Summary, asOf uint64) Result {
+	g := item.Graph()
 	asOf = cmp.Or(asOf, s.policy.AsOf, g.Time)
-	result := s.goods(item.ID, summary.Of(item), Range{asOf, asOf}, s.entriesOf(item), nil)
+	result := s.goods(item.ID, goods, Range{asOf, asOf}, s.entriesOf(item), nil)
 	if list, ok := item.Advisories(); ok {
 		result.AdvisedUntil = list.At
 	} else if item.UpstreamChecked() {

@@ -33,6 +33,14 @@ func (s *Screener) WithLists(lists *Watchlist, partners Partners) *Screener {
 	return &with
 }
 
+// WithParties returns a Screener for a reader who knows some of the members that had the goods of a summary,
+// such as their seller.
+func (s *Screener) WithParties(parties ...ledger.PartyID) *Screener {
+	with := *s
+	with.parties = parties
+	return &with
+}
+
 // suppliersOf returns the suppliers of a part, of what it was made of, and of the pieces that it is set in.
 func (s *Screener) suppliersOf(item *provenance.Item) (names []string) {
 	if len(s.partners.Suppliers) == 0 {

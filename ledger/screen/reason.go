@@ -237,6 +237,10 @@ func (j *judged) asideTexts(f *Facts, r *Reason) {
 			add("a release to "+h.Country+" was recorded, and then voided", h.Step)
 			continue
 		}
+		if f.anonymous && h.Party != (Hand{}).Party {
+			add("party "+h.Party.String()+" had or owned it", h.Step)
+			continue
+		}
 		who := "somebody outside the ledger"
 		if f.anonymous {
 			who = "somebody"

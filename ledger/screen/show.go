@@ -24,6 +24,7 @@ type Report struct {
 	Route        summary.Route     `json:"route,omitzero"`
 	Components   []ReportComponent `json:"components"`
 	Moves        []ReportMove      `json:"moves,omitempty"`
+	Checked      string            `json:"checked,omitempty"` // "signatures" or "entries", if the caller says
 	Notices      []string          `json:"notices,omitempty"`
 	Lists        []string          `json:"lists,omitempty"`  // each with its date
 	Caveat       string            `json:"caveat,omitempty"` // about incomplete lists

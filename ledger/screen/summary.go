@@ -129,6 +129,9 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	for i, country := range slices.Concat(past.Hands, past.Voided) {
 		f.Hands = append(f.Hands, Hand{Country: country, Voided: i >= len(past.Hands)})
 	}
+	for _, party := range s.parties {
+		f.Hands = append(f.Hands, Hand{Party: party})
+	}
 	for kind, place := range past.Places() {
 		f.Silent[kind] = !place.Known
 		for _, country := range place.Countries {

@@ -63,45 +63,63 @@ type Certificate struct {
 	Advice     string            `json:"advice,omitempty"`     // what to do about stops and warnings
 	Treatments string            `json:"treatments,omitempty"` // recorded or found
 	Route      summary.Route     `json:"route"`
+	Checked    string            `json:"checked"` // "signatures" or "entries"
 
 	details Details
 }
 
-// New makes the certificate of an item.
+// New makes the certificate of an item from its entries, and says what those may lack.
 func New(item *provenance.Item, d Details) *Certificate {
 	if d.Summary == nil {
 		d.Summary = summary.Of(item)
 	}
+	var soldAt uint64
+	if item.Owner().Outside != nil {
+		sold := len(item.Spans) - 1
+		for sold > 0 && item.Spans[sold-1].Title[0].Owner.Equal(item.Owner()) { // a repair is no sale
+			sold--
+		}
+		soldAt = item.Spans[sold].From.RecordedAt
+	}
+	c := OfSummary(d, soldAt)
+	c.Checked = "entries"
+	stones := telling.StonesOf(d.Summary)
+	if slices.ContainsFunc(stones, func(p summary.Part) bool { return p.Derived }) {
+		c.Notes = append(c.Notes, "Later documents on the lots that its stones came from may be missing.")
+	}
+	if d.Summary.EndsAtSale && len(stones) > 0 {
+		c.Notes = append(c.Notes, telling.LaterTreatments)
+	}
+	return c
+}
+
+// OfSummary makes the certificate of d.Summary, which a quorum has signed. soldAt is when the sale to the customer
+// was recorded, in Unix milliseconds, or 0.
+func OfSummary(d Details, soldAt uint64) *Certificate {
 	s := d.Summary
 	concerns := s.Concerns.Public()
 	c := &Certificate{
-		Title: telling.NameOf(s, d.Name), Sale: sale(item, d), Origin: telling.OriginOf(s), Link: d.Link,
-		Concerns: telling.Concerns(concerns), Treatments: telling.Treatments(s), Route: s.Route(), details: d,
+		Title: telling.NameOf(s, d.Name), Sale: sale(d, soldAt), Origin: telling.OriginOf(s), Link: d.Link,
+		Concerns: telling.Concerns(concerns), Treatments: telling.Treatments(s), Route: s.Route(), Checked: "signatures", details: d,
 	}
 	if all := numbers(s); len(all) > 0 && len(telling.StonesOf(s)) < 2 { // else it could not say which stone has the number
 		c.Title += ", " + all[0]
 	}
 	for _, concern := range concerns.Adverse() {
 		c.Warnings = append(c.Warnings, telling.Sentence(concern))
-		c.Advice = advice(item)
+		c.Advice = advice(s)
 	}
 	if s.Status != rules.Live {
 		c.Warnings = append(c.Warnings, "This piece no longer exists on the ledger.")
 	}
 	onOtherGoods := func(c summary.Concern) bool { return c.Scope != "" || c.Code == summary.ClaimedFirst }
 	c.Notes = slices.Concat(
-		atMost(telling.Gradings(item), "notes on grades"),
+		atMost(telling.GradingsOf(s), "notes on grades"),
 		objections(concerns),
-		atMost(telling.Names{InWords: true}.Corrections(item), "corrections"),
+		atMost(telling.Names{InWords: true}.CorrectionsOf(s), "corrections"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
-	if slices.ContainsFunc(telling.Stones(item), func(p provenance.Part) bool { return len(p.History().Path) > 1 }) {
-		c.Notes = append(c.Notes, "Later documents on the lots that its stones came from may be missing.")
-	}
-	if s.EndsAtSale && len(telling.StonesOf(s)) > 0 {
-		c.Notes = append(c.Notes, telling.LaterTreatments)
-	}
-	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.Stones(item), gradedBySeller) {
+	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.StonesOf(s), gradedBySeller) {
 		c.Seller = telling.SellerNote
 	}
 	if d.Ledger != (ledger.LedgerID{}) {
@@ -110,8 +128,8 @@ func New(item *provenance.Item, d Details) *Certificate {
 	return c
 }
 
-func sale(item *provenance.Item, d Details) string {
-	if item.Owner().Outside == nil {
+func sale(d Details, soldAt uint64) string {
+	if soldAt == 0 {
 		if d.Buyer == "" {
 			return ""
 		}
@@ -121,26 +139,22 @@ func sale(item *provenance.Item, d Details) string {
 	if d.Buyer != "" {
 		to = " to " + d.Buyer
 	}
-	sold := len(item.Spans) - 1
-	for sold > 0 && item.Spans[sold-1].Title[0].Owner.Equal(item.Owner()) { // a repair is no sale
-		sold--
-	}
-	recorded := telling.DayIn(d.Country, item.Spans[sold].From.RecordedAt)
+	recorded := telling.DayIn(d.Country, soldAt)
 	if d.SoldOn != "" && d.SoldOn != recorded {
 		return "Sold on " + d.SoldOn + to + ", recorded on " + recorded
 	}
 	return "Sold on " + recorded + to
 }
 
-func advice(item *provenance.Item) string {
-	if item.Owner().Outside != nil {
+func advice(s *summary.Summary) string {
+	if s.SoldOutside() {
 		return "Ask the shop that sold it."
 	}
 	return "Ask the shop before you buy it."
 }
 
-func gradedBySeller(stone provenance.Part) bool {
-	return telling.Grading(stone) != "" && summary.GradingOf(stone).Grades.Basis < provenance.BasisIssuer
+func gradedBySeller(stone summary.Part) bool {
+	return telling.GradingOf(stone) != "" && stone.Grading.Grades.Basis < provenance.BasisIssuer
 }
 
 // objections keeps a reader from taking an issuer that confirmed one claim, and found against another, for a guarantor.

@@ -39,9 +39,10 @@ type goods struct {
 	seller, registrant *company
 
 	record   *custodyv1.ItemRegister
-	subject  ledger.ItemID // what the news is about
-	line     uint32        // of the subject
-	item     ledger.ItemID // what the outputs are about
+	subject  ledger.ItemID    // what the news is about
+	line     uint32           // of the subject
+	item     ledger.ItemID    // what the outputs are about
+	rest     *custodyv1.Amend // restates the other half of the subject's lot
 	label    string
 	document []byte // the event that filed the last one
 	supplier string

@@ -45,12 +45,13 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 	id := sold[1].item.String()
 	for name, text := range map[string]string{
 		"declaration": read(folder, "declaration.html"), "verify declaration": b.types("verify", folder),
-		"verify": b.types("verify", b.bundle(sold[1])), "form": b.json("paper", "us-loose", id), "EPCIS": b.types("epcis", id),
+		"verify": b.types("verify", b.bundle(sold[1])),
 	} {
 		if !strings.Contains(text, telling.EndsAtSale) {
 			t.Errorf("%s does not say that the record ends at the sale", name)
 		}
 	}
+	check(t, "EPCIS", 0, inJSON(b.types("epcis", id)), sold[1])
 	for _, g := range sold {
 		check(t, "show", 0, inJSON(b.json("show", g.item.String())), g)
 		check(t, "screen", 0, inJSON(b.json("screen", g.item.String(), policy)), g)
@@ -68,7 +69,6 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 	lent := play(w.vendor, func(g *goods) {
 		w.vendor.pass(g.item, w.holder, memo)
 		w.holder.types("inbox")
-		g.may = "warning not-checked"
 	})
 	check(t, "holder's list", 0, inJSON(w.holder.json("list")), lent...)
 	check(t, "holder's screen", 0, inJSON(w.holder.json("screen", "--stock", policy)), lent...)

@@ -40,6 +40,8 @@ type row struct {
 	away      bool // the goods have left the stock
 	unadvised bool // it is read from a bundle without its advisory file
 
+	boughtBack bool // another member has owned its lot
+	signedOnly bool // no bundle has it
 	// TODO: drop needsSummary once the check page shows signed summaries.
 	needsSummary bool // the check page does not interpret its entries
 }
@@ -89,6 +91,8 @@ var rows = []*row{
 	{news: "downgraded", want: "warning downgraded", says: "fill", early: steps{copyOf("Example Laboratory"), downgraded}},
 	{news: "amended after a report", want: "warning upgraded, note amended", needsSummary: true,
 		early: steps{copyOf("Example Laboratory"), heavier, amended}},
+	{news: "rest of the lot amended", want: "warning lot-amended", signedOnly: true, impossible: noPast,
+		is: steps{parcel}, early: steps{halved}, late: steps{restAmended}},
 	{news: "stop in its past", want: "stop other-stop", needsSummary: true, early: steps{hadElsewhere("other-stop")}},
 	{news: "warning in its past", want: "warning other-warning", needsSummary: true, early: steps{hadElsewhere("other-warning")}},
 	{news: "damaged", want: "warning damaged", impossible: reasons{ancestor: "damage ends with the item"},
@@ -138,7 +142,7 @@ var rows = []*row{
 	{news: "heated, as its report says", says: "heat", is: steps{sapphire, minedIn("LK"), treated("H")}, early: steps{found("H")}},
 	{news: "melted gold", is: steps{gold}, early: steps{melted},
 		impossible: reasons{billLine: noPast[billLine], ancestor: "metal is not cut; the inputs of the melt are its ancestors"}},
-	{news: "part of a parcel", impossible: noPast, is: steps{parcel}, early: steps{halfBoughtBack}},
+	{news: "part of a parcel", boughtBack: true, impossible: noPast, is: steps{parcel}, early: steps{halfBoughtBack}},
 }
 
 func split(list string) []string {
@@ -152,9 +156,6 @@ func (r *row) adverse() []string { return slices.DeleteFunc(split(r.want), isNot
 
 func checkEveryCodeHasARow(t *testing.T) {
 	for _, code := range summary.Codes() {
-		if code == summary.LotAmended {
-			continue // TODO: add a row once nodes sign summaries. No bundle has the amendment of a sibling.
-		}
 		concern := name(summary.Concern{Code: code, Rank: code.Rank()})
 		if !slices.ContainsFunc(rows, func(r *row) bool { return slices.Contains(split(r.want), concern) }) {
 			t.Errorf("no row wants %q", concern)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -25,7 +26,22 @@ import (
 
 func TestOutputsAgree(t *testing.T) {
 	checkEveryCodeHasARow(t)
-	w := newWorld(t)
+	for name, confidential := range map[string]bool{"open": false, "confidential": true} {
+		if businesstest.IsConfidential(0) == confidential || businesstest.IsConfidential(1) == confidential {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				outputsAgree(t, newWorldOf(t, confidential))
+			})
+		}
+	}
+}
+
+// hasEntries reports whether the seller gets a bundle of the goods, and that has their news.
+func hasEntries(g *goods) bool {
+	return !g.signedOnly && !(g.confidential && (g.registrant != g.seller || g.boughtBack))
+}
+
+func outputsAgree(t *testing.T, w *world) {
 	stay := func(*goods) {}
 	movable := func(g *goods) bool { return isSampled(g) && !g.away && !g.unadvised }
 	stock := w.playAll(w.owner, func(g *goods) bool { return !g.unadvised }, stay)
@@ -69,8 +85,8 @@ func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (a
 	for i, r := range rows {
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
-			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i%len(possible)}
-			if wanted(g) {
+			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible)}
+			if wanted(g) && businesstest.IsConfidential(i) == w.confidential {
 				try(w.t, g, func() {
 					g.play(move)
 					all = append(all, g)
@@ -116,9 +132,10 @@ func decode[T any](text string) (value T) {
 }
 
 func declarations(t *testing.T, b *company, all []*goods) {
+	all = filter(all, hasEntries) // TODO: declare all goods once declarations rest on signed summaries.
 	folder := b.path("")
-	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json("declare", "--all", "--out", folder)), all...)
-	check(t, "declare", private|describes|statement, inGroupedText(b.types("declare", "--all", "--out", b.path(""))), all...)
+	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json(withIDs(all, "declare", "--out", folder)...)), all...)
+	check(t, "declare", private|describes|statement, inGroupedText(b.types(withIDs(all, "declare", "--out", b.path(""))...)), all...)
 	check(t, "declaration.json", details|describes, inJSON(read(folder, "declaration.json")), all...)
 	check(t, "declaration.html", details|describes, inHTML(read(folder, "declaration.html"), "item"), all...)
 	workbook := must(excelize.OpenFile(filepath.Join(folder, "declaration.xlsx")))
@@ -168,7 +185,7 @@ func (g *goods) filed() []string {
 
 func calmDeclaration(t *testing.T, b *company, all []*goods) {
 	folder := b.path("")
-	honest := filter(all, func(g *goods) bool { return len(g.adverse()) == 0 && g.against == "" })
+	honest := filter(all, func(g *goods) bool { return len(g.adverse()) == 0 && g.against == "" && hasEntries(g) })
 	text := b.types(withIDs(honest, "declare", "--out", folder)...) + b.types("verify", folder)
 	red := regexp.MustCompile(`class="[^"]*(bad|warnings).*`)
 	if found := alarm.FindString(text) + red.FindString(read(folder, "declaration.html")); found != "" {
@@ -214,7 +231,7 @@ func gaps(t *testing.T, b *company, all []*goods) {
 		}
 	}
 	folder := b.path("")
-	b.types("declare", "--all", "--out", folder)
+	b.types(withIDs(filter(all, hasEntries), "declare", "--out", folder)...)
 	for _, item := range decode[declaration.Declaration](read(folder, "declaration.json")).Items {
 		for _, m := range item.Materials {
 			if m.Unknown() && !m.Alloying {
@@ -224,7 +241,7 @@ func gaps(t *testing.T, b *company, all []*goods) {
 	}
 	for _, g := range all {
 		for gold, want := range map[bool]bool{false: g.unknown, true: g.placement == billLine || g.placement == setStone} {
-			if m := (material{g.item.String(), gold}); asked[m] != want || undeclared[m] != want {
+			if m := (material{g.item.String(), gold}); asked[m] != want || hasEntries(g) && undeclared[m] != want {
 				t.Errorf("unknown origin: %s: gold %t: gaps says %t and declare %t, want %t", g, gold, asked[m], undeclared[m], want)
 			}
 		}
@@ -269,6 +286,7 @@ func (b *company) bundle(all ...*goods) string {
 
 // proofs reads what a buyer gets from a bundle.
 func proofs(t *testing.T, b *company, all []*goods) {
+	all = filter(all, hasEntries)
 	for some := range slices.Chunk(all, 50) { // set stones count toward the limit of 100
 		file := b.bundle(some...)
 		check(t, "verify JSON", describes, inJSON(b.json("verify", file)), some...)
@@ -328,7 +346,7 @@ func pages(t *testing.T, b *company, all []*goods) {
 		check(t, "first page", private|partial, inHTML(first, "tr"), all...)
 		check(t, "goods to check", private|newsOnly, inHTML(b.stockPages("&state=contested", len(all)), "tr"), all...)
 		check(t, "stock page", private, inHTML(b.stockPages("", len(all)), "tr"), all...)
-		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), all...)
+		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), filter(all, hasEntries)...)
 		check(t, "screening page", 0, inGroupedHTML(b.page("screening?stock=1")), filter(all, func(g *goods) bool { return !g.private })...)
 		each(t, all, func(g *goods, id string) {
 			check(t, "item page", private|details|describes, inHTML(b.page("item/"+id), "body"), g)
@@ -398,8 +416,11 @@ func certificates(t *testing.T, b *company, all []*goods) {
 func checkPages(t *testing.T, b *company, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
 		suitetest.NeedLong(t)
+		if b.confidential {
+			t.Skip("the check page does not show signed summaries yet")
+		}
 		browser := browsertest.New(t)
-		for _, g := range filter(all, func(g *goods) bool { return g.quick }) {
+		for _, g := range filter(all, func(g *goods) bool { return g.quick && !g.signedOnly }) {
 			browser.Open(decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link)
 			if g.needsSummary {
 				browser.Shows("associations' summary")
@@ -423,25 +444,25 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 
 func offers(t *testing.T, b *company, all []*goods) {
 	checkScreening(t, b, all, "--incoming", describes)
-	othersGoods(t, b, all, 0, describes)
+	othersGoods(t, b, all)
 }
 
 func memos(t *testing.T, b *company, all []*goods) {
 	b.label(all)
-	check(t, "list JSON", unchecked, inJSON(b.json("list")), all...)
-	checkScreening(t, b, all, "--stock", unchecked)
-	othersGoods(t, b, all, unchecked, unchecked)
-	check(t, "stock page", unchecked, inHTML(b.stockPages("", len(all)), "tr"), all...)
+	check(t, "list JSON", 0, inJSON(b.json("list")), all...)
+	checkScreening(t, b, all, "--stock", describes)
+	othersGoods(t, b, all)
+	check(t, "stock page", 0, inHTML(b.stockPages("", len(all)), "tr"), all...)
 }
 
-func othersGoods(t *testing.T, b *company, all []*goods, inList, alone duty) {
-	check(t, "inbox JSON", inList, inJSON(b.json("inbox")), all...)
-	check(t, "inbox", inList, inLines(b.types("inbox", "--ids")), all...)
+func othersGoods(t *testing.T, b *company, all []*goods) {
+	check(t, "inbox JSON", 0, inJSON(b.json("inbox")), all...)
+	check(t, "inbox", 0, inLines(b.types("inbox", "--ids")), all...)
 	b.openPage(t)
 	each(t, all, func(g *goods, id string) {
 		if suitetest.Long() && g.quick {
-			check(t, "show JSON", alone, inJSON(b.json("show", id)), g)
+			check(t, "show JSON", describes, inJSON(b.json("show", id)), g)
 		}
-		check(t, "item page", alone, inHTML(b.page("item/"+id), "body"), g)
+		check(t, "item page", describes, inHTML(b.page("item/"+id), "body"), g)
 	})
 }

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -189,6 +190,23 @@ func amended(g *goods) {
 	stated := proto.CloneOf(g.registration())
 	stated.Acquisition = 0
 	g.registrant.do(&custodyv1.Amend{Item: g.ref(g.subject), Goods: stated})
+}
+
+func halved(g *goods) {
+	half := g.output(pt.Carat)[0]
+	split := ledger.EventID(g.registrant.do(&custodyv1.Transform{
+		Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{g.ref(g.subject)}, Outputs: []*custodyv1.Output{half, half},
+	}))
+	g.subject = ledger.NewItemID(split, 0)
+	g.heads[g.subject] = split
+	rest := ledger.NewItemID(split, 1)
+	g.rest = &custodyv1.Amend{Item: &custodyv1.ItemRef{Item: rest[:], Prev: split[:]}, Goods: proto.CloneOf(g.record)}
+}
+
+func restAmended(g *goods) {
+	g.rest.Goods.Acquisition = 0
+	g.rest.Goods.Origin = []*custodyv1.OriginComponent{pt.Mined(pt.Carat, "CA")}
+	g.registrant.do(g.rest)
 }
 
 func saleVoided(g *goods) {

@@ -53,6 +53,8 @@ type world struct {
 	serial atomic.Int64
 	heads  map[ledger.ItemID]ledger.EventID
 
+	confidential bool
+
 	guild, laboratory, cutter *company
 	// The owner keeps its goods in stock. The vendor has the same goods again, to offer, lend and assemble.
 	owner, vendor, prospect, holder *company
@@ -66,11 +68,13 @@ type company struct {
 	home, site string
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{t: t, heads: map[ledger.ItemID]ledger.EventID{}}
+func newWorld(t *testing.T) *world { return newWorldOf(t, false) }
+
+func newWorldOf(t *testing.T, confidential bool) *world {
+	w := &world{t: t, confidential: confidential, heads: map[ledger.ItemID]ledger.EventID{}}
 	w.net = must(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-		ClosedReads: true, RulesVersion: ledger.RulesVersion4,
+		ClosedReads: true, RulesVersion: ledger.RulesVersion4, Confidential: confidential,
 	}))
 	t.Cleanup(w.net.Close)
 	w.client = must(w.net.NewClient(0))

@@ -172,7 +172,9 @@ func CurrentGoods(ctx context.Context, c *client.Client, view *custodyv1.ItemVie
 			break
 		}
 		history = append(history, entry)
-		Correct(goods, entry.Event)
+		if view.Details == nil {
+			Correct(goods, entry.Event)
+		}
 	}
 	return goods, history, nil
 }
@@ -198,10 +200,11 @@ func Correct(goods *custodyv1.ItemRegister, event *ledger.Event) {
 	}
 }
 
-// GoodsOf describes an item as a registration would, with today's weight and without corrections.
+// GoodsOf describes an item as a registration would, with today's weight and, unless it has view.Details,
+// without corrections.
 func GoodsOf(view *custodyv1.ItemView) *custodyv1.ItemRegister {
 	m := view.Matter
-	return &custodyv1.ItemRegister{
+	goods := &custodyv1.ItemRegister{
 		Material: m.GetMaterial(), Form: m.GetForm(), Nature: m.GetNature(), Stage: m.GetStage(), Count: m.GetCount(), CountBasis: m.GetCountBasis(),
 		Mass:   &custodyv1.Mass{Micrograms: m.GetMicrograms(), Basis: m.GetBasis()},
 		Origin: m.GetOrigin(), Treatments: m.GetTreatments(), Composition: m.GetComposition(), Bill: m.GetBill(), BillIncomplete: m.GetBillIncomplete(),
@@ -213,4 +216,13 @@ func GoodsOf(view *custodyv1.ItemView) *custodyv1.ItemRegister {
 		ProcessedIn: view.Registration.GetProcessedIn(), CustomsOrigin: view.Registration.GetCustomsOrigin(),
 		ExportedFrom: view.Registration.GetExportedFrom(),
 	}
+	if d := view.Details; d != nil {
+		goods.Description = cmp.Or(d.Description, &custodyv1.Description{Species: m.GetSpecies()})
+		goods.OutsideIds = d.OutsideIds
+		goods.HsCode = d.HsCode
+		goods.ProcessedIn = d.ProcessedIn
+		goods.CustomsOrigin = d.CustomsOrigin
+		goods.ExportedFrom = d.ExportedFrom
+	}
+	return goods
 }

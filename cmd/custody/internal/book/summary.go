@@ -64,6 +64,9 @@ func (t *Tx) SetSummary(s Summary) {
 	superseded := false
 	t.each(`SELECT NOT EXISTS (SELECT 1 FROM cache_stale WHERE item = ?)`, []any{&superseded}, func() bool { return false }, item)
 	t.exec(`DELETE FROM cache_stale WHERE item = ? AND mark = ?`, item, s.Stale)
+	if s.Keep && !superseded {
+		t.exec(`UPDATE cache_summaries SET expires = NULL WHERE item = ?`, item)
+	}
 	if superseded || s.Keep {
 		return
 	}
@@ -117,10 +120,45 @@ func (b *Book) ExpireSummaries(now time.Time) error {
 		return err
 	}
 	return b.UpdateCopy(func(t *Tx) error {
-		t.exec(`INSERT INTO changes (item) `+expired, now.UnixMilli())
-		t.exec(`INSERT INTO cache_stale (item) `+expired, now.UnixMilli())
+		t.outdate(expired, now.UnixMilli())
 		return nil
 	})
+}
+
+// SummariesToRecheck returns the items whose summaries can expire and are from before a size of the ledger, the oldest
+// first. It looks only among the given items, if there are any.
+func (b *Book) SummariesToRecheck(size uint64, limit int, among ...ledger.ItemID) (due []ledger.ItemID, err error) {
+	chosen := Selection{where: `true`}
+	if len(among) > 0 {
+		chosen = oneOf("item", among)
+	}
+	var id string
+	err = b.each(`SELECT item FROM cache_summaries WHERE `+chosen.where+` AND expires NOTNULL AND at != 0 AND size < ?
+		AND item NOT IN (SELECT item FROM cache_stale) ORDER BY size LIMIT ?`, []any{&id}, func() error {
+		item, err := ledger.ParseItemID(id)
+		due = append(due, item)
+		return err
+	}, append(chosen.args, size, limit)...)
+	return due, err
+}
+
+// ConfirmSummary notes that a summary still holds at a size of the ledger.
+func (t *Tx) ConfirmSummary(item ledger.ItemID, size uint64) {
+	t.exec(`UPDATE cache_summaries SET size = max(size, ?) WHERE item = ?`, size, item.String())
+}
+
+// OutdateSummary makes a summary stale.
+func (t *Tx) OutdateSummary(item ledger.ItemID) { t.outdate(`SELECT ?`, item.String()) }
+
+// OutdateLot makes the summaries stale that share a source with an item, and lack an entry.
+func (t *Tx) OutdateLot(item ledger.ItemID, entry uint64) {
+	t.outdate(`SELECT DISTINCT item FROM cache_sources JOIN cache_summaries USING (item)
+		WHERE source IN (SELECT source FROM cache_sources WHERE item = ?) AND size <= ?`, item.String(), entry)
+}
+
+func (t *Tx) outdate(query string, args ...any) {
+	t.exec(`INSERT INTO changes (item) `+query, args...)
+	t.exec(`REPLACE INTO cache_stale (item) `+query, args...)
 }
 
 // Summaries calls found with the Body of each item that has one. found must not keep it or call the Book.

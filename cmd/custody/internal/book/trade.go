@@ -225,3 +225,9 @@ func timeOf(ms int64) time.Time {
 	}
 	return time.UnixMilli(ms)
 }
+
+// HasOfferedSale reports whether the business has offered goods for sale to a member, whatever its answer.
+func (b *Book) HasOfferedSale(to ledger.PartyID) (offered bool, err error) {
+	err = b.one(&offered, `SELECT EXISTS (SELECT 1 FROM trades WHERE NOT purchase AND partner = ?)`, to.String())
+	return offered, err
+}

@@ -35,6 +35,18 @@ func NewMarket(tb testing.TB, edits ...func(*ledger.Genesis)) Market {
 // NewMarketWith is NewMarket with a change to the node's configuration.
 func NewMarketWith(tb testing.TB, edit func(*apitest.World, *api.Config), genesis ...func(*ledger.Genesis)) Market {
 	w := apitest.New(tb, genesis...)
+	return serve(tb, w, edit)
+}
+
+// WithoutSummaries returns the service with a node that signs neither summaries nor advisories.
+func (m Market) WithoutSummaries(s *Shop) *Shop {
+	m.NoAdvisories = true
+	s = m.Restart(s)
+	s.Client = serve(m.TB, m.World, func(*apitest.World, *api.Config) {}).RestartEmpty(s).Client
+	return s
+}
+
+func serve(tb testing.TB, w *apitest.World, edit func(*apitest.World, *api.Config)) Market {
 	return Market{w, tb, w.Serve(0, w.Finalizing(), func(c *api.Config) {
 		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
 		edit(w, c)

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -41,6 +42,8 @@ func codeOf(err error) fault.Code {
 	switch exit := ExitCode(err); {
 	case fault.CodeOf(err) != "":
 		return fault.CodeOf(err)
+	case proof.IsConfidential(err):
+		return proof.Confidential
 	case exit == ExitUnknown:
 		return codeOutcomeUnknown
 	case exit == ExitTampered:

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
@@ -130,12 +129,12 @@ func TestRecordTellsAnOutageFromARefusal(t *testing.T) {
 	m := NewMarket(t)
 	shop, rival := m.Open(m.Dealer()), m.Open(m.Dealer())
 	item := shop.Stone("A-1").Item
-	if g, unavailable := dealer.Record(t.Context(), rival.Client, item); g != nil || unavailable {
+	if g, unavailable := dealer.Entries(t.Context(), rival.Client, item); g != nil || unavailable {
 		t.Errorf("a rival gets %v, unavailable: %t", g, unavailable)
 	}
 	late, cancel := context.WithDeadline(t.Context(), time.Time{}.Add(1))
 	defer cancel()
-	if g, unavailable := dealer.Record(late, shop.Client, item); g != nil || !unavailable {
+	if g, unavailable := dealer.Entries(late, shop.Client, item); g != nil || !unavailable {
 		t.Errorf("without an answer, the owner gets %v, unavailable: %t", g, unavailable)
 	}
 }

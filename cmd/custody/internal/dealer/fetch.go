@@ -26,6 +26,15 @@ type Fetched struct {
 	Parts   []*Fetched // set in it
 }
 
+// Items returns the item and all that is set in it.
+func (f *Fetched) Items() []ledger.ItemID {
+	items := []ledger.ItemID{f.ID}
+	for _, part := range f.Parts {
+		items = append(items, part.Items()...)
+	}
+	return items
+}
+
 // Fetch asks for an item, unless its view is given, and for what is set in it.
 func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (*Fetched, error) {
 	return s.fetchListed(ctx, id, view, depth, nil)

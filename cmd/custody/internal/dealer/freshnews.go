@@ -5,21 +5,29 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 var advisoriesUnchecked = summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecalls}
 
-// refresh gives lines that were just fetched their concerns and summary as of now. It reads the records that wanted
-// chooses. Whatever does not arrive is marked as not checked, and known concerns stay.
-func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.Row) bool) error {
+// depth is how much refresh reads.
+type depth int
+
+const (
+	advisoriesOnly   depth = iota
+	changedSummaries       // those that may say more than the book
+	wholeRecords           // every summary, and the entries
+)
+
+// refresh gives lines that were just fetched their concerns and summary as of now. Whatever does not arrive is marked
+// as not checked, and known concerns stay.
+func (s *Service) refresh(ctx context.Context, lines []*Line, read depth) error {
 	n := s.Namer()
 	if _, err := n.private(); err != nil {
 		return err
@@ -32,6 +40,10 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 	if err != nil {
 		return err
 	}
+	aged, err := s.Book.SummariesToRecheck(s.Synced(), len(ids), ids...)
+	if err != nil {
+		return err
+	}
 	exact := s.isUpToDate(ctx)
 	var failure error
 	var unread []*Line
@@ -41,7 +53,7 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 			l.Cached = row.Cached
 			l.Advisories = row.Advisories
 		}
-		if !exact || row == nil || row.Place == book.Gone || row.Entry != l.Entry || l.State == Waiting {
+		if !exact || row == nil || row.Place == book.Gone || row.Entry != l.Entry || l.State == Waiting || slices.Contains(aged, l.ID) {
 			if l.Cached.Stale = 1; failure == nil {
 				failure = s.fetchAdvisories(ctx, l)
 			}
@@ -49,13 +61,14 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, wanted func(*book.
 		l.Summary = nil
 		if n.addConcerns(l); failure != nil {
 			l.Concerns = l.Concerns.With(advisoriesUnchecked)
-		} else if wanted(&l.Row) {
+		} else if read == wholeRecords || read == changedSummaries && s.lacksRecord(&l.Row) {
 			unread = append(unread, l)
 		}
 	}
-	err = s.addRecords(ctx, unread)
+	err = s.addRecords(ctx, unread, read)
 	for _, l := range lines {
-		if l.Place == book.Gone && l.View.GetNews() == nil && !s.Owns(l.View) && failure == nil {
+		isSigned := l.Summary != nil && l.Summary.Basis == proof.BySignatures
+		if !isSigned && l.Place == book.Gone && l.View.GetNews() == nil && !s.Owns(l.View) && failure == nil {
 			_, news, _ := FetchNews(ctx, s.Client, l.ID) // a failure is marked as not checked
 			l.Concerns = l.Concerns.With(news...)
 		}
@@ -101,45 +114,53 @@ func (s *Service) fetchAdvisories(ctx context.Context, l *Line) error {
 // lacksRecord reports whether the business may have a record that says more than the book.
 func (s *Service) lacksRecord(row *book.Row) bool { return s.getsRecord(row.Copy) && !s.IsCurrent(row) }
 
-// addRecords calls AddRecord for each line whose record arrives.
-func (s *Service) addRecords(ctx context.Context, lines []*Line) (err error) {
-	if len(lines) == 0 {
-		return nil
+// addRecords calls AddRecord for each line whose summary arrives.
+func (s *Service) addRecords(ctx context.Context, lines []*Line, read depth) error {
+	setup, err := s.screeningSetup()
+	if len(lines) == 0 || err != nil {
+		return err
 	}
-	var rows []*book.Row
+	q := SummaryQuery{Entries: setup.needsEntries}
+	if read == wholeRecords {
+		q.Entries = WithEntries
+	}
 	byID := map[ledger.ItemID][]*Line{}
 	for _, l := range lines {
 		if byID[l.ID] = append(byID[l.ID], l); len(byID[l.ID]) == 1 {
-			rows = append(rows, &l.Row)
+			q.Goods = append(q.Goods, l.Copy)
 		}
 	}
-	var mu sync.Mutex
-	s.readRecords(ctx, rows, func(item *provenance.Item) {
-		mu.Lock()
-		defer mu.Unlock()
-		for _, l := range byID[item.ID] {
-			if err = cmp.Or(err, s.AddRecord(l, item)); len(lines) > PlansMax {
-				l.Record = nil // a long list must not keep every graph in memory
+	q.Found = func(r *proof.Summarized) (err error) {
+		for _, l := range byID[r.Item] {
+			if err = cmp.Or(err, s.AddRecord(l, r)); read == wholeRecords {
+				l.Record = r.Entries
 			}
 		}
-	})
+		return err
+	}
+	_, err = s.readPromptly(ctx, q)
 	return err
 }
 
 // AddRecord replaces a line's summary and concerns by those of its verified record, with the private concerns.
-func (s *Service) AddRecord(l *Line, item *provenance.Item) error {
+func (s *Service) AddRecord(l *Line, r *proof.Summarized) error {
 	setup, err := s.screeningSetup()
 	if err != nil {
 		return err
 	}
-	flags, flagErr := setup.flag(item)
+	flags, flagErr := setup.flag(r, l.View)
 	noted, err := setup.noted()
-	found := summarizeRecord(item)
+	found := placeSummary(r, s.wholeOf(l), l.Cached)
+	if !found.Current {
+		l.Concerns = l.Concerns.With(slices.Concat(found.Concerns.Adverse(), flags)...)
+		return cmp.Or(flagErr, err)
+	}
 	advised := l.Advisories
-	if _, listed := item.Advisories(); listed {
+	if r.Signed != nil {
+		advised.Counted = nil
+	} else if _, listed := r.Entries.Advisories(); listed {
 		advised.Counted = nil
 	}
-	l.Record = item
 	l.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
 		WithView(viewConcerns(l.Copy)).With(slices.Concat(flags, noted[l.ID])...)
 	l.setSummary(found)

@@ -110,7 +110,7 @@ func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []
 		return nil, nil, err
 	}
 	duplicates, err := s.duplicatesOf(ctx, f)
-	return l, duplicates, cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return true }))
+	return l, duplicates, cmp.Or(err, s.refresh(ctx, []*Line{l}, wholeRecords))
 }
 
 // LineOf returns the described line of a fetched item.
@@ -335,5 +335,5 @@ func (s *Service) LookUnproven(ctx context.Context, item ledger.ItemID) (*Line, 
 		return nil, nil, s.Explain(ctx, item, err)
 	}
 	l, err := s.LineOf(f)
-	return l, f, cmp.Or(err, s.refresh(ctx, []*Line{l}, func(*book.Row) bool { return false }))
+	return l, f, cmp.Or(err, s.refresh(ctx, []*Line{l}, advisoriesOnly))
 }

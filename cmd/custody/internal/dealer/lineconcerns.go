@@ -169,6 +169,7 @@ func (l *Line) ItemReport() *format.ItemReport {
 	r.AddConcerns(l.Concerns)
 	if l.Summary.Current {
 		r.AddSummary(l.Summary.Summary)
+		r.SetChecked(string(l.Summary.Basis), l.Summary.Basis.Text())
 	}
 	return r
 }

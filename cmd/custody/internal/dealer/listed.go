@@ -64,7 +64,7 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			unread = append(unread, l)
 		}
 	}
-	if err := cmp.Or(own.addRecords(ctx, unread), own.flagViews(all), own.Describe(all...)); err != nil {
+	if err := cmp.Or(own.addRecords(ctx, unread, changedSummaries), own.flagViews(all), own.Describe(all...)); err != nil {
 		return nil, err
 	}
 	for _, l := range all {

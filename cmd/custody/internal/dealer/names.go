@@ -60,6 +60,8 @@ func (n Namer) PartyName(id ledger.PartyID) string {
 		return words.OneLine(name)
 	case id == n.Book.Party:
 		return "you"
+	case id == ledger.PartyID{}: // concealed under confidential trade
+		return "another business"
 	case !known:
 		return id.String()
 	}

@@ -60,5 +60,6 @@ var omissionCauses = map[ledger.Reason]string{
 	"":                        "the goods were used up or voided",
 	ledger.TooLarge:           "the history is too long for one proof",
 	client.ReasonNotFound:     "the ledger shows this business no such record",
+	client.ReasonConfidential: "trade is confidential, and only your association can get the history",
 	client.ReasonNotPermitted: "only the owner can get the record",
 }

@@ -71,7 +71,7 @@ func (s *Service) CheckGoods(ctx context.Context, p *Plan, others ...*Line) erro
 		p.Concerns = p.Line.ItemConcerns()
 		return nil
 	}
-	err := s.refresh(ctx, lines, s.lacksRecord)
+	err := s.refresh(ctx, lines, changedSummaries)
 	s.WarnOfConcerns(p, lines...)
 	return err
 }
@@ -96,7 +96,7 @@ func (s *Service) CheckCopy(ctx context.Context, l *Line) error {
 		return ctx.Err()
 	}
 	now, err := s.LineOf(f)
-	err = cmp.Or(err, s.refresh(ctx, []*Line{now}, s.lacksRecord))
+	err = cmp.Or(err, s.refresh(ctx, []*Line{now}, changedSummaries))
 	l.Concerns = now.Concerns
 	return err
 }
@@ -108,8 +108,9 @@ func (s *Service) WarnOfConcerns(p *Plan, lines ...*Line) {
 	for _, l := range lines {
 		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
 		for _, c := range l.Concerns.Adverse() {
-			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord && !s.getsRecord(l.Copy) {
-				continue // true of all memo goods
+			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord &&
+				(s.hasLeft(l.Copy) || s.onlyHolds(l.Copy) && l.View.Details == nil) {
+				continue // true of all memo goods on an open ledger whose nodes sign no summaries
 			}
 			warnings = append(warnings, Warning{
 				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + ".",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -12,6 +13,9 @@ import (
 // PlansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
 // Execute reads each item again before it signs.
 func (s *Service) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
+	if err := s.UpdateSummaries(ctx, items...); err != nil && !book.IsFull(err) {
+		return nil, err
+	}
 	behind, behindErr := s.Book.AdvisoriesBehind()
 	rows, err := s.Book.RowsByID(items)
 	if err := cmp.Or(behindErr, err); err != nil {

@@ -14,9 +14,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -297,8 +298,29 @@ func (s *Service) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.I
 	return heirs, cmp.Or(splitsErr, err)
 }
 
+// needsEntries reports whether a rule asks what a signed summary does not say.
+func (p *screeningSetup) needsEntries(r *proof.Summarized) bool {
+	if !p.screens {
+		return false
+	}
+	with, err := p.screener() // flag reports the error
+	return err == nil && r.Screen(with, p.asOf).NeedsEntries()
+}
+
+// PartiesOf returns the members that own, hold or have lent goods, as far as a view shows them.
+func PartiesOf(v *custodyv1.ItemView) []ledger.PartyID {
+	parties := []ledger.PartyID{wire.PartyID(v.GetCustody().GetParty())}
+	for _, share := range v.GetTitle().GetShares() {
+		parties = append(parties, wire.PartyID(share.GetOwner().GetParty()))
+	}
+	for _, term := range v.GetTerms() {
+		parties = append(parties, wire.PartyID(term.From))
+	}
+	return slices.Compact(slices.DeleteFunc(parties, func(p ledger.PartyID) bool { return p == ledger.PartyID{} }))
+}
+
 // flag returns a concern if a rule or a list flags an item, or a stone in it while loose.
-func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
+func (p *screeningSetup) flag(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
 	if !p.screens {
 		return nil, nil
 	}
@@ -307,7 +329,7 @@ func (p *screeningSetup) flag(item *provenance.Item) (summary.Concerns, error) {
 		return nil, err
 	}
 	var causes []string
-	for _, c := range with.Item(item.Graph(), item, p.asOf).Components {
+	for _, c := range r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components {
 		for _, reason := range c.Reasons {
 			switch {
 			case reason.OnceStated && reason.Rule != "":
@@ -335,7 +357,7 @@ func (p *screeningSetup) flagView(f *Fetched) (list summary.Concerns, err error)
 		if err != nil {
 			return nil, err
 		}
-		flags, err := p.flag(item)
+		flags, err := p.flag(&proof.Summarized{Item: item.ID, Summary: summary.Of(item), Entries: item}, nil)
 		if err != nil {
 			return nil, err
 		}

@@ -12,9 +12,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Record returns the graph of an item's verified record, with the item as its first subject. It returns nil if the
+// Entries returns the graph of an item's verified bundle, with the item as its first subject. It returns nil if the
 // business may not have the record. If the associations do not give it soon, it also reports it as unavailable.
-func Record(ctx context.Context, c *client.Client, item ledger.ItemID) (g *provenance.Graph, unavailable bool) {
+func Entries(ctx context.Context, c *client.Client, item ledger.ItemID) (g *provenance.Graph, unavailable bool) {
 	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
 	defer cancel()
 	_, g, err := proof.UpstreamGraph(ctx, c, item)

@@ -77,8 +77,9 @@ type Service struct {
 	table     tableCache    // guarded by reading
 	purchases purchaseCache // guarded by reading
 
-	summarizing sync.Mutex
-	setup       atomic.Pointer[screeningSetup]
+	summarizing    sync.Mutex
+	recheckedUntil time.Time // guarded by summarizing; see recheckPause
+	setup          atomic.Pointer[screeningSetup]
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -25,6 +26,9 @@ type ItemSummary struct {
 	*summary.Summary
 	// Places says what each of Parts is.
 	Places []PartPlace `json:"places"`
+	// Basis is empty if the summary is made from the node's description.
+	Basis  proof.Basis `json:"basis,omitzero"`
+	Digest string      `json:"digest,omitzero"` // of the signed summary
 	// At is when the record was read; zero if the summary is made from the node's description.
 	At time.Time `json:"-"`
 	// Current is false if the record was never read, or has changed since.
@@ -101,6 +105,9 @@ func IsFlag(c summary.Concern) bool { return c.Code == summary.ScreeningFlagged 
 // viewConcerns returns the concerns in the node's view of an item and its parts.
 func viewConcerns(c book.Copy) summary.Concerns {
 	list := summary.OfView(c.View)
+	if slices.ContainsFunc(c.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetGoodsLeft) { // no signed summary tells of offers
+		list = list.With(summary.Concern{Code: summary.InTransit})
+	}
 	if c.Contested {
 		return list.With(summary.OfView(&custodyv1.ItemView{Contested: true})...)
 	}
@@ -130,13 +137,43 @@ func (s *Service) ownRecord() rules.Party {
 	return me
 }
 
-// summarizeRecord summarizes an item of a verified graph.
-func summarizeRecord(item *provenance.Item) *ItemSummary {
-	found := &ItemSummary{Summary: summary.Of(item), Current: true}
-	for _, part := range item.Parts() {
-		found.Places = append(found.Places, PartPlace{part.Item.ID, uint32(part.Line)})
+// placeSummary says what each part of a summary is. The result is not Current if the views have other parts.
+func placeSummary(r *proof.Summarized, whole *Fetched, last book.Cached) *ItemSummary {
+	found := &ItemSummary{Summary: new(*r.Summary), Basis: r.Basis(), Places: placesInViews(whole)}
+	if r.Signed == nil {
+		found.Places = placesInEntries(r.Entries)
+		// No bundle has these, so their absence does not end them.
+		found.Concerns = found.Concerns.With(last.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.LotAmended })...)
 	}
+	found.Current = slices.EqualFunc(found.Places, found.Parts, func(at PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
 	return found
+}
+
+func placesInEntries(item *provenance.Item) (places []PartPlace) {
+	for _, part := range item.Parts() {
+		places = append(places, PartPlace{part.Item.ID, uint32(part.Line)})
+	}
+	return places
+}
+
+// placesInViews follows the order of provenance.Item.Parts.
+func placesInViews(f *Fetched) (places []PartPlace) {
+	m := f.View.GetMatter()
+	for i := range m.GetBill() {
+		places = append(places, PartPlace{f.ID, uint32(i + 1)})
+	}
+	if m.GetForm() != custodyv1.Form_FORM_PIECE || m.BillIncomplete {
+		places = append(places, PartPlace{Item: f.ID})
+	}
+	for _, child := range m.GetChildren() {
+		id := wire.ItemID(child)
+		if at := slices.IndexFunc(f.Parts, func(part *Fetched) bool { return part.ID == id }); at >= 0 {
+			places = append(places, placesInViews(f.Parts[at])...)
+		} else {
+			places = append(places, PartPlace{Item: id})
+		}
+	}
+	return places
 }
 
 // summarizeView summarizes goods by a node's description. For a plain item the result equals that of its record.
@@ -146,7 +183,7 @@ func (s *Service) summarizeView(f *Fetched, me rules.Party) (*ItemSummary, error
 	if err != nil {
 		return nil, err
 	}
-	found := summarizeRecord(item)
+	found := &ItemSummary{Summary: summary.Of(item), Places: placesInEntries(item)}
 	plain := s.isPlain(&book.Row{Copy: f.Copy})
 	found.Current = plain && me.Country != ""
 	for i := range found.Parts {
@@ -203,17 +240,21 @@ func (s *Service) graphOfView(c book.Copy, me rules.Party) (*provenance.Item, er
 // String returns the subject of the part's notes in the book.
 func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
 
-// Summarize summarizes a node's description of an item. With fillGaps, it reads the record of own goods
+// Summarize summarizes a node's description of an item. With fillGaps, it reads the verified summary
 // instead, if that may say more about their origin.
 func (s *Service) Summarize(ctx context.Context, item *Fetched, fillGaps bool) (*ItemSummary, error) {
 	found, err := s.summarizeView(item, s.ownRecord())
 	if err != nil || !fillGaps || !slices.ContainsFunc(found.Parts, summary.Part.HasGap) {
 		return found, err
 	}
-	if s.Owns(item.View) && !s.isPlain(&book.Row{Copy: item.Copy}) {
-		if g, _ := Record(ctx, s.Client, item.ID); g != nil {
-			return summarizeRecord(g.Subjects[0]), nil
-		}
+	if s.isPlain(&book.Row{Copy: item.Copy}) {
+		return found, nil
 	}
-	return found, nil
+	_, err = s.readPromptly(ctx, SummaryQuery{Goods: []book.Copy{item.Copy}, Found: func(r *proof.Summarized) error {
+		if verified := placeSummary(r, item, book.Cached{}); verified.Current {
+			found = verified
+		}
+		return nil
+	}})
+	return found, err
 }

@@ -4,19 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,8 +22,8 @@ const (
 	NewsTimeout      = 5 * time.Second
 	newsRetryTimeout = 750 * time.Millisecond // for newsRetryPeriod after a timeout
 	newsRetryPeriod  = 5 * time.Minute
-	recordTimeout    = 30 * time.Second // for each bundle, once a quorum has answered
-	uncheckedExpiry  = time.Hour        // of a summary that nodes gave no record or advisories for
+	recordTimeout    = 30 * time.Second // for each request, once a quorum has answered
+	uncheckedExpiry  = time.Hour        // of a summary that no quorum signed
 )
 
 // patience returns the timeout for news, which is short if the last one ran out, and a function to call if this one does.
@@ -64,7 +59,8 @@ func (s *Service) remember(name book.Setting, value string) {
 }
 
 // UpdateSummaries replaces the stale summaries. Those that nodes do not deliver stay stale.
-func (s *Service) UpdateSummaries(ctx context.Context) error {
+// It first rechecks the given items or, without any, those that were checked longest ago.
+func (s *Service) UpdateSummaries(ctx context.Context, recheck ...ledger.ItemID) error {
 	s.summarizing.Lock()
 	defer s.summarizing.Unlock()
 	if s.ownRecord().Country == "" {
@@ -73,17 +69,17 @@ func (s *Service) UpdateSummaries(ctx context.Context) error {
 		}
 	}
 	setup, err := s.screeningSetup()
-	if err := cmp.Or(err, s.Book.ExpireSummaries(s.Now())); err != nil {
+	if err := cmp.Or(err, s.Book.ExpireSummaries(s.Now()), s.recheckSummaries(ctx, recheck)); err != nil {
 		return err
 	}
 	rows, err := s.summarizeOffline(setup)
 	if behind, _ := s.Book.AdvisoriesBehind(); err != nil || behind {
 		return err
 	}
-	// Goods that were made together have the same ancestors, which their bundle then has once.
+	// Goods that were made together have the same ancestors, which a node then reads once.
 	slices.SortStableFunc(rows, func(a, b *book.Row) int { return cmp.Compare(a.View.GetRegisteredIndex(), b.View.GetRegisteredIndex()) })
 	for batch := range slices.Chunk(rows, syncBatch) {
-		found, err := s.readSummaries(ctx, setup, batch)
+		found, err := s.encodeSummaries(ctx, setup, batch)
 		if err = cmp.Or(err, s.storeSummaries(found), ctx.Err()); err != nil || len(found) < len(batch) {
 			return err
 		}
@@ -91,10 +87,8 @@ func (s *Service) UpdateSummaries(ctx context.Context) error {
 	return nil
 }
 
-// getsRecord reports whether the business owns goods, is offered them for sale, or has sold them to a customer.
-func (s *Service) getsRecord(c book.Copy) bool {
-	return s.IsCustomers(c.View) || c.Place != book.Gone && (s.Owns(c.View) || slices.ContainsFunc(c.View.OpenOffers, s.SellsToMe))
-}
+// getsRecord reports whether the business owns or holds goods, is offered them, or has sold them to a customer.
+func (s *Service) getsRecord(c book.Copy) bool { return !s.hasLeft(c) }
 
 // IsCustomers reports whether an item that the business sold is still whole, and its customer's.
 func (s *Service) IsCustomers(v *custodyv1.ItemView) bool {
@@ -178,133 +172,70 @@ func (s *Service) storeSummaries(all []book.Summary) error {
 	})
 }
 
-// readSummaries summarizes the verified records of rows. It leaves out those that nodes do not deliver in time.
-func (s *Service) readSummaries(ctx context.Context, setup *screeningSetup, rows []*book.Row) (all []book.Summary, failure error) {
-	cached := make(map[ledger.ItemID]book.Cached, len(rows))
+// encodeSummaries returns what the book caches of rows. It leaves out those that nodes do not deliver in time.
+func (s *Service) encodeSummaries(ctx context.Context, setup *screeningSetup, rows []*book.Row) (all []book.Summary, err error) {
+	byID := make(map[ledger.ItemID]*book.Row, len(rows))
+	q := SummaryQuery{Entries: setup.needsEntries}
 	for _, row := range rows {
-		cached[row.ID] = row.Cached
+		byID[row.ID] = row
+		q.Goods = append(q.Goods, row.Copy)
 	}
-	var mu sync.Mutex
-	refused := s.readRecords(ctx, rows, func(item *provenance.Item) {
-		found, err := s.encodeSummary(setup, item)
-		found.Stale = cached[item.ID].Stale
-		mu.Lock()
-		defer mu.Unlock()
-		if failure = cmp.Or(failure, err); err == nil {
+	q.Found = func(r *proof.Summarized) error {
+		found, err := s.encodeSummary(setup, byID[r.Item], r)
+		if err == nil {
 			all = append(all, found)
 		}
-	})
-	for _, o := range refused { // asking at every sync would get the same answer
-		known := cached[o.Item]
-		known.At = 0
-		known.Concerns = known.Concerns.Adverse().With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
-		all = append(all, book.Summary{Item: o.Item, Cached: known, Expires: uint64(s.Now().Add(uncheckedExpiry).UnixMilli())})
-	}
-	return all, failure
-}
-
-// readRecords calls keep concurrently for each item whose record arrives, and returns those that nodes refuse.
-func (s *Service) readRecords(ctx context.Context, rows []*book.Row, keep func(*provenance.Item)) []proof.Omission {
-	// A signed list proves that a quorum answers, and that all entries so far are final.
-	err := s.awaitNews(ctx, func(ctx context.Context) error {
-		_, err := s.Client.Advisories(ctx, rows[0].ID)
 		return err
-	})
-	signsLists := err == nil
-	timeout, ranOut := s.patience()
-	switch {
-	case signsLists:
-		timeout = recordTimeout
-		s.remember(book.NewsTimedOut, "")
-	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) &&
-		!wire.RefusedFor(err, client.ReasonNotPermitted):
-		return nil
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	idle := time.AfterFunc(timeout, func() {
-		ranOut()
-		cancel()
-	})
-	defer idle.Stop()
-	read := func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
-		idle.Reset(timeout)
-		lists, err := proof.FetchAdvisories(ctx, s.Client, proved)
-		if err != nil || lists == nil && signsLists {
-			return none, cmp.Or(err, context.DeadlineExceeded)
-		}
-		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-		if err != nil {
-			return none, err
-		}
-		for _, item := range g.Subjects {
-			keep(item)
-		}
-		return none, nil
+	refused, err := s.readPromptly(ctx, q)
+	if err != nil || s.addSources(ctx, all) != nil { // without sources, private concerns would be missing
+		return nil, err
 	}
-	// Own goods get bundles of their own, since one item that has left deprives a whole bundle of its statements.
-	var own, others []ledger.ItemID
-	for _, row := range rows {
-		if row.Place == book.Shelf || s.Owns(row.View) {
-			own = append(own, row.ID)
-		} else {
-			others = append(others, row.ID)
+	for _, o := range refused { // asking at every sync would get the same answer
+		row := byID[o.Item]
+		known := book.Summary{Item: o.Item, Cached: row.Cached}
+		if s.onlyHolds(row.Copy) {
+			if known, err = s.encodeView(setup, row); err != nil {
+				return nil, err
+			}
 		}
+		all = append(all, s.unchecked(known))
 	}
-	// Goods whose record fails to arrive or to verify are shown as not checked.
-	_, refused, _ := proof.Batches(ctx, s.Client, own, read)
-	_, more, _ := proof.Batches(ctx, s.Client, others, read)
-	return append(refused, more...)
+	return all, nil
 }
 
-func (s *Service) encodeSummary(setup *screeningSetup, item *provenance.Item) (book.Summary, error) {
-	found := summarizeRecord(item)
-	flags, flagErr := setup.flag(item)
-	stored := book.Summary{Item: item.ID, Size: item.Graph().Size}
+// unchecked keeps the stops and warnings of a summary, and has it read again later.
+func (s *Service) unchecked(known book.Summary) book.Summary {
+	known.At = 0
+	known.Concerns = known.Concerns.Adverse().With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
+	known.Expires = uint64(s.Now().Add(uncheckedExpiry).UnixMilli())
+	return known
+}
+
+func (s *Service) encodeSummary(setup *screeningSetup, row *book.Row, r *proof.Summarized) (book.Summary, error) {
+	whole := s.WithParts(row.Copy, 0)
+	found := placeSummary(r, whole, row.Cached)
+	flags, flagErr := setup.flag(r, row.View)
+	stored := book.Summary{Item: row.ID, Size: r.Size(), Sources: whole.Items()}
+	stored.Stale = row.Cached.Stale
 	stored.Route = new(found.Route())
 	stored.At = s.Now().UnixMilli()
 	stored.Concerns = found.Concerns.With(flags...)
-	expire := func(at uint64) { stored.Expires = min(cmp.Or(stored.Expires, at), at) }
-	retry := uint64(s.Now().Add(uncheckedExpiry).UnixMilli())
-	if found.Concerns.Has(summary.NotChecked) {
-		expire(retry)
+	switch {
+	case !found.Current:
+		return s.unchecked(stored), flagErr
+	case r.Signed == nil:
+		stored.Expires = uint64(s.Now().Add(uncheckedExpiry).UnixMilli())
+	case changesUnannounced(found.Summary):
+		stored.Expires = uint64(s.Now().Add(summaryExpiry).UnixMilli())
 	}
-	for _, part := range item.Parts() {
-		history := part.History()
-		stored.Sources = append(stored.Sources, sourcesOf(history.Path)...)
-		for _, d := range history.Documents {
-			switch at := d.Attest.ExpiresMs; {
-			case at > uint64(stored.At):
-				expire(at)
-			case at != 0 && !d.Expired: // the ledger's time moves only with its entries
-				expire(retry)
-			}
-		}
+	if r.Signed != nil {
+		found.Digest = digestOf(r.Signed)
 	}
 	found.Concerns = nil
 	var err error
 	stored.Body, err = json.Marshal(found)
 	return stored, cmp.Or(flagErr, err)
-}
-
-// sourcesOf returns the items of a part's path and the pieces that they were set in. It leaves out the rests of a lot
-// that were only split again: there may be thousands, and book.Splits has them.
-func sourcesOf(path []*provenance.Item) (ids []ledger.ItemID) {
-	isOther := func(e *provenance.Event) bool {
-		body, _ := e.Body.(*custodyv1.Transform)
-		return body.GetProcess() != custodyv1.Process_PROCESS_SPLIT
-	}
-	for _, at := range path {
-		if at.EndedBy == nil || slices.ContainsFunc(at.Events, isOther) {
-			ids = append(ids, at.ID)
-		}
-		for _, span := range at.Spans {
-			for piece := at.Graph().Item(span.Within); piece != nil; piece = piece.Piece {
-				ids = append(ids, piece.ID)
-			}
-		}
-	}
-	return ids
 }
 
 // inheritSummaries passes known concerns on to what the entries since the last sync have made.
@@ -323,6 +254,9 @@ func inheritSummaries(t *book.Tx, found []*Fetched, since uint64) {
 	}
 	for _, index := range slices.Sorted(maps.Keys(events)) {
 		e := events[index]
+		if _, amends := e.Body.(*custodyv1.Amend); amends {
+			t.OutdateLot(e.Names()[0], index)
+		}
 		made := e.Outputs()
 		if body, _ := e.Body.(*custodyv1.Transform); body.GetProcess() == custodyv1.Process_PROCESS_REWORK {
 			made = append(made, e.Names()[0])

@@ -353,9 +353,17 @@ func (s *Service) findFiling(ctx context.Context, p *dealer.Plan, filing ledger.
 			return wire.ItemID(f.Item), p.Line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
 		}
 	}
-	if g, _ := dealer.Record(ctx, s.core.Client, p.Item); g != nil && g.Attestation(filing) != nil {
-		on := g.Attestation(filing).Item
-		return on.ID, on.EndedBy != nil
+	if g, _ := dealer.Entries(ctx, s.core.Client, p.Item); g != nil {
+		if a := g.Attestation(filing); a != nil {
+			return a.Item.ID, a.Item.EndedBy != nil
+		}
+		return p.Item, false
+	}
+	for _, source := range s.core.SourcesOf(ctx, p.Fetched()) {
+		f, _ := s.core.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
+		if f != nil && slices.ContainsFunc(f.History, func(e client.Entry) bool { return e.Event.ID == filing }) {
+			return source, f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+		}
 	}
 	return p.Item, false
 }
@@ -371,7 +379,7 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w
 	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
 	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
 		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
-			"Buyers cannot see when it was withdrawn, so they get a warning until the associations dismiss it."})
+			"Readers of a proof file cannot see when it was withdrawn, so they get a warning until the associations dismiss it."})
 	}
 	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
 	if w.Attestor != (ledger.PartyID{}) {

@@ -139,7 +139,18 @@ func (s *Service) filingsFor(ctx context.Context, t dealer.Target, file []byte) 
 		if err != nil {
 			return nil, err
 		}
-		return s.filingsAbout(ctx, p.Fetched()), nil
+		all = s.filingsAbout(ctx, p.Fetched())
+		if !p.Line.View.GetConfidential() {
+			return all, nil
+		}
+		copies, err := s.core.Client.Copies(ctx) // the history lacks those of earlier owners
+		for _, c := range copies {
+			isAbout := wire.ItemID(c.Document.Item) == p.Item || wire.ItemID(c.Document.Part) == p.Item
+			if isAbout && !slices.ContainsFunc(all, func(f filing) bool { return f.ID == c.Event }) {
+				all = append(all, filing{Attest: c.Document, ID: c.Event})
+			}
+		}
+		return all, err
 	}
 	b, err := bundle.Parse(file)
 	if err != nil {

@@ -57,12 +57,18 @@ func Chains(s *summary.Summary) []string {
 	return named
 }
 
-// AddEvidence adds what only the entries show: gradings and corrections.
-func (r *ItemReport) AddEvidence(item *provenance.Item) {
-	r.WhoSays = append(r.WhoSays, telling.Gradings(item)...)
-	r.corrections = telling.Names{InWords: true}.Corrections(item)
+// SetChecked says what was verified, as a code and in words.
+func (r *ItemReport) SetChecked(code, text string) {
+	r.Checked = code
+	r.checkedText = text
+}
+
+// AddEvidence adds the gradings and corrections of a verified summary. The entries may be nil.
+func (r *ItemReport) AddEvidence(s *summary.Summary, entries *provenance.Item) {
+	r.WhoSays = append(r.WhoSays, telling.GradingsOf(s)...)
+	r.corrections = telling.Names{InWords: true}.CorrectionsOf(s)
 	r.Notes = slices.Concat(r.corrections, r.Notes)
-	r.UpstreamChecked = new(item.UpstreamChecked())
+	r.UpstreamChecked = new(entries == nil || entries.UpstreamChecked())
 }
 
 // AddChanges adds the old and new values to the lines of corrections and amendments.

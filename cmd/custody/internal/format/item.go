@@ -57,6 +57,8 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
+	// Checked is "signatures" or "entries"; absent if neither was verified.
+	Checked string `json:"checked,omitempty"`
 	// UpstreamChecked is absent if the record was not read.
 	UpstreamChecked *bool `json:"upstream_checked,omitempty"`
 
@@ -66,13 +68,17 @@ type ItemReport struct {
 	goodsText   string   // Goods for a person
 	billGoods   []string // Goods of each line
 	partsText   []string // Parts for a person
+	checkedText string
 	natureMark  string
 	soldAt      uint64 // index of the sale to a non-member, if one owns it
 	setParts    int    // how many of Parts are items
 	inPiece     bool   // holder and owner are those of the piece around it
 }
 
-const madeOfOthers = "made of other items"
+const (
+	madeOfOthers = "made of other items"
+	confidential = "confidential"
+)
 
 type outsideID struct {
 	Kind   string `json:"kind"`
@@ -131,6 +137,8 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 		if v.Matter.GetForm() == 0 {
 			components = v.Registration.Origin
 		}
+	} else if v.Confidential && v.RegisteredIndex == 0 {
+		r.Begins = confidential
 	} else {
 		r.Begins, r.MadeBy = madeOfOthers, fmt.Sprintf("%x", v.CreatedBy)
 	}
@@ -256,7 +264,11 @@ func (r *ItemReport) Text(w io.Writer) {
 	if r.Begins == madeOfOthers {
 		begins, by = "made", "made"
 	}
-	fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
+	if r.Begins == confidential {
+		fmt.Fprintln(w, "  earlier trade  confidential; your association can see it")
+	} else {
+		fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
+	}
 	if r.Within != "" {
 		fmt.Fprintf(w, "  set in         %s; it moves with that piece\n", r.Within)
 		if !r.inPiece {
@@ -279,6 +291,9 @@ func (r *ItemReport) Text(w io.Writer) {
 		fmt.Fprintf(w, "  sent           to %s (%s), %s\n", o.To, o.modeText, o.state())
 	}
 	fmt.Fprintf(w, "  last event     %s, entry %d\n", r.Prev, r.LastIndex)
+	if r.checkedText != "" {
+		fmt.Fprintf(w, "  checked        %s\n", r.checkedText)
+	}
 	if r.Proven != nil {
 		fmt.Fprintf(w, "  proven         event %s, entry %d, %s\n", r.Proven.Event, r.LastIndex, r.Proven.FinalAt)
 	}

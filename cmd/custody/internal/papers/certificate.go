@@ -2,17 +2,19 @@ package papers
 
 import (
 	"context"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // CertificateRequest asks for the page that a customer gets with a piece.
@@ -28,14 +30,16 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if err != nil {
 		return nil, nil, err
 	}
-	p := link.printout
 	warnings := link.warnings
+	own := link.business
 	d := certificate.Details{
-		Ledger: p.graph.Ledger, Letterhead: p.letterhead, Name: p.pieces[r.Item], StockNumber: p.stockNumbers[r.Item], Buyer: words.OneLine(r.Buyer),
-		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: string(p.locale),
+		Ledger: s.core.Book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
+		Name: link.piece, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
+		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.record.Summary,
 	}
-	if !p.sale.At.IsZero() {
-		d.SoldOn = p.locale.Day(p.sale.At)
+	soldAt, err := s.addSale(&d, link.goods)
+	if err != nil {
+		return nil, nil, err
 	}
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
 		warnings = append(warnings, dealer.Warning{Code: dealer.NoLetterhead, Message: "the certificate lacks your name or address"})
@@ -48,34 +52,55 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
 		warnings = append(warnings, dealer.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
 	}
-	described := s.unsealed(p.graph.Subjects[0])
-	d.Summary = p.summaries[r.Item]
-	d.Summary.Numbers = provenance.Part{Item: described}.Numbers()
-	for i, part := range described.Parts() {
-		d.Summary.Parts[i].Description = part.Description()
-		d.Summary.Parts[i].Numbers = part.Numbers()
+	if err := s.unseal(d.Summary, link.line.Summary.Places, link.goods); err != nil {
+		return nil, nil, err
 	}
-	c := certificate.New(described, d)
-	c.Warnings = append(c.Warnings, p.repairs...)
+	if link.record.Signed != nil {
+		return certificate.OfSummary(d, soldAt), warnings, nil
+	}
+	c := certificate.New(link.record.Entries, d)
+	c.Warnings = append(c.Warnings, link.repairs...)
 	return c, warnings, nil
 }
 
-// unsealed returns a copy of an item with the descriptions and numbers that were kept off the ledger.
-func (s *Service) unsealed(item *provenance.Item) *provenance.Item {
-	open := *item
-	open.Children = nil
-	for _, child := range item.Children {
-		open.Children = append(open.Children, s.unsealed(child))
+// addSale adds the book's day of the sale to a customer, and returns when that sale was recorded; 0 if there is none.
+func (s *Service) addSale(d *certificate.Details, goods *dealer.Fetched) (recordedAt uint64, err error) {
+	since := goods.View.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex()
+	at := slices.IndexFunc(goods.History, func(e client.Entry) bool { return e.Index == since })
+	if at < 0 {
+		return 0, nil
 	}
-	sealed, _ := s.core.Book.Note(book.Sealed, item.ID.String())
-	if line, err := s.core.Item(item.ID); sealed != "" && err == nil {
-		open.Description, open.OutsideIDs = line.Goods.GetDescription(), nil
-		for _, id := range line.Goods.GetOutsideIds() {
-			number := rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number}
-			open.OutsideIDs = append(open.OutsideIDs, provenance.OutsideID{OutsideID: number})
+	sales, err := s.core.Book.TradesOf(goods.ID, book.CustomerSales)
+	for _, sale := range sales {
+		if sale.Event == goods.History[at].Event.ID {
+			d.SoldOn = format.Locale(d.Country).Day(sale.At)
 		}
 	}
-	return &open
+	return goods.History[at].RecordedAt, err
+}
+
+// unseal adds the descriptions and numbers that were kept off the ledger.
+func (s *Service) unseal(found *summary.Summary, places []dealer.PartPlace, whole *dealer.Fetched) error {
+	for open := []*dealer.Fetched{whole}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+		f := open[0]
+		if sealed, err := s.core.IsDiscreet(f.ID); err != nil {
+			return err
+		} else if !sealed {
+			continue
+		}
+		var numbers []rules.OutsideID
+		for _, id := range f.Goods.OutsideIds {
+			numbers = append(numbers, rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
+		}
+		if f == whole {
+			found.Numbers = numbers
+		}
+		if at := slices.Index(places, dealer.PartPlace{Item: f.ID}); at >= 0 && len(places) == len(found.Parts) && !found.Parts[at].Unlisted {
+			found.Parts[at].Description = f.Goods.Description
+			found.Parts[at].Numbers = numbers
+		}
+	}
+	return nil
 }
 
 // labelsMax is fifty sheets; browsers are slow to print more.

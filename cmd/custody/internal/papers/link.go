@@ -2,6 +2,7 @@ package papers
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"math"
 	"net/url"
@@ -13,12 +14,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Default lifetimes of links, in days.
@@ -56,14 +59,19 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 	if err != nil {
 		return SharedLink{}, err
 	}
-	public := map[ledger.ItemID]summary.Concerns{item: link.printout.summaries[item].Concerns}
+	public := map[ledger.ItemID]summary.Concerns{item: link.record.Summary.Concerns}
 	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: []ledger.ItemID{item}, public: public})
 	return SharedLink{link.url, link.warnings, concerns}, err
 }
 
 type itemLink struct {
 	url      string
-	printout *Printout
+	record   *proof.Summarized
+	goods    *dealer.Fetched
+	line     *dealer.Line
+	business book.Business
+	piece    string   // the shop's name for it
+	repairs  []string // after the entries end
 	warnings []dealer.Warning
 }
 
@@ -71,14 +79,11 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 	if terms, err = s.completeTerms(ctx, terms); err != nil {
 		return link, err
 	}
-	p, err := s.Printout(ctx, item)
-	if err != nil {
+	if link, err = s.readLinked(ctx, item); err != nil {
 		return link, err
 	}
-	mine := func(share rules.Share) bool { return share.Owner.Is(s.core.Book.Party) }
-	owned := func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) }
-	if !slices.ContainsFunc(p.graph.Holders(p.graph.Subjects[0]), owned) {
-		return link, fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(item))
+	if err := s.checkOwned(ctx, link.goods); err != nil {
+		return link, err
 	}
 	own, _ := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
@@ -95,11 +100,61 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, terms LinkTerm
 			return link, fault.New(fault.Invalid, "", "this key may only read, so it makes no links; use a computer that may record")
 		}
 	}
-	link.printout = p
 	link.url, err = s.signLink(signer, terms, ledger.ShareLink{
-		Item: item, Shop: linkName(p.letterhead.Name), Piece: linkName(p.pieces[item]),
+		Item: item, Shop: linkName(link.business.Name), Piece: linkName(link.piece),
 	})
 	return link, err
+}
+
+// readLinked reads what the ledger and the book have on an item today.
+func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link itemLink, err error) {
+	if link.record, err = s.core.FreshSummary(ctx, nil, item); err != nil {
+		return link, err
+	}
+	if link.goods, err = s.core.Fetch(ctx, item, nil, 0); err != nil {
+		return link, err
+	}
+	if link.line, err = s.core.LineOf(link.goods); err != nil {
+		return link, err
+	}
+	if link.record.Signed == nil {
+		var p Printout
+		if err := p.addNodeNews(ctx, s.core.Client, link.record.Entries, link.record.Summary); err != nil {
+			return link, err
+		}
+		link.repairs = p.repairs
+	}
+	if link.record.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
+		link.piece = words.OneLine(link.line.Name)
+	}
+	link.business, err = s.core.Book.Business()
+	return link, cmp.Or(err, s.core.AddRecord(link.line, link.record))
+}
+
+// checkOwned refuses goods that the business has a summary of, but has never owned.
+func (s *Service) checkOwned(ctx context.Context, goods *dealer.Fetched) error {
+	if len(goods.View.Within) == 0 && s.core.Owns(goods.View) || s.core.IsCustomers(goods.View) {
+		return nil
+	}
+	var owned bool
+	switch _, g, err := proof.UpstreamGraph(ctx, s.core.Client, goods.ID); {
+	case err == nil:
+		mine := func(share rules.Share) bool { return share.Owner.Is(s.core.Book.Party) }
+		owned = slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) })
+	case proof.IsConfidential(err):
+		piece, pieceErr := s.core.FetchWhole(ctx, goods.ID, goods.View)
+		trades, err := s.core.Book.TradesOf(goods.ID, book.AllTrades)
+		if err := cmp.Or(pieceErr, err); err != nil {
+			return err
+		}
+		owned = s.core.Owns(piece.View) || piece.Place == book.Gone || len(trades) > 0 // a former holder gets no summary
+	default:
+		return err
+	}
+	if !owned {
+		return fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(goods.ID))
+	}
+	return nil
 }
 
 // completeTerms checks the terms and fills in the site.

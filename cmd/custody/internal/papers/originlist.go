@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -16,8 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -103,7 +100,15 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if list.Private, err = s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true}); err != nil {
 		return nil, err
 	}
-	summaries, omitted, err := s.summarizeAnew(ctx, ids)
+	summaries := summary.Known{}
+	q := dealer.SummaryQuery{Found: func(r *proof.Summarized) error {
+		summaries[r.Item] = r.Summary
+		return nil
+	}}
+	for _, l := range lines {
+		q.Goods = append(q.Goods, l.Copy)
+	}
+	omitted, err := s.core.ReadSummaries(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -152,31 +157,6 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 	return func(l *dealer.Line) (string, error) {
 		return s.signLink(signer, terms, ledger.ShareLink{Item: l.ID, Shop: linkName(own.Name)})
 	}, err
-}
-
-// summarizeAnew fetches and verifies the records of items in batches, and returns their summaries.
-func (s *Service) summarizeAnew(ctx context.Context, ids []ledger.ItemID) (summary.Known, []proof.Omission, error) {
-	batches, omitted, err := proof.Batches(ctx, s.core.Client, ids,
-		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (summary.Known, error) {
-			lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
-			if err != nil {
-				return nil, err
-			}
-			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-			if err != nil {
-				return nil, err
-			}
-			found := summary.Known{}
-			for _, id := range ids {
-				found[id] = summary.Of(g.Item(id))
-			}
-			return found, nil
-		})
-	all := summary.Known{}
-	for _, found := range batches {
-		maps.Copy(all, found)
-	}
-	return all, omitted, err
 }
 
 // File returns the list as "csv", "xlsx" or "json", without the notes. With products it returns a file for

@@ -3,8 +3,11 @@ package papers
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report"
@@ -14,35 +17,42 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// AddNews adds what a node knows of goods whose record ends early, as at a sale, or lacks its advisories.
-// That is one node's word.
+// AddNews takes the concerns from signed summaries. Without those, it adds one node's word.
 func (p *Printout) AddNews(ctx context.Context, c *client.Client) error {
+	found, err := proof.SignedSummaries(ctx, c, slices.Collect(maps.Keys(p.summaries))...)
 	for _, item := range p.graph.Subjects {
 		s := p.summaries[item.ID]
-		sold := item.Outermost().Owner().Outside != nil
-		if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
+		if err != nil {
+			s.Concerns = s.Concerns.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoNews})
 			continue
 		}
-		now, news, err := dealer.FetchNews(ctx, c, item.ID)
-		if err != nil {
-			return err
-		}
-		if sold && news.Has(summary.Recalled) && !s.Concerns.Has(summary.Recalled) {
-			p.addSinceSale(item, telling.Sentence(summary.Concern{Code: summary.Recalled}))
-		}
-		s.Concerns = s.Concerns.WithView(news)
-		if item.Owner().Outside == nil {
-			continue
-		}
-		repaired, err := repairedAfter(ctx, c, item.ID, item.Events[len(item.Events)-1].Index)
-		if err != nil {
-			return err
-		}
-		if repaired {
-			p.addRepair(item, now)
+		err = p.addNodeNews(ctx, c, item, s)
+		if today := found[item.ID]; today != nil {
+			p.summaries[item.ID] = (&proof.Summarized{Item: item.ID, Summary: today.Body, Signed: today, Entries: item}).Detailed()
 		}
 	}
-	return nil
+	return err
+}
+
+// addNodeNews adds what a node knows of goods whose entries end early, as at a sale, or lack their advisories.
+func (p *Printout) addNodeNews(ctx context.Context, c *client.Client, item *provenance.Item, s *summary.Summary) error {
+	sold := item.Outermost().Owner().Outside != nil
+	if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
+		return nil
+	}
+	now, news, err := dealer.FetchNews(ctx, c, item.ID)
+	if sold && news.Has(summary.Recalled) && !s.Concerns.Has(summary.Recalled) {
+		p.addSinceSale(item, telling.Sentence(summary.Concern{Code: summary.Recalled}))
+	}
+	s.Concerns = s.Concerns.WithView(news)
+	if err != nil || item.Owner().Outside == nil {
+		return err
+	}
+	repaired, err := repairedAfter(ctx, c, item.ID, item.Events[len(item.Events)-1].Index)
+	if repaired {
+		p.addRepair(item, now)
+	}
+	return err
 }
 
 func (p *Printout) addRepair(item *provenance.Item, now *custodyv1.ItemView) {

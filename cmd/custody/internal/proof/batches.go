@@ -53,6 +53,22 @@ func Batches[T any](
 	return slices.Concat(kept...), slices.Concat(omitted...), nil
 }
 
+// EachItem is Batches for a caller that wants each item in a graph with its advisories.
+func EachItem(ctx context.Context, c *client.Client, ids []ledger.ItemID, keep func(*provenance.Item) error) ([]Omission, error) {
+	_, omitted, err := Batches(ctx, c, ids, func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
+		lists, err := FetchAdvisories(ctx, c, proved)
+		if err != nil {
+			return none, err
+		}
+		g, err := provenance.OfBundleAdvised(proved, lists, ids...)
+		for i := 0; err == nil && i < len(ids); i++ {
+			err = keep(g.Item(ids[i]))
+		}
+		return none, err
+	})
+	return omitted, err
+}
+
 // fetcher fetches one chunk of items.
 type fetcher struct {
 	client  *client.Client

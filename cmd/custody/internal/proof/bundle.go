@@ -30,6 +30,9 @@ func ItemBundle(ctx context.Context, c *client.Client, ids ...ledger.ItemID) ([]
 
 // nameOwners adds to the refusal of a bundle who can give it instead. It returns any other error unchanged.
 func nameOwners(ctx context.Context, c *client.Client, ids []ledger.ItemID, err error) error {
+	if IsConfidential(err) {
+		return fault.New(Confidential, "", "%w", err)
+	}
 	if !errors.Is(err, &client.Refused{Reason: client.ReasonNotPermitted}) {
 		return err
 	}
@@ -158,7 +161,8 @@ func OfferBundle(ctx context.Context, c *client.Client, offer string) ([]byte, *
 	if err != nil {
 		return nil, nil, err
 	}
-	return c.OfferBundle(ctx, id)
+	file, proved, err := c.OfferBundle(ctx, id)
+	return file, proved, nameOwners(ctx, c, nil, err)
 }
 
 // Subjects lists the items that a bundle is about.

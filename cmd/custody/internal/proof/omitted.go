@@ -25,7 +25,8 @@ func (u Unfit) Unwrap() error { return u.Err }
 // refusesItem reports whether a node refused a bundle because of its items, so that one of other items may succeed.
 func refusesItem(err error) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
-	return ok && slices.Contains([]ledger.Reason{ledger.TooLarge, client.ReasonNotFound, client.ReasonNotPermitted}, refused.Reason)
+	return IsConfidential(err) ||
+		ok && slices.Contains([]ledger.Reason{ledger.TooLarge, client.ReasonNotFound, client.ReasonNotPermitted}, refused.Reason)
 }
 
 // Select calls fetch with ids. If a node refuses some of them, it calls fetch again with the others.

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -10,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -85,15 +85,38 @@ func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCr
 	if m := l.View.Matter; body.Certificate != nil || vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
 		return nil
 	}
-	_, g, err := proof.UpstreamGraph(ctx, s.core.Client, l.ID)
+	filed, err := s.documentsOn(ctx, l.ID)
 	if err != nil {
 		return err
 	}
-	for _, a := range slices.Backward(g.Subjects[0].Papers()) {
-		if a.Attest.Kind == kimberley && a.Withdrawn == nil && a.Attest.Number == number {
-			body.Certificate = a.ID[:]
+	for _, d := range slices.Backward(filed) {
+		if d.Document.GetKind() == kimberley && d.Document.Number == number {
+			body.Certificate = d.EventId
 			return nil
 		}
 	}
 	return fault.New(fault.Missing, "kimberley", "%s needs a Kimberley certificate; add it as a document first, and give its number", l.Title())
+}
+
+// documentsOn returns the documents of an item that are not withdrawn, as far as its holder sees them.
+func (s *Service) documentsOn(ctx context.Context, item ledger.ItemID) ([]*custodyv1.DocumentView, error) {
+	f, err := s.core.Fetch(ctx, item, nil, 0)
+	if err != nil {
+		return nil, err
+	}
+	filed := f.View.Documents
+	if f.View.Confidential {
+		return filed, nil
+	}
+	for _, entry := range f.History {
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Attest:
+			filed = append(filed, &custodyv1.DocumentView{EventId: entry.Event.ID[:], Document: body})
+		case *custodyv1.AttestWithdraw:
+			filed = slices.DeleteFunc(filed, func(d *custodyv1.DocumentView) bool { return bytes.Equal(d.EventId, body.Attestation) })
+		case *custodyv1.Amend:
+			filed = nil
+		}
+	}
+	return filed, nil
 }

@@ -53,12 +53,14 @@ func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, err
 	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
 	g := r.public
 	for _, entry := range p.Fetched().History {
-		book.Correct(g, entry.Event)
+		if v.Details == nil {
+			book.Correct(g, entry.Event)
+		}
 	}
 	g.Reference = nil
 	g.Model = v.Matter.GetModel()
 	g.EqualPieces = v.Matter.GetEqualPieces()
-	g.FinenessPermyriad = cmp.Or(v.Registration.GetFinenessPermyriad(), v.Output.GetFinenessPermyriad())
+	g.FinenessPermyriad = cmp.Or(v.Details.GetFinenessPermyriad(), v.Registration.GetFinenessPermyriad(), v.Output.GetFinenessPermyriad())
 	if g.Mass.Micrograms == 0 {
 		g.Mass = nil
 	}

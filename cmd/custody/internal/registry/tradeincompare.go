@@ -39,8 +39,8 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 	}
 	was := outline{Matter: earlier.Matter}
 	var names []string
-	for _, part := range earlier.Parts() {
-		names = append(names, words.Join(" ", telling.PartName(part), telling.List(telling.PartNumbers(part), "and")))
+	for _, part := range earlier.Parts {
+		names = append(names, words.Join(" ", telling.PartNameOf(part), telling.List(telling.NumbersOf(part.Numbers), "and")))
 		was.Incomplete = was.Incomplete || part.Unlisted
 		was.parts = append(was.parts, part.Matter)
 	}
@@ -67,7 +67,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 }
 
 // warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
-func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger.ItemID, record *provenance.Item) error {
+func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger.ItemID, record *summary.Summary) error {
 	l, _ := s.core.Item(item)
 	switch {
 	case l != nil:
@@ -82,22 +82,30 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger
 		return nil
 	}
 	if record != nil && !s.core.IsCustomers(l.View) { // else CheckCopy has read it
-		l.Concerns = summary.Of(record).Concerns.With(l.Concerns...)
+		l.Concerns = record.Concerns.With(l.Concerns...)
 	}
 	s.core.WarnOfConcerns(p, l)
 	return nil
 }
 
-// earlierRecord returns the verified item that a link shows, or that the business may read. Otherwise it returns nil.
-func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*provenance.Item, error) {
+// earlierRecord returns the verified summary that a link shows, or that the business may read. Otherwise it returns nil.
+func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*summary.Summary, error) {
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	defer cancel()
 	if _, err := ledger.ParseShareLink(token); err != nil {
-		if g, _ := dealer.Record(ctx, s.core.Client, item); g != nil {
-			return g.Subjects[0], nil
+		if own, _ := s.core.FreshSummary(ctx, nil, item); own != nil {
+			return own.Summary, nil
 		}
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	first, cancel := context.WithTimeout(ctx, dealer.NewsTimeout/2) // the bundle of sold goods needs no quorum
 	defer cancel()
+	switch _, linked, err := s.core.Client.LinkedSummary(first, token); {
+	case err == nil:
+		return linked.Summaries[0].Body, nil
+	case errors.Is(err, client.ErrTampered):
+		return nil, err
+	}
 	_, report, err := s.core.Client.LinkedBundle(ctx, token)
 	if errors.Is(err, client.ErrTampered) {
 		return nil, err
@@ -108,7 +116,7 @@ func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token s
 	if err != nil {
 		return nil, err
 	}
-	return g.Subjects[0], nil
+	return summary.Of(g.Subjects[0]), nil
 }
 
 // outline is goods with all of their parts.

@@ -2,13 +2,16 @@ package screening
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -110,4 +113,48 @@ func (s *Service) chosenMatches(d MatchDecision) ([]screen.Match, error) {
 		return nil, fault.New(SeveralMatches, "entry", "%.80q matches %d entries", d.Name, len(matches)).With("name", d.Name)
 	}
 	return matches, nil
+}
+
+// knownPartners are the businesses behind goods that the reader dealt with itself. A signed summary names none.
+type knownPartners struct {
+	parties   []ledger.PartyID
+	suppliers []string
+}
+
+func (p knownPartners) screen(with *Screener, r *proof.Summarized) screen.Result {
+	return r.Screen(with.WithParties(p.parties...), with.asOf, p.suppliers...)
+}
+
+// partnersOf returns who has each of the goods, and from whom the business bought it or what went into it.
+func (s *Service) partnersOf(ctx context.Context, with *Screener, goods []book.Copy) (map[ledger.ItemID]knownPartners, error) {
+	all := map[ledger.ItemID]knownPartners{}
+	hasOwn := false
+	for _, c := range goods {
+		all[c.ID] = knownPartners{parties: dealer.PartiesOf(c.View)}
+		hasOwn = hasOwn || c.Place != book.Offered
+	}
+	if !hasOwn || !with.IsSetUp() {
+		return all, nil
+	}
+	if err := s.core.SyncSummaries(ctx); err != nil { // it finds what went into new goods
+		return nil, err
+	}
+	purchases, purchasesErr := s.core.Book.Trades(book.Purchases)
+	var bought []ledger.ItemID
+	for _, t := range purchases {
+		bought = append(bought, t.Item)
+	}
+	heirs, err := s.core.HeirsOf(bought)
+	for _, t := range purchases {
+		for _, item := range heirs[t.Item] {
+			p := all[item]
+			if !t.WithMember() {
+				p.suppliers = words.AppendOnce(p.suppliers, words.OneLine(t.Name))
+			} else if !slices.Contains(p.parties, t.Partner) {
+				p.parties = append(p.parties, t.Partner)
+			}
+			all[item] = p
+		}
+	}
+	return all, cmp.Or(purchasesErr, err)
 }

@@ -13,8 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -114,7 +112,6 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
 	items := make([]ScreenedItem, len(lines))
 	at := map[ledger.ItemID]int{}
-	var owned, offered, held []ledger.ItemID
 	for i, l := range lines {
 		items[i].Label = s.core.RowLabel(&l.Row)
 		items[i].position = i
@@ -126,26 +123,15 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*deal
 				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
 			}
 		}
-		switch {
-		case l.Place == book.Shelf || s.core.Owns(l.View):
-			owned = append(owned, l.ID)
-		case slices.ContainsFunc(l.View.GetOpenOffers(), s.core.SellsToMe):
-			offered = append(offered, l.ID)
-		default:
-			held = append(held, l.ID)
-		}
 	}
-	keep := func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r }
-	omitted, err := s.screenRecords(ctx, with, owned, keep)
+	refused, err := s.screenSummaries(ctx, with, lines, func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r })
 	if err != nil {
 		return nil, err
 	}
-	refused, err := s.screenRecords(ctx, with, offered, keep)
-	if err != nil {
-		return nil, err
-	}
+	var held []ledger.ItemID
+	var omitted []proof.Omission
 	for _, o := range refused {
-		if fault.CodeOf(o.Err) == proof.OwnersProve { // the offer has ended
+		if fault.CodeOf(o.Err) == proof.OwnersProve {
 			held = append(held, o.Item)
 		} else {
 			omitted = append(omitted, o)
@@ -153,7 +139,7 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*deal
 	}
 	hidden := make([]error, len(held))
 	err = meter.Each(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
-		items[at[held[i]]].Report, err = s.ScreenHeld(ctx, with, held[i])
+		items[at[held[i]]].Report, err = s.screenHeld(ctx, with, held[i])
 		if wire.RefusedFor(err, client.ReasonNotFound) {
 			hidden[i] = err
 			return nil
@@ -176,44 +162,76 @@ func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*deal
 	return r, nil
 }
 
-// screenRecords screens items by their verified records. It calls keep concurrently.
-func (s *Service) screenRecords(
-	ctx context.Context, with *Screener, items []ledger.ItemID, keep func(ledger.ItemID, *screen.Report),
+// screenSummaries screens goods by their verified summaries. On an open ledger it also cites the entries.
+func (s *Service) screenSummaries(
+	ctx context.Context, with *Screener, lines []*dealer.Line, keep func(ledger.ItemID, *screen.Report),
 ) ([]proof.Omission, error) {
-	noted, err := s.core.NotedConcerns()
+	var q dealer.SummaryQuery
+	for _, l := range lines {
+		q.Goods = append(q.Goods, l.Copy)
+	}
+	partners, partnersErr := s.partnersOf(ctx, with, q.Goods)
+	noted, notedErr := s.core.NotedConcerns()
+	confidentialFrom, err := s.core.Client.Confidential(ctx)
+	if err := cmp.Or(partnersErr, notedErr, err); err != nil {
+		return nil, err
+	}
+	q.Entries = func(r *proof.Summarized) bool {
+		return confidentialFrom == 0 || r.Screen(with.Screener, with.asOf).NeedsEntries()
+	}
+	q.Found = func(r *proof.Summarized) error {
+		result := partners[r.Item].screen(with, r)
+		result.Include(noted[r.Item])
+		keep(r.Item, reportOf(with, r, result, nil))
+		return nil
+	}
+	return s.core.ReadSummaries(ctx, q)
+}
+
+func reportOf(with *Screener, r *proof.Summarized, result screen.Result, moved []screen.Moved) *screen.Report {
+	report := with.Report(result, moved)
+	report.Checked = string(r.Basis())
+	if r.Signed == nil || r.Entries == nil {
+		report.Notices = append(report.Notices, "Checked: "+r.Basis().Text()+".")
+	}
+	return report
+}
+
+// ScreenItem screens goods that the business has, had or is offered. The verdicts on their moves need the entries.
+func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.ItemID, moves bool) (*screen.Report, error) {
+	r, err := s.core.FreshSummary(ctx, dealer.WithEntries, item)
+	if fault.CodeOf(err) == proof.OwnersProve && !moves {
+		return s.screenHeld(ctx, with, item)
+	}
 	if err != nil {
 		return nil, err
 	}
-	_, omitted, err := proof.Batches(ctx, s.core.Client, items,
-		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (none struct{}, err error) {
-			lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
-			if err != nil {
-				return none, err
-			}
-			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-			if err != nil {
-				return none, err
-			}
-			for _, item := range g.Subjects {
-				result := with.Item(g, item, with.asOf)
-				result.Include(noted[item.ID])
-				keep(item.ID, with.Report(result, nil))
-			}
-			return none, nil
-		})
-	return omitted, err
-}
-
-// CompleteScreening adds what an item's record lacks: the book's concerns, and a node's word on goods that were sold.
-func (s *Service) CompleteScreening(ctx context.Context, r *screen.Result) error {
+	var moved []screen.Moved
+	if moves {
+		_, g, err := proof.UpstreamGraph(ctx, s.core.Client, item)
+		if err != nil {
+			return nil, err
+		}
+		moved = with.Moves(g, g.Subjects[0])
+	}
+	view, news, err := dealer.FetchNews(ctx, s.core.Client, item)
+	if r.Signed != nil {
+		news = nil
+	}
+	var partners map[ledger.ItemID]knownPartners
+	if r.Entries == nil && err == nil {
+		if err = s.core.SyncLedger(ctx); err == nil {
+			partners, err = s.partnersOf(ctx, with, []book.Copy{{ID: item, View: view}})
+		}
+	}
 	noted, notedErr := s.core.NotedConcerns()
-	_, news, err := dealer.FetchNews(ctx, s.core.Client, r.Item)
-	r.Include(noted[r.Item].With(news...))
-	return cmp.Or(notedErr, err)
+	result := partners[item].screen(with, r)
+	result.Include(noted[item].With(news...))
+	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)
 }
 
-// ScreenHeld screens goods of another owner by a node's description, since only the owner gets their record.
-func (s *Service) ScreenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
+// screenHeld screens goods of another owner by a node's description, while no quorum signs their summary.
+func (s *Service) screenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
 	l, f, err := s.core.LookUnproven(ctx, item)
 	if err != nil {
 		return nil, err

@@ -271,6 +271,10 @@ func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
 		t.SetNote(book.Sealed, o.Received.String(), l.Sealed.Value)
 		t.Invalidate(o.Received, 0)
 	}
+	if l.Described != "" && o.Received != l.Item {
+		t.SetNote(book.Sealed, o.Received.String(), l.Described)
+		t.Invalidate(o.Received, 0)
+	}
 	t.CopyPicture(l.Item, o.Received)
 	if o.Outcome == book.AcceptedShort { // the price is for more than arrived
 		l.Total = money.Price{}

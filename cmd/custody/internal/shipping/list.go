@@ -216,7 +216,7 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 		return nil, err
 	}
 	for _, row := range rows {
-		items = append(items, withSetItems(s.core.WithParts(row.Copy, 0))[1:]...)
+		items = append(items, s.core.WithParts(row.Copy, 0).Items()[1:]...)
 	}
 	byItem, err := s.core.Book.FilesByItem(items)
 	for _, kept := range byItem {

@@ -33,9 +33,10 @@ const (
 	fieldMemoNumber  = custodyv1.PrivateField_PRIVATE_FIELD_MEMO_NUMBER
 	fieldDescription = custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION
 
-	textBytesMax   = 256 // of a name or number in a manifest
-	numberBytesMax = 64
-	lineFilesMax   = 20
+	textBytesMax        = 256 // of a name or number in a manifest
+	numberBytesMax      = 64
+	descriptionBytesMax = 4096
+	lineFilesMax        = 20
 )
 
 // manifest is the private side of a shipment. Both books store it as JSON.
@@ -61,8 +62,10 @@ type manifestLine struct {
 	Total money.Price `json:"total,omitzero"`
 	// Sealed opens the description of goods that were registered discreetly.
 	Sealed *manifestOpening `json:"sealed,omitzero"`
-	Files  []manifestFile   `json:"files,omitzero"`
-	Photo  bool             `json:"photo,omitzero"`
+	// Described takes its place under confidential trade, on the sender's word.
+	Described string         `json:"described,omitzero"`
+	Files     []manifestFile `json:"files,omitzero"`
+	Photo     bool           `json:"photo,omitzero"`
 	// First is the line's first offer, if the ledger lost that and the line was recorded again.
 	First ledger.EventID `json:"first,omitzero"`
 	// Reverses is set in a return for credit. Earlier releases ignore it, and see a sale.
@@ -242,6 +245,9 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax),
 	}
 	row = cmp.Or(row, &book.Row{})
+	if takesDescription(row) && l.Sealed == nil && len(l.Described) <= descriptionBytesMax {
+		v.Described = words.OneLine(l.Described)
+	}
 	v.Rate, v.Total = linePrice(money.Stored(opened[fieldPrice]), o.Part, row)
 	if rate, total := linePrice(money.Stored(shortText(l.Rate.String(), numberBytesMax)), o.Part, row); !total.IsZero() &&
 		total == v.Total {

@@ -126,6 +126,10 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 			if l.isCredit() {
 				l.Reverses.Note(l.Offer).Write(t, s.core.Now())
 			}
+			if l.Described != "" {
+				t.SetNote(book.Sealed, l.Item.String(), l.Described)
+				t.Invalidate(l.Item, 0)
+			}
 			if l.Sealed != nil {
 				t.SetNote(book.Sealed, l.Item.String(), l.Sealed.Value)
 				t.SetNote(book.SealedOpening, l.Item.String(), book.JSONText(l.Sealed))

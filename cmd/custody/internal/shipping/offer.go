@@ -56,6 +56,11 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 	if err := cmp.Or(s.retail.CheckNotSold(t.Item), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
 		return nil, err
 	}
+	if o.Mode != custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
+		if err := s.core.CheckTrade(ctx, p); err != nil {
+			return nil, err
+		}
+	}
 	if p.Fetched() != nil {
 		if _, err := s.listContents(ctx, []*dealer.Plan{p}, nil); err != nil {
 			return nil, err
@@ -63,12 +68,14 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 		photo, _, _ := s.core.Book.Picture(t.Item) // the goods can go without it
 		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
 	}
-	if o.Mode == custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		return p, nil
 	}
-	if err := s.core.CheckTrade(ctx, p); err != nil {
+	revealed, err := s.firstOfferWarnings(ctx, p)
+	if err != nil {
 		return nil, err
 	}
+	p.Warnings = append(p.Warnings, revealed...)
 	return s.core.FindDuplicates(ctx, p)
 }
 

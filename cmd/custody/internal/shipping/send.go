@@ -196,7 +196,9 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
 	p.say("Send", "Sent", sh.Title()+": "+linesText(sh.Lines))
-	return p, nil
+	revealed, err := s.firstOfferWarnings(ctx, plans[0])
+	p.Warnings = append(p.Warnings, revealed...)
+	return p, err
 }
 
 func numberField(mode custodyv1.Mode) custodyv1.PrivateField {

@@ -396,8 +396,13 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
 	}
+	var cached map[ledger.ItemID]*dealer.ItemSummary
+	if len(listed.Files) > 0 {
+		cached, _ = r.core.Summaries(l.now()) // without it, the files are shown as not checked
+	}
 	for _, f := range listed.Files {
-		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: r.kinds[f.SHA256], Included: r.files[f.SHA256]})
+		kind := kindOf(f.SHA256, r.kinds[f.SHA256], l.now(), cached[l.now()])
+		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: kind, Included: r.files[f.SHA256]})
 	}
 	return l
 }

@@ -25,7 +25,7 @@ type host struct {
 	backup  string // the folder of the latest one
 }
 
-func newHost(t *testing.T) *host {
+func newHost(t *testing.T, confidential bool) *host {
 	dir := t.TempDir()
 	c := node.DefaultConfig()
 	c.DataDir = filepath.Join(dir, "data")
@@ -43,7 +43,7 @@ func newHost(t *testing.T) *host {
 		RecoverySheet: filepath.Join(dir, node.RecoverySheetFile), Random: crand.Reader, Now: time.Now(),
 		Passphrase: []byte(passphrase), KeyOptions: keyfile.Options{WorkFactor: keyOptions.WorkFactor},
 	}))
-	genesis := must(node.NewGenesis("trade.example.org/lives", time.Now(), 0, []node.Part{part}))
+	genesis := must(node.Founding{Name: "trade.example.org/lives", Created: time.Now(), Confidential: confidential}.Genesis([]node.Part{part}))
 	noError(os.WriteFile(c.Genesis, genesis, 0o600))
 	noError(node.Found(c))
 	t.Cleanup(h.stop)

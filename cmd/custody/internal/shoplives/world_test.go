@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
@@ -30,6 +31,7 @@ var keyOptions = enroll.KeyOptions{WorkFactor: 2, Passphrase: []byte(passphrase)
 // world is one life.
 type world struct {
 	t      *testing.T
+	seed   uint64
 	random *rand.Rand
 	host   *host
 	shops  []*shop
@@ -68,7 +70,7 @@ type computer struct {
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
-	return &world{t: t, done: map[string]int{}, random: rand.New(rand.NewPCG(seed, 0))}
+	return &world{t: t, seed: seed, done: map[string]int{}, random: rand.New(rand.NewPCG(seed, 0))}
 }
 
 func (w *world) next() int {
@@ -94,7 +96,7 @@ func newAccount(home string) *account.Account {
 }
 
 func (w *world) found() {
-	w.host = newHost(w.t)
+	w.host = newHost(w.t, businesstest.IsConfidential(int(w.seed%2)))
 	clerk := w.host.clerk()
 	defer clerk.Close()
 	for _, letter := range []string{"A", "B", "C"} {

@@ -18,7 +18,7 @@ import (
 // Bundle is 'custody bundle'.
 func Bundle(a *cli.App) *cobra.Command {
 	var out, list, offer string
-	var asJSON, governance, upstream bool
+	var asJSON, governance, upstream, summaries bool
 	cmd := &cobra.Command{
 		Use:   "bundle ITEM... -o FILE",
 		Short: "Fetch one file that proves items to anybody, without any node",
@@ -32,6 +32,9 @@ What an item was made of is in it up to the event that used it up. With --upstre
 file is about these items too, 100 in all, those with documents first: then it also shows
 what was said of them later, such as a document that was taken back.
 
+With --summary the file has only the summaries that the associations sign, and names no
+earlier owner. Under confidential trade, only that can be had of goods that you bought.
+
 With --governance the file is about no item: it shows how the keys and the quorum of the
 associations changed since the founding, for 'custody policy --bundle' and 'custody
 verify --bundle'.`,
@@ -42,7 +45,9 @@ verify --bundle'.`,
 			}
 			var items []ledger.ItemID
 			var err error
-			if governance && upstream {
+			if summaries && (governance || upstream || offer != "") {
+				err = cli.Usage(cmd, "--summary goes with items or a --list of them")
+			} else if governance && upstream {
 				err = cli.Usage(cmd, "--governance is about no item, and --upstream about what items were made of")
 			} else if !governance {
 				items, err = cli.BundleItems(a, cmd, args, list, offer)
@@ -63,6 +68,8 @@ verify --bundle'.`,
 			var report *bundle.Report
 			beyond := 0
 			switch {
+			case summaries:
+				return saveSummaries(a, c, items, out)
 			case governance:
 				file, report, err = c.PolicyBundle(cmd.Context())
 			case offer == "":
@@ -121,6 +128,7 @@ verify --bundle'.`,
 	cmd.Flags().StringVarP(&out, "output", "o", "", "`file` to write; it must not exist yet")
 	cmd.Flags().StringVar(&list, "list", "", "`file` with one item id on a line")
 	cmd.Flags().StringVar(&offer, "offer", "", "`event` id of an offer: its item, or the items of all offers of its group")
+	cmd.Flags().BoolVar(&summaries, "summary", false, "the signed summaries instead of the history")
 	cmd.Flags().BoolVar(&upstream, "upstream", false, "what the items were made of as items of the file, too")
 	cmd.Flags().BoolVar(&governance, "governance", false, "no item: the changes of the policy alone")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "say in JSON what was written")

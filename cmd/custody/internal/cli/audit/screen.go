@@ -9,8 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -89,8 +87,10 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 			telling.List(watchlist.BuiltInRules(), "or"))
 	case f.stock || f.incoming:
 		return f.screenAll(a, with)
+	case f.bundle == "":
+		return f.screenItem(a, args[0], with)
 	}
-	return f.screenItems(a, cmd, args, with)
+	return f.screenBundle(a, cmd, args, with)
 }
 
 func (f *screenFlags) screenAll(a *cli.App, with *screening.Screener) error {
@@ -110,11 +110,8 @@ func (f *screenFlags) screenAll(a *cli.App, with *screening.Screener) error {
 	return cmp.Or(a.Print(screeningResult{r, f.incoming}), r.Omitted.Err())
 }
 
-func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string, with *screening.Screener) error {
+func (f *screenFlags) screenBundle(a *cli.App, cmd *cobra.Command, args []string, with *screening.Screener) error {
 	g, err := cli.ItemGraph(a, cmd, args, f.bundle)
-	if fault.CodeOf(err) == proof.OwnersProve && !f.moves {
-		return screenHeld(a, args[0], with)
-	}
 	if err != nil {
 		return err
 	}
@@ -125,18 +122,8 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 		if f.moves {
 			moved = with.Moves(g, item)
 		}
-		result := with.Item(g, item, f.asOf)
-		if f.bundle == "" {
-			s, err := a.Shop()
-			if err == nil {
-				err = s.Screening.CompleteScreening(a.Context(), &result)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		report := with.Report(result, moved)
-		if list, ok := item.Advisories(); ok && f.bundle != "" {
+		report := with.Report(with.Item(g, item, f.asOf), moved)
+		if list, ok := item.Advisories(); ok {
 			report.Notices = append(report.Notices, "The file has no advisory after "+telling.Moment(list.At)+". For later ones, ask for a new file.")
 		}
 		screened.Items = append(screened.Items, report)
@@ -146,7 +133,7 @@ func (f *screenFlags) screenItems(a *cli.App, cmd *cobra.Command, args []string,
 	return a.Print(screened)
 }
 
-func screenHeld(a *cli.App, item string, with *screening.Screener) error {
+func (f *screenFlags) screenItem(a *cli.App, item string, with *screening.Screener) error {
 	id, err := a.Item(item)
 	if err != nil {
 		return err
@@ -155,8 +142,11 @@ func screenHeld(a *cli.App, item string, with *screening.Screener) error {
 	if err != nil {
 		return err
 	}
-	report, err := s.Screening.ScreenHeld(a.Context(), with, id)
-	return a.Show(screenResult{Items: []*screen.Report{report}}, err)
+	report, err := s.Screening.ScreenItem(a.Context(), with, id, f.moves)
+	if err != nil {
+		return err
+	}
+	return a.Print(screenResult{[]*screen.Report{report}, with.Lists.CheckAll(report.MatchedNames())})
 }
 
 // screenResult is the verdict on every item that was asked about.

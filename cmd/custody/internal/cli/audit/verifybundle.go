@@ -132,7 +132,7 @@ func newBundleResult(b *bundle.Report, lists advisory.Lists, trust proof.Trust, 
 		item.Treated = telling.Treatments(found)
 		item.AddSummary(found)
 		item.AddConcerns(found.Concerns)
-		item.AddEvidence(g.Item(i.ID))
+		item.AddEvidence(found, g.Item(i.ID))
 		documents.search(g.Item(i.ID))
 		format.AddChanges(item.History, g)
 		r.addConcerns(item.ItemReport, found.Concerns)

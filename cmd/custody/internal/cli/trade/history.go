@@ -9,7 +9,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -25,7 +27,8 @@ func History(a *cli.App) *cobra.Command {
 		Long: `Show and verify everything that happened to an item, as far as you may see it: all of
 it if you own the item or are offered it, all until it left you if you owned it, and
 your own entries and the documents that name no supplier if you have or had it on memo.
-After a sale to a customer you also see your own reports. The last line says what is missing.`,
+After a sale to a customer you also see your own reports. Under confidential trade you see
+no entry from before the offer to you. The last line says what is missing.`,
 		RunE: cli.On(a.Item, func(cmd *cobra.Command, item ledger.ItemID, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
@@ -52,11 +55,15 @@ After a sale to a customer you also see your own reports. The last line says wha
 			}
 			h.end(part, reported)
 			now, nowErr := c.GetItem(cmd.Context(), item, client.Linearizable)
+			if now.GetItem().GetConfidential() {
+				h.Code = proof.Confidential
+				h.Verified = "every signature holds. Other businesses' trade is confidential and left out; for the full history, ask your association"
+			}
 			for i, body := range bodies {
 				h.Entries[i].Text = format.EventTextOf(body, now.GetItem().GetMatter())
 			}
 			if corrected {
-				if g, _ := dealer.Record(cmd.Context(), c, item); g != nil {
+				if g, _ := dealer.Entries(cmd.Context(), c, item); g != nil {
 					format.AddChanges(h.Entries, g)
 				}
 			}
@@ -76,6 +83,8 @@ type historyResult struct {
 	Item     string        `json:"item"`
 	Entries  []format.Line `json:"entries"`
 	Verified string        `json:"verified"`
+	// Code is "confidential" if that is why entries are missing.
+	Code fault.Code `json:"code,omitempty"`
 	// Gaps tells that entries of others may be missing anywhere.
 	Gaps bool `json:"gaps,omitempty"`
 	// AsOfIndex is the entry by which the item left the reader; later ones are missing.

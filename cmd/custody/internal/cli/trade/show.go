@@ -134,8 +134,8 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	cost, costErr := s.Workshop.CostShare(line)
 	reported := supplier.ReportedOrigins(line.ID, line.Summary)
 	listed := newListedItem(line, s.Contacts())
-	if line.Record != nil {
-		listed.AddEvidence(line.Record)
+	if line.Summary != nil && line.Summary.Basis != "" {
+		listed.AddEvidence(line.Summary.Summary, line.Record)
 	}
 	return &shownItem{listed, duplicates, reported, cost, trades, inherited},
 		cmp.Or(pictureErr, err, inheritedErr, costErr)

@@ -24,6 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -42,6 +43,9 @@ type itemPage struct {
 	Chains                       []string
 	Evidence, Holders, Documents look.Facts
 	Work                         look.Facts
+	IsSigned                     bool
+	Checked                      string
+	Confidential                 bool // its entries are
 	Missing                      string
 	MayFix                       bool
 	MayVoid                      bool // the rules still allow taking the registration back
@@ -70,20 +74,24 @@ func (v *visit) showItem() error {
 	}
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l)}
 	p.MayFix = l.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && (v.Dealer.Owns(l.View) || v.Dealer.IsCustomers(l.View))
-	switch g, err := v.graph(v.R.Context(), l.ID); {
+	switch r, err := v.record(v.R.Context(), l.ID); {
 	case err == nil:
-		if err := v.Dealer.AddRecord(l, g.Subjects[0]); err != nil {
+		if err := v.Dealer.AddRecord(l, r); err != nil {
 			return err
 		}
-		p.addRecord(g, telling.Names{Parties: v.Dealer.Contacts(), Graph: g, InWords: true}, v.Dealer.Locale())
-		item := g.Subjects[0]
+		p.addSummary(r)
+		item := r.Entries
+		if item == nil {
+			break
+		}
+		p.addEntries(item, telling.Names{Parties: v.Dealer.Contacts(), Graph: item.Graph(), InWords: true}, v.Dealer.Locale())
 		_, registered := item.MadeBy.Body.(*custodyv1.ItemRegister)
 		p.MayVoid = registered && !item.Offered && item.Registrant == v.Dealer.Party && len(item.Title) == 1
 	case v.CopyState().LoggedOut:
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
-	case dealer.IsUnavailable(err):
+	case dealer.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
 		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
 	default:
 		err = v.Dealer.LossCheck.ExplainLoss(l.ID, err)
@@ -118,17 +126,33 @@ func notes(l *dealer.Line) (facts look.Facts) {
 	return facts
 }
 
-func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale format.Locale) {
-	item := g.Subjects[0]
-	if item.Description != nil || p.Goods.GetDescription() == nil {
-		p.Facts = certificate.Facts(item)
+func (p *itemPage) addSummary(r *proof.Summarized) {
+	s := r.Summary
+	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
+	if s.Description != nil || !isPiece && s.Parts[0].Description != nil || p.Goods.GetDescription() == nil {
+		p.Facts = certificate.FactsOf(s)
 	}
-	if item.Matter.Form == custodyv1.Form_FORM_PIECE {
-		p.Heading = telling.Name(item, p.Name)
+	if isPiece {
+		p.Heading = telling.NameOf(s, p.Name)
 		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
 	}
-	p.Origin = telling.OriginOf(p.Summary.Summary)
-	p.Chains = format.Chains(p.Summary.Summary)
+	p.Origin = telling.OriginOf(s)
+	p.Chains = format.Chains(s)
+	p.IsSigned = r.Signed != nil
+	p.Checked = r.Basis().Text()
+	if r.Entries != nil {
+		return
+	}
+	p.Confidential = p.View.GetDetails() != nil
+	for _, part := range s.Parts {
+		for _, d := range part.Documents {
+			p.Documents.Add(telling.Capital(telling.Noun(part.Matter)), telling.Capital(telling.DocumentNameOf(d)))
+		}
+	}
+}
+
+func (p *itemPage) addEntries(item *provenance.Item, names telling.Names, locale format.Locale) {
+	g := item.Graph()
 	for level := custodyv1.Evidence_EVIDENCE_SOURCE_MATCHED; level > custodyv1.Evidence_EVIDENCE_STATED; level-- {
 		var claims []string
 		for _, c := range item.Claims {
@@ -169,6 +193,24 @@ func (p *itemPage) addRecord(g *provenance.Graph, names telling.Names, locale fo
 		}
 		p.Documents.Add(locale.DayOf(a.RecordedAt), telling.Capital(text))
 	}
+}
+
+// MayPrint reports whether the business has what a paper needs.
+func (p *itemPage) MayPrint(paper string) bool {
+	isAnothers := (p.State == dealer.Borrowed || p.State == dealer.Waiting) && !p.Repair
+	return len(p.Holders) > 0 || !isAnothers && paper != "report"
+}
+
+func (v *visit) sendSummary() error {
+	l, err := v.line(v.R.PathValue("item"))
+	if err != nil {
+		return err
+	}
+	file, _, err := v.Dealer.Client.SummaryFile(v.R.Context(), l.ID)
+	if err != nil {
+		return err
+	}
+	return v.Download("goods"+signed.Extension, "application/octet-stream", file)
 }
 
 func pictureOf(l *dealer.Line) look.Picture {

@@ -21,6 +21,7 @@ func routes() site.Routes[*visit] {
 		"GET /parts":                 (*visit).sendParts,
 		"GET /item/{item}":           (*visit).showItem,
 		"GET /photo/{item}":          (*visit).sendPhoto,
+		"GET /summary/{item}":        (*visit).sendSummary,
 		"GET /shipments":             (*visit).showShipments,
 		"GET /shipment/{id}":         (*visit).showShipment,
 		"GET /purchase/{offer}":      (*visit).showPurchaseInvoice,

@@ -10,11 +10,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -106,13 +106,12 @@ func (s *server) Synced(syncErr error) {
 	}
 }
 
-// graph gives the verified record of an item.
-func (s *server) graph(ctx context.Context, id ledger.ItemID) (*provenance.Graph, error) {
+// record returns the verified summary of an item, with its entries if the business may read those.
+func (s *server) record(ctx context.Context, id ledger.ItemID) (*proof.Summarized, error) {
 	ctx, cancel := context.WithTimeout(ctx, site.NodePatience)
 	defer cancel()
 	if s.CopyState().Problem != "" {
 		return nil, client.ErrUnreachable
 	}
-	_, g, err := proof.UpstreamGraph(ctx, s.Dealer.Client, id)
-	return g, err
+	return s.Dealer.FreshSummary(ctx, dealer.WithEntries, id)
 }

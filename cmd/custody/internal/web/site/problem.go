@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -52,6 +53,8 @@ func ProblemOf(err error) Problem {
 		return Problem{
 			Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings.",
 		}
+	case fault.CodeOf(err) == proof.NoSummary:
+		return Problem{Text: "The goods are not checked, because too few associations answer just now.", Next: "Try again later."}
 	case errors.Is(err, client.ErrUnreachable):
 		return Problem{
 			Text: "Your association cannot be reached.",

@@ -1,0 +1,45 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+func saveSummaries(a *cli.App, c *client.Client, items []ledger.ItemID, out string) error {
+	file, report, err := c.SummaryFile(a.Context(), items...)
+	if err != nil {
+		return err
+	}
+	r := &summariesWritten{File: out, Bytes: len(file)}
+	saved := map[ledger.ItemID]bool{}
+	for _, s := range report.Summaries {
+		saved[s.Item] = true
+		r.Items = append(r.Items, s.Item.String())
+		r.Size = min(cmp.Or(r.Size, s.Size), s.Size)
+		r.LedgerTime = min(cmp.Or(r.LedgerTime, s.At), s.At)
+	}
+	var omitted []proof.Omission
+	for _, item := range items {
+		if !saved[item] {
+			refusal := &client.Refused{Reason: client.ReasonNotFound, Message: "the ledger gives you no summary of item " + item.String()}
+			omitted = append(omitted, proof.Omission{Item: item, Err: refusal})
+		}
+	}
+	a.Omit(dealer.NameOmissions(omitted, ledger.ItemID.String))
+	return a.Show(r, cli.WriteNew(out, file))
+}
+
+type summariesWritten bundleWritten
+
+func (r *summariesWritten) Text(w io.Writer) {
+	fmt.Fprintf(w, "%s has what the associations signed of %s. Its reader checks it with 'custody verify'.\n",
+		r.File, telling.Count(len(r.Items), "item"))
+}

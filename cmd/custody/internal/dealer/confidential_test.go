@@ -1,0 +1,244 @@
+package dealer_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func onBothLedgers(t *testing.T, test func(t *testing.T, m Market, confidential bool)) {
+	t.Parallel()
+	t.Run("open", func(t *testing.T) { test(t, NewMarket(t, ledgertest.OnVersion4), false) })
+	t.Run("confidential", func(t *testing.T) { test(t, NewMarket(t, ledgertest.Confidential), true) })
+}
+
+// sellLine ships and accepts one line, and returns what the buyer got.
+func sellLine(seller, buyer *Shop, line shipping.LineRequest) dealer.Target {
+	id := seller.Ship(shipping.SaleShipment, buyer, line)
+	buyer.AcceptAll(id)
+	return dealer.Target{Item: Must(buyer.Book.OffersOf(id))[0].Received}
+}
+
+func fixValues(t *testing.T, s *Shop, item ledger.ItemID, values stocklist.Values) {
+	Must(s.Execute(t.Context(), dealer.Operation{Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) {
+		return s.Registry.PlanFix(t.Context(), dealer.Target{Item: item}, registry.Fix{Values: values})
+	}}))
+}
+
+func certify(t *testing.T, s *Shop, item ledger.ItemID) (*certificate.Certificate, error) {
+	c, _, err := s.Papers.Certificate(t.Context(), papers.CertificateRequest{
+		Item: item, LinkTerms: papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)},
+	})
+	return c, err
+}
+
+func TestAmendedLotReachesItsBuyers(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
+		ctx := t.Context()
+		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
+		lot := m.Melee(wholesaler, false)
+		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "50")), "gold 18k 4g")
+		kept := sellLine(wholesaler, shop, PartOf(lot, "20"))
+		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
+		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns), 0)
+
+		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "NA"})
+		Must(0, shop.SyncCopy(ctx))
+		WantWarnings(t, Must(shop.Retail.PlanSale(ctx, kept, Order)), dealer.GoodsInDoubt)
+		for _, item := range []ledger.ItemID{ring.Item, kept.Item} {
+			c := Must(certify(t, shop, item))
+			WantText(t, book.JSONText(c), `"code":"lot-amended"`, `"checked":"signatures"`)
+			WantEqual(t, "listed as amended", Must(shop.Fresh().Item(item)).Concerns.Has(summary.LotAmended), true)
+			if p, err := shop.Papers.Printout(ctx, item); confidential {
+				WantEqual(t, "report", fault.CodeOf(err), proof.Confidential)
+			} else {
+				WantText(t, book.JSONText(Must(p, err).Report("")), `"code":"lot-amended"`)
+			}
+		}
+	})
+}
+
+func TestWhileNoQuorumSignsSummaries(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
+		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
+		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "50")).Item
+		wholesaler.Stone("any later entry")
+		shop = m.WithoutSummaries(shop).Fresh()
+		WantEqual(t, "listed as not checked", Must(shop.Item(item)).Concerns.Has(summary.NotChecked), confidential)
+		c, err := certify(t, shop, item)
+		r, screenErr := shop.Screening.ScreenItem(t.Context(), Must(shop.Screening.Screener(screening.ScreenOptions{})), item, false)
+		if confidential {
+			WantEqual(t, "certificate", fault.CodeOf(err), proof.NoSummary)
+			WantEqual(t, "screening", fault.CodeOf(screenErr), proof.NoSummary)
+		} else {
+			WantEqual(t, "certificate", Must(c, err).Checked, string(proof.ByEntries))
+			WantEqual(t, "screening", Must(r, screenErr).Checked, string(proof.ByEntries))
+		}
+	})
+}
+
+func TestFirstOfferSaysWhatItReveals(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
+		seller, buyer := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
+		for i, line := range m.Stones(seller, 2, "100 USD") {
+			terms := shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
+			one := Must(seller.Shipping.PlanOffer(t.Context(), dealer.Target{Item: line.Item}, terms))
+			all := Must(seller.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
+				Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line},
+			}))
+			for _, codes := range [][]fault.Code{dealer.WarningCodes(one), all.Codes()} {
+				WantEqual(t, "warned", slices.Contains(codes, shipping.OfferReveals), i == 0 && !confidential)
+			}
+			seller.Do(one, nil)
+		}
+	})
+}
+
+func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t, ledgertest.Confidential)
+	seller, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
+	stone := seller.Do(seller.PlanGoods("material=diamond nature=natural stage=polished mass=2ct origin=RU"))
+	fixValues(t, seller, stone.Item, stocklist.Values{"origin": "BW"})
+	Must(0, shop.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
+	sellLine(seller, shop, shipping.LineRequest{Item: stone.Item})
+	WantEqual(t, "once Russian", Must(shop.Fresh().Item(stone.Item)).Concerns.Has(summary.ScreeningFlagged), true)
+
+	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "50"))
+	shop.Do(shop.Workshop.PlanTransform(t.Context(), RingOf(lot.Item, "R-1")))
+	seller.Ship(shipping.SaleShipment, shop, m.Stones(seller, 1, "100 USD")...)
+	for party, want := range map[ledger.PartyID]screen.Verdict{seller.Book.Party: screen.Flagged, {1}: screen.Undetermined} {
+		policy := Must(watchlist.Rules{Name: "made up", Text: fmt.Sprintf(partyRule, party)}.Parse())
+		with := Must(shop.Fresh().Screening.Screener(screening.ScreenOptions{Policy: policy}))
+		items := append(Must(shop.Screening.ScreenStock(t.Context(), with)).Items, Must(shop.Screening.ScreenIncoming(t.Context(), with)).Items...)
+		WantEqual(t, "items", len(items), 4)
+		for _, item := range items {
+			WantEqual(t, item.Label, item.Verdict, want)
+		}
+	}
+}
+
+const partyRule = `format: custody-screen/1
+name: made up
+evidence: stated
+unknown_producer: permitted
+rules:
+- {id: party, because: made up, materials: [diamond], parties: ["%s"]}
+`
+
+func fileReport(t *testing.T, s *Shop, item ledger.ItemID, content string) ledger.EventID {
+	hash := sha256.Sum256([]byte(content))
+	p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: item}, documents.Document{
+		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, SHA256: hash[:], Claims: []string{"nature"},
+		Issuer: "Example Laboratory", Number: content, File: &book.File{Name: "for Example Cutter.pdf", Data: []byte(content)},
+	}))
+	return Must(s.Commit(t.Context(), "", p))[0].Receipt.Event
+}
+
+func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	m := NewMarket(t, ledgertest.Confidential)
+	mine, cutter, wholesaler := m.Trader("Example Mine"), m.Trader("Example Cutter"), m.Trader("Example Wholesaler")
+	shop, rival := m.Trader("Example Shop"), m.Trader("Example Rival")
+	goods := apitest.Stone()
+	goods.Description = &custodyv1.Description{Shape: "round", Colour: "G"}
+	stone := shipping.LineRequest{Item: mine.Do(mine.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods, Discreet: true})).Item}
+	lot := m.Melee(mine, true)
+	for i, line := range []shipping.LineRequest{stone, {Item: lot}} {
+		sellLine(mine, cutter, line)
+		fileReport(t, cutter, line.Item, fmt.Sprint("7000", i))
+		sellLine(cutter, wholesaler, line)
+	}
+	sellLine(wholesaler, rival, PartOf(lot, "250"))
+	rival.AcceptAll(wholesaler.Ship(shipping.MemoShipment, rival, stone))
+	_, err := certify(t, rival, stone.Item)
+	WantEqual(t, "holder's certificate", fault.CodeOf(err), papers.NeverOwned)
+	wholesaler.AcceptAll(rival.Ship(shipping.ReturnShipment, wholesaler, stone))
+
+	id := wholesaler.Ship(shipping.SaleShipment, shop, stone, PartOf(lot, "100"))
+	for _, sh := range []*shipping.Shipment{shop.SyncedShipment(id), shop.AcceptAll(id)} {
+		WantEqual(t, "the stone's report", sh.Lines[0].Files[0].Kind, "grading-report")
+		WantEqual(t, "reports on the whole lot", len(sh.Lines[1].Files), 0)
+	}
+	sent := Must(wholesaler.Book.Note(book.Manifest, id))
+	WantEqual(t, "forwards an event", strings.Contains(sent, `"event"`), false)
+	got := bytes.NewBufferString(sent + book.JSONText(Must(shop.Book.Files())) + fmt.Sprint(shop.Namer().Known))
+	Must(0, wholesaler.Fresh().Shipping.PrintShipment(got, id, false))
+	Must(0, shop.Shipping.PrintShipment(got, id, true))
+	for _, o := range Must(shop.Book.OffersOf(id)) {
+		WantEqual(t, "discreet color", Must(shop.Fresh().Item(o.Received)).Goods.Description.GetColour(), "G")
+		Must(0, Must(certify(t, shop, o.Received)).HTML(got))
+		file, _, err := shop.Client.SummaryFile(ctx, o.Received)
+		got.Write(Must(file, err))
+	}
+	WantText(t, got, "2.00 ct", "Example Wholesaler")
+	secrets := []string{"10.00 ct", "5.00 ct", "3.00 ct"}
+	for _, s := range []*Shop{mine, cutter, rival} {
+		party := s.Book.Party
+		secrets = append(secrets, Must(s.Book.Business()).Name, party.String(), string(party[:]), book.JSONText(party))
+		for shift := range 3 {
+			secrets = append(secrets, base64.StdEncoding.EncodeToString(party[shift:][:15]))
+		}
+	}
+	for _, secret := range secrets {
+		if strings.Contains(got.String(), secret) {
+			t.Errorf("the shop learns %q", secret)
+		}
+	}
+}
+
+func TestDocumentsOnConfidentialGoods(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	m := NewMarket(t, ledgertest.Confidential)
+	seller, shop := m.Trader("Example Mine"), m.Trader("Example Shop")
+	rough := seller.Do(seller.PlanGoods("material=diamond nature=natural stage=rough mass=5ct origin=BW"))
+	weight := &custodyv1.Portion{Micrograms: 1_000_000}
+	kimberley := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, "Example Office", "BW")
+	kimberley.Country = "BW"
+	kimberley.Number = "BW1"
+	kimberley.Quantity = weight
+	kimberley.Drawn = weight
+	kimberley.IssuedMs = uint64(m.Now().AddDate(0, 0, -1).UnixMilli())
+	kimberley.ExpiresMs = uint64(m.Now().AddDate(0, 0, 30).UnixMilli())
+	seller.Do(seller.Documents.PlanDocument(ctx, rough, kimberley))
+	sellLine(seller, shop, shipping.LineRequest{Item: rough.Item})
+	shop.Do(shop.Registry.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: "BW1"},
+		registry.Crossing{From: "BW", To: "BE"}))
+	WantText(t, Must(shop.Fresh().Item(rough.Item)).Route.Countries(), "BW", "BE")
+
+	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "50"))
+	filing := fileReport(t, shop, lot.Item, "7001")
+	shop.Do(shop.Workshop.PlanTransform(ctx, RingOf(lot.Item, "R-1")))
+	ring := Must(shop.Fresh().ResolveItem(ctx, "R-1"))
+	shop.Do(shop.Documents.PlanDocumentWithdrawal(ctx, ring, documents.DocumentWithdrawal{
+		Attestation: filing, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
+	}))
+	WantEqual(t, "forged", Must(shop.Fresh().Item(ring.Item)).Concerns.Has(summary.DocumentForged), true)
+}
