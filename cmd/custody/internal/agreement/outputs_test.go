@@ -332,7 +332,7 @@ func webShop(t *testing.T, b *company, all []*goods) {
 }
 
 func (b *company) stockPages(query string, count int) (pages string) {
-	for from := 0; from < count; from += 100 {
+	for from := 0; from < count+len(placements); from += 100 { // one row leaves the rests of its lots
 		pages += b.page(fmt.Sprint("stock?from=", from, query))
 	}
 	return pages

@@ -236,7 +236,7 @@ func TestDocumentsOnConfidentialGoods(t *testing.T) {
 	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "50"))
 	filing := fileReport(t, shop, lot.Item, "7001")
 	shop.Do(shop.Workshop.PlanTransform(ctx, RingOf(lot.Item, "R-1")))
-	ring := Must(shop.Fresh().ResolveItem(ctx, "R-1"))
+	ring := dealer.Target{Item: Must(shop.Fresh().ResolveItem(ctx, "R-1"))}
 	shop.Do(shop.Documents.PlanDocumentWithdrawal(ctx, ring, documents.DocumentWithdrawal{
 		Attestation: filing, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
 	}))

@@ -14,4 +14,4 @@ const SheetNews = sheetNews
 
 var IsSheetOutdated = sheetOutdated
 
-var SummarizeRecord = summarizeRecord
+var PlacesInEntries = placesInEntries

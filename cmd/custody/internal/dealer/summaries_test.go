@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
@@ -25,7 +24,8 @@ import (
 func checkCached(t *testing.T, s *Shop, item ledger.ItemID) *dealer.ItemSummary {
 	t.Helper()
 	cached := Must(s.Fresh().Summaries(item))[item]
-	fresh := dealer.SummarizeRecord(Must(proof.FetchRecord(t.Context(), s.Client, item)).Graph.Subjects[0])
+	r := Must(s.FreshSummary(t.Context(), dealer.WithEntries, item))
+	fresh := &dealer.ItemSummary{Summary: r.Summary, Places: dealer.PlacesInEntries(r.Entries), Basis: cached.Basis, Digest: cached.Digest}
 	if got, want := Must(json.Marshal(cached)), Must(json.Marshal(fresh)); !cached.Current || !bytes.Equal(got, want) {
 		t.Errorf("current: %t\ncached %s\nfresh  %s", cached.Current, got, want)
 	}

@@ -195,7 +195,7 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			once := func(s *Shop, plan func() (*shipping.ShipmentPlan, error)) string {
 				key := Must(dealer.NewRequestKey("1", "the same request"))
 				return Must(s.Execute(ctx, dealer.Operation{
-					Key: key, Plan: func() (*dealer.Batch, error) { return shipping.OfShipment(plan()) },
+					Key: key, Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) { return shipping.OfShipment(plan()) },
 				})).Shipment
 			}
 			send := func() string {

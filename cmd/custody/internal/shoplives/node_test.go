@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -37,8 +38,12 @@ func newHost(t *testing.T, confidential bool) *host {
 	c.LocalReads = false
 	c.Raft = node.RaftConfig{HeartbeatTimeout: 50 * time.Millisecond, WriteTimeout: timeout, ApplyTimeout: timeout}
 	h := &host{t: t, config: c, relay: newRelay(t, c.ClientListen)}
+	rulesVersion := uint32(ledger.RulesVersion3)
+	if confidential {
+		rulesVersion = ledger.RulesVersion4
+	}
 	part := must(node.CreateIdentity(c.IdentityDir, node.IdentityRequest{
-		ID: "node-1", Association: "guild.example.org", Country: "BE",
+		ID: "node-1", Association: "guild.example.org", Country: "BE", RulesVersion: rulesVersion,
 		PeerAddress: c.PeerListen, ClientAddress: h.relay.Addr().String(),
 		RecoverySheet: filepath.Join(dir, node.RecoverySheetFile), Random: crand.Reader, Now: time.Now(),
 		Passphrase: []byte(passphrase), KeyOptions: keyfile.Options{WorkFactor: keyOptions.WorkFactor},
