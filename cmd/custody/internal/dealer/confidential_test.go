@@ -62,8 +62,8 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 		ctx := t.Context()
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		lot := m.Melee(wholesaler, false)
-		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "50")), "gold 18k 4g")
-		kept := sellLine(wholesaler, shop, PartOf(lot, "20"))
+		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "1ct/50")), "gold 18k 4g")
+		kept := sellLine(wholesaler, shop, PartOf(lot, "0.4ct/20"))
 		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
 		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns), 0)
 
@@ -86,7 +86,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 func TestWhileNoQuorumSignsSummaries(t *testing.T) {
 	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
-		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "50")).Item
+		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "1ct/50")).Item
 		wholesaler.Stone("any later entry")
 		shop = m.WithoutSummaries(shop).Fresh()
 		WantEqual(t, "listed as not checked", Must(shop.Item(item)).Concerns.Has(summary.NotChecked), confidential)
@@ -129,7 +129,7 @@ func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
 	sellLine(seller, shop, shipping.LineRequest{Item: stone.Item})
 	WantEqual(t, "once Russian", Must(shop.Fresh().Item(stone.Item)).Concerns.Has(summary.ScreeningFlagged), true)
 
-	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "50"))
+	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "1ct/50"))
 	shop.Do(shop.Workshop.PlanTransform(t.Context(), RingOf(lot.Item, "R-1")))
 	seller.Ship(shipping.SaleShipment, shop, m.Stones(seller, 1, "100 USD")...)
 	for party, want := range map[ledger.PartyID]screen.Verdict{seller.Book.Party: screen.Flagged, {1}: screen.Undetermined} {
@@ -175,13 +175,13 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 		fileReport(t, cutter, line.Item, fmt.Sprint("7000", i))
 		sellLine(cutter, wholesaler, line)
 	}
-	sellLine(wholesaler, rival, PartOf(lot, "250"))
+	sellLine(wholesaler, rival, PartOf(lot, "5ct/250"))
 	rival.AcceptAll(wholesaler.Ship(shipping.MemoShipment, rival, stone))
 	_, err := certify(t, rival, stone.Item)
 	WantEqual(t, "holder's certificate", fault.CodeOf(err), papers.NeverOwned)
 	wholesaler.AcceptAll(rival.Ship(shipping.ReturnShipment, wholesaler, stone))
 
-	id := wholesaler.Ship(shipping.SaleShipment, shop, stone, PartOf(lot, "100"))
+	id := wholesaler.Ship(shipping.SaleShipment, shop, stone, PartOf(lot, "2ct/100"))
 	for _, sh := range []*shipping.Shipment{shop.SyncedShipment(id), shop.AcceptAll(id)} {
 		WantEqual(t, "the stone's report", sh.Lines[0].Files[0].Kind, "grading-report")
 		WantEqual(t, "reports on the whole lot", len(sh.Lines[1].Files), 0)
@@ -233,7 +233,7 @@ func TestDocumentsOnConfidentialGoods(t *testing.T) {
 		registry.Crossing{From: "BW", To: "BE"}))
 	WantText(t, Must(shop.Fresh().Item(rough.Item)).Route.Countries(), "BW", "BE")
 
-	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "50"))
+	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "1ct/50"))
 	filing := fileReport(t, shop, lot.Item, "7001")
 	shop.Do(shop.Workshop.PlanTransform(ctx, RingOf(lot.Item, "R-1")))
 	ring := dealer.Target{Item: Must(shop.Fresh().ResolveItem(ctx, "R-1"))}

@@ -2,7 +2,6 @@ package shoplives
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -13,13 +12,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -96,21 +92,12 @@ func (c *computer) checkSummaries() {
 			cached[l.ID] = l
 		}
 	}
-	_, omitted, err := proof.Batches(c.ctx, c.Client, slices.Collect(maps.Keys(cached)),
-		func(_ []byte, proved *bundle.Report, ids []ledger.ItemID) (bool, error) {
-			lists, listErr := proof.FetchAdvisories(c.ctx, c.Client, proved)
-			g, err := provenance.OfBundleAdvised(proved, lists, ids...)
-			if err := cmp.Or(listErr, err); err != nil {
-				return false, err
-			}
-			for _, item := range g.Subjects {
-				l := cached[item.ID]
-				if got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(summary.Of(item))); !bytes.Equal(got, want) {
-					return false, fmt.Errorf("the summary of %s (%s) is\n%s\nand not\n%s", l.Label, l.Standing(), got, want)
-				}
-			}
-			return true, nil
-		})
+	fresh, omitted, err := c.FreshSummaries(c.ctx, nil, slices.Collect(maps.Keys(cached))...)
+	for item, r := range fresh {
+		l := cached[item]
+		got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(r.Summary))
+		require(bytes.Equal(got, want), "%s: the summary of %s (%s) is\n%s\nand not\n%s", c.name, l.Label, l.Standing(), got, want)
+	}
 	require(err == nil, "%s: %v", c.name, err)
 	require(len(omitted) == 0, "%s leaves out %v", c.name, omitted)
 }
