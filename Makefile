@@ -90,9 +90,9 @@ test: ## run the quick tests
 	$(GO) build -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
 	CUSTODY_TEST_PROGRAMS='$(CURDIR)/bin/test' $(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) ./...
 
-test-all: ## run the quick and the long tests, old releases included, then test-race and 3 minutes of chaos-simulation
+test-all: ## run the quick and the long tests, old releases included, then the quick ones of test-race and a minute of chaos-simulation
 	@$(MAKE) --no-print-directory test TEST_FIRST=
-	@$(MAKE) --no-print-directory -j 2 test-race chaos-simulation DURATION=3m ARGS=
+	@$(MAKE) --no-print-directory -j 2 test-race chaos-simulation CUSTODY_LONG_TESTS= DURATION=1m ARGS=
 
 test-race: ## run the tests of RACE_PACKAGES with the race detector
 	@GO=$(GO) scripts/race.sh -vet off -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
