@@ -10,7 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
 // importPieces registers made-up pieces of five parts each.
@@ -59,4 +61,22 @@ func TestPageDeclaresMoreThanOneBundleHolds(t *testing.T) {
 	b.Open(browsertest.Eval[string](b, `() => document.querySelector('main a.first').href`))
 	b.Shows("Declaration of origin", "D-1", "not that of an authority")
 	b.Inspect("declaration")
+}
+
+func TestPageSignsADeclaration(t *testing.T) {
+	t.Parallel()
+	b := browsertest.New(t)
+	n := pageLedgerWith(t, 1, localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true})
+	shop := newPageDealer(t, n, 0, "Corner Shop")
+	shop.importPieces(2)
+	shop.open("--passphrase-file=passphrase")
+	b.Open(shop.Address + "declare")
+	b.Shows("It is unsigned", "Supplier 1 in the files")
+	b.Click("Sign it")
+	b.Click("Sign")
+	b.Click("To the signed declaration")
+	b.Shows("digital signature")
+	_, file := pageGet(browsertest.Eval[string](b, `() => document.querySelector('a[href$="proof.zip"]').href`))
+	sure(0, os.WriteFile(filepath.Join(shop.home, "proof.zip"), []byte(file), 0o600))
+	wantText(t, shop.types("verify", "proof.zip"), "declared by", "owned 2 items")
 }

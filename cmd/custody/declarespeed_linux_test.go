@@ -1,13 +1,18 @@
 package main
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/localnet"
 )
 
 // TestLargeDeclaration measures; it asserts only that everything is declared and verifies.
@@ -15,9 +20,16 @@ func TestLargeDeclaration(t *testing.T) {
 	if os.Getenv("CUSTODY_LARGE_STOCK") == "" {
 		t.Skip("declares 10,000 pieces; run 'make bench-declare'")
 	}
-	for _, count := range []int{1_000, 10_000} {
-		t.Run(fmt.Sprint(count), func(t *testing.T) {
-			d := newPageDealer(t, pageLedgerOn(t, 3, ledger.RulesVersion3), 0, "Corner Shop")
+	open := localnet.Options{RulesVersion: ledger.RulesVersion3}
+	confidential := localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: true}
+	for i, options := range []localnet.Options{open, open, confidential, confidential} {
+		count := []int{1_000, 10_000}[i%2]
+		t.Run(fmt.Sprintf("%d,confidential=%t", count, options.Confidential), func(t *testing.T) {
+			n := pageLedgerWith(t, 3, options)
+			key := sure(sign.GenerateKey(rand.Reader))
+			list := fmt.Sprintf("readers:\n  - name: Front desk\n    key: %s\n    expires: 2099-12-31\n", ledger.KeyText(key.Public()))
+			sure(0, os.WriteFile(filepath.Join(n.Nodes()[0].Dir(), "readers.yaml"), []byte(list), 0o600))
+			d := newPageDealer(t, n, 0, "Corner Shop")
 			d.importPieces(count)
 			d.types("inbox") // the book catches up with the import
 			for _, args := range [][]string{{"declare", "--all", "--out", "out"}, {"verify", "out"}} {
@@ -32,6 +44,13 @@ func TestLargeDeclaration(t *testing.T) {
 				}
 				busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 				t.Logf("%s: %.1f s, %.1f s of processor time, %d MiB", args[0], time.Since(started).Seconds(), busy.Seconds(), peak>>10)
+			}
+			if options.Confidential {
+				staff, folder := computerWithKey(t, n, 0, keyfile.Key{Private: key}), filepath.Join(d.home, "out")
+				started := time.Now()
+				staff.types("bundle", "--declaration", folder, "-o", "history", "--node", n.Nodes()[0].ClientAddress)
+				t.Logf("history: %.1f s", time.Since(started).Seconds())
+				staff.types("verify", folder, "--history", "history")
 			}
 		})
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -24,19 +23,19 @@ const euFromMicrograms = 100_000
 // LighterStones is the EU form's advice on stones that reach 0.5 ct only together.
 const LighterStones = "the statement is asked for from 0.5 ct a stone, and the average stone is lighter"
 
-func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
+func (d *Document) eu() {
 	d.Title, d.Statement = "DRAFT: Due diligence statement on diamond origin (European Union)", euText
 	d.fill("Date", d.details.Date)
 	d.fill("Invoice number", d.details.Invoice)
 	d.blanks("Customs declaration")
-	d.fill("Documents on record", evidenceOfOrigin(items))
+	d.fill("Documents on record", d.evidenceOfOrigin())
 	importer, supplier := d.details.To, d.details.From
 	if importer == (ledger.PartyID{}) && d.details.Customer == "" { // nothing is on its way: the holder imports
 		importer, supplier = supplier, importer
 	}
-	d.party(g, "Importer", importer, d.details.Customer)
+	d.party("Importer", importer, d.details.Customer)
 	d.blanks("Importer: EORI number")
-	d.party(g, "Supplier", supplier, "")
+	d.party("Supplier", supplier, "")
 	d.notRussian()
 	for _, p := range d.parts {
 		switch m := p.Matter; {
@@ -53,14 +52,23 @@ func (d *Document) eu(g *provenance.Graph, items []*provenance.Item) {
 }
 
 // evidenceOfOrigin lists the documents that the origin of the natural diamonds rests on.
-func evidenceOfOrigin(items []*provenance.Item) string {
+func (d *Document) evidenceOfOrigin() string {
 	var documents []string
-	for _, item := range items {
-		for _, part := range slices.DeleteFunc(item.Parts(), func(p provenance.Part) bool { return !naturalDiamond(p.Matter) }) {
-			for _, c := range part.Components {
-				for _, a := range c.Papers() {
-					documents = append(documents, strings.TrimSpace(vocabulary.Word(a.Attest.Kind)+" "+a.Attest.Number))
-				}
+	for _, p := range d.parts {
+		if !naturalDiamond(p.Matter) {
+			continue
+		}
+		for _, c := range p.components {
+			for _, a := range c.Papers() {
+				documents = append(documents, strings.TrimSpace(vocabulary.Word(a.Attest.Kind)+" "+a.Attest.Number))
+			}
+		}
+		if p.components != nil {
+			continue
+		}
+		for _, o := range p.Origins {
+			for _, kind := range o.Papers {
+				documents = append(documents, vocabulary.Word(kind))
 			}
 		}
 	}

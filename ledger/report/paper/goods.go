@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -16,7 +17,7 @@ import (
 
 // goods is an item of a form.
 type goods struct {
-	*summary.Summary
+	Goods
 	about Point
 }
 
@@ -24,20 +25,32 @@ type goods struct {
 type part struct {
 	summary.Part
 	about      Point
-	wasDiamond bool // before an amendment
+	wasDiamond bool                   // before an amendment
+	components []provenance.Component // nil without the entries
 }
 
 // addGoods adds an item with its parts and concerns.
-func (d *Document) addGoods(item *provenance.Item) {
-	s := d.details.Summaries.Of(item)
+func (d *Document) addGoods(item Goods) {
+	s := item.Summary
 	id := item.ID.String()
-	whole := Point{Item: id, Subject: "item " + d.itemName(item)}
-	d.goods = append(d.goods, goods{s, whole})
+	whole := Point{Item: id, Subject: "item " + d.itemName(item.ID)}
+	d.goods = append(d.goods, goods{item, whole})
 	subjects := []string{whole.Subject}
-	for i, p := range item.Parts() {
-		about := Point{Item: id, Subject: d.name(p), Concern: summary.Concern{Part: i + 1}}
-		d.parts = append(d.parts, part{s.Parts[i], about, slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)})
-		subjects = append(subjects, about.Subject)
+	var entries []provenance.Part
+	if item.entries != nil {
+		entries = item.entries.Parts()
+	}
+	for i := range s.Parts {
+		p := part{Part: s.Parts[i], wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
+		p.about = Point{Item: id, Subject: d.itemName(item.ID), Concern: summary.Concern{Part: i + 1}}
+		if i < len(entries) {
+			p.about.Subject = d.name(entries[i])
+			p.components = entries[i].Components
+		} else if len(s.Parts) > 1 {
+			p.about.Subject += fmt.Sprint(", part ", i+1)
+		}
+		d.parts = append(d.parts, p)
+		subjects = append(subjects, p.about.Subject)
 	}
 	d.Concerns.Add(id, s.Concerns.Public())
 	for _, c := range s.Concerns.Public().Adverse() {
@@ -150,15 +163,15 @@ func (d *Document) names() telling.Names { return telling.Names{InWords: d.detai
 
 func (d *Document) name(part provenance.Part) string {
 	if part.Line > 0 {
-		return fmt.Sprintf("%s, line %d", d.itemName(part.Item), part.Line)
+		return fmt.Sprintf("%s, line %d", d.itemName(part.Item.ID), part.Line)
 	}
-	return d.itemName(part.Item)
+	return d.itemName(part.Item.ID)
 }
 
 // itemName in words is the stock number, or else enough of the id to find the item.
-func (d *Document) itemName(item *provenance.Item) string {
+func (d *Document) itemName(item ledger.ItemID) string {
 	if d.details.InWords {
-		return cmp.Or(d.details.StockNumbers[item.ID], item.ID.String()[:8])
+		return cmp.Or(d.details.StockNumbers[item], item.String()[:8])
 	}
-	return item.ID.String()
+	return item.String()
 }

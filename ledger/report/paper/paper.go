@@ -72,9 +72,10 @@ type Document struct {
 	Points   []Point              `json:"points"` // the most serious first
 	Concerns telling.ItemConcerns `json:"concerns"`
 
-	details Details
-	goods   []goods
-	parts   []part
+	details   Details
+	countries map[ledger.PartyID]string
+	goods     []goods
+	parts     []part
 }
 
 // Field is one thing to be said. An empty value is a blank to be filled in by hand.
@@ -147,19 +148,53 @@ func Fill(kind Kind, g *provenance.Graph, items []*provenance.Item, details Deta
 		details.From, details.To = details.Self, cmp.Or(details.To, items[0].Custody.Party)
 	}
 	details.Parties = details.of(items)
-	d := &Document{Kind: kind, Ledger: g.Name, Entries: g.Size, details: details, Points: []Point{}, Concerns: telling.ItemConcerns{}}
+	r := Record{Ledger: g.Name, Entries: g.Size, Countries: map[ledger.PartyID]string{}}
+	for _, party := range []ledger.PartyID{details.From, details.To} {
+		r.Countries[party] = g.Parties[party].Country
+	}
 	for _, item := range items {
+		r.Goods = append(r.Goods, Goods{ID: item.ID, Summary: details.Summaries.Of(item), entries: item})
+	}
+	return r.Fill(kind, details)
+}
+
+// Record is what a form needs of a ledger.
+type Record struct {
+	Ledger    string // its name
+	Entries   uint64
+	Goods     []Goods
+	Countries map[ledger.PartyID]string // of the form's parties, where known
+}
+
+// Goods is an item with its summary.
+type Goods struct {
+	ID ledger.ItemID
+	*summary.Summary
+
+	entries *provenance.Item // if set, it adds the ids of parts and the numbers of documents
+}
+
+// Fill fills a form from summaries. The parties have no defaults.
+func (r Record) Fill(kind Kind, details Details) (*Document, error) {
+	if len(r.Goods) == 0 {
+		return nil, fmt.Errorf("paper: no items")
+	}
+	d := &Document{
+		Kind: kind, Ledger: r.Ledger, Entries: r.Entries, Points: []Point{}, Concerns: telling.ItemConcerns{},
+		details: details, countries: r.Countries,
+	}
+	for _, item := range r.Goods {
 		d.addGoods(item)
 	}
 	switch kind {
 	case Transfer:
-		d.transfer(g, items, details.Parties)
+		d.transfer(details.Parties)
 	case Warranty:
-		d.warranty(g, items, details.Parties)
+		d.warranty(details.Parties)
 	case USLoose, USJewelry:
 		d.us()
 	case EUOrigin:
-		d.eu(g, items)
+		d.eu()
 	default:
 		return nil, fmt.Errorf("paper: form %.40q, expected one of %v", kind, Kinds)
 	}
@@ -190,7 +225,7 @@ func (d *Document) blanks(labels ...string) {
 func (d *Document) fill(label, value string) { d.Fields = append(d.Fields, Field{label, value}) }
 
 // party gives what is known of one end: a customer by name, or else a party.
-func (d *Document) party(g *provenance.Graph, role string, id ledger.PartyID, customer string) {
+func (d *Document) party(role string, id ledger.PartyID, customer string) {
 	business := look.Letterhead{Name: d.details.Names[id]}
 	if customer != "" {
 		id, business.Name = ledger.PartyID{}, customer
@@ -201,36 +236,36 @@ func (d *Document) party(g *provenance.Graph, role string, id ledger.PartyID, cu
 	d.fill(role+": address", business.Address)
 	switch {
 	case d.details.InWords:
-		d.fill(role+": country", telling.Country(g.Parties[id].Country))
+		d.fill(role+": country", telling.Country(d.countries[id]))
 	case id == ledger.PartyID{}:
 		d.blanks(role + ": party of the ledger")
 	default:
 		d.fill(role+": party of the ledger", id.String())
-		d.fill(role+": country of admission", g.Parties[id].Country)
+		d.fill(role+": country of admission", d.countries[id])
 	}
 }
 
-func (d *Document) transfer(g *provenance.Graph, items []*provenance.Item, p Parties) {
+func (d *Document) transfer(p Parties) {
 	d.Title = "Chain of custody: transfer document"
 	d.fill("Date", d.details.Date)
 	d.blanks("Document number")
-	d.party(g, "Issuer", p.From, "")
+	d.party("Issuer", p.From, "")
 	d.blanks("Issuer: certificate number", "Issuer: certificate valid from", "Issuer: certificate valid to")
-	d.party(g, "Receiver", p.To, d.details.Customer)
+	d.party("Receiver", p.To, d.details.Customer)
 	d.blanks("Receiver: certificate number", "Receiver: certificate valid from", "Receiver: certificate valid to", "Responsible person")
 	d.fill("Sales invoice number", d.details.Invoice)
 	total, unweighed := uint64(0), false
-	for _, item := range items {
+	for _, item := range d.goods {
 		total += item.Matter.Mass
 		unweighed = unweighed || item.Matter.Mass == 0
 	}
 	d.fill("Total weight", telling.SumWeight(total, unweighed, 0))
-	d.fill("Number of items", strconv.Itoa(len(items)))
+	d.fill("Number of items", strconv.Itoa(len(d.goods)))
 	if parts := d.lines(nil); parts != total && parts != 0 && !unweighed {
 		d.raise(WeightsDiffer, Point{}.withDetail(telling.Weight(parts, 0)))
 	}
-	d.matrix(items)
-	d.types(items)
+	d.matrix()
+	d.types()
 	d.Statement = conformityText
 	d.blanks("Further information", "Signature")
 }
@@ -240,8 +275,11 @@ var metalKinds = []custodyv1.OriginKind{
 	custodyv1.OriginKind_ORIGIN_KIND_RECYCLED, custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED,
 }
 
+// recordedKind ignores a later report, which makes no metal eligible.
+func recordedKind(o summary.Origin) custodyv1.OriginKind { return cmp.Or(o.Recorded, &o.Source).Kind }
+
 // matrix adds up all metals by the kind of their origin. A chain of custody covers the precious ones.
-func (d *Document) matrix(items []*provenance.Item) {
+func (d *Document) matrix() {
 	covered := []custodyv1.Metal{
 		custodyv1.Metal_METAL_GOLD, custodyv1.Metal_METAL_SILVER, custodyv1.Metal_METAL_PLATINUM, custodyv1.Metal_METAL_PALLADIUM,
 		custodyv1.Metal_METAL_RHODIUM, custodyv1.Metal_METAL_IRIDIUM, custodyv1.Metal_METAL_RUTHENIUM,
@@ -250,19 +288,17 @@ func (d *Document) matrix(items []*provenance.Item) {
 	for metal := custodyv1.Metal_METAL_GOLD; metal <= custodyv1.Metal_METAL_OTHER; metal++ {
 		var sums [5]uint64
 		var unweighed [5]bool
-		for _, item := range items {
-			for _, part := range item.Parts() {
-				for _, c := range part.Components {
-					if c.Metal != metal {
-						continue
-					}
-					at := slices.Index(metalKinds, c.Kind) // a later report makes no metal eligible
-					if at < 0 {
-						at = 4
-					}
-					sums[at] += c.Micrograms
-					unweighed[at] = unweighed[at] || c.Micrograms == 0
+		for _, p := range d.parts {
+			for _, o := range p.Origins {
+				if o.Metal != metal {
+					continue
 				}
+				at := slices.Index(metalKinds, recordedKind(o))
+				if at < 0 {
+					at = 4
+				}
+				sums[at] += o.Micrograms
+				unweighed[at] = unweighed[at] || o.Micrograms == 0
 			}
 		}
 		if sums == [5]uint64{} && unweighed == [5]bool{} {
@@ -286,16 +322,16 @@ func (d *Document) matrix(items []*provenance.Item) {
 }
 
 // types ticks what kind of transfer it is, as far as the record shows.
-func (d *Document) types(items []*provenance.Item) {
+func (d *Document) types() {
 	kinds := map[custodyv1.OriginKind]bool{}
 	begins, jewelry := true, false
-	for _, item := range items {
-		begins = begins && item.Begins() && !item.Offered
+	for _, item := range d.goods {
+		begins = begins && item.begins()
 		jewelry = jewelry || item.Matter.Form == custodyv1.Form_FORM_PIECE
-		for _, part := range item.Parts() {
-			for _, c := range part.Components {
+		for _, part := range item.Parts {
+			for _, c := range part.Origins {
 				if c.Metal != 0 || part.Unlisted {
-					kinds[c.Kind] = true
+					kinds[recordedKind(c)] = true
 				}
 			}
 		}
@@ -310,17 +346,29 @@ func (d *Document) types(items []*provenance.Item) {
 	}
 }
 
-func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Parties) {
+// begins reports whether goods are as their registrant entered them, and were not passed on.
+func (g Goods) begins() bool {
+	if g.entries != nil {
+		return g.entries.Begins() && !g.entries.Offered
+	}
+	return !slices.ContainsFunc(g.Parts, func(p summary.Part) bool { return p.Derived || !hasFirstOwner(p) })
+}
+
+func hasFirstOwner(p summary.Part) bool {
+	return len(p.Chains) == 1 && len(p.Chains[0].Owners)+len(p.Chains[0].Pooled)+len(p.Chains[0].Earlier.Owners) == 1
+}
+
+func (d *Document) warranty(p Parties) {
 	d.Title = "Warranty of diamonds, for an invoice or memo"
 	d.fill("Date", d.details.Date)
 	d.fill("Invoice or memo number", d.details.Invoice)
-	d.party(g, "Seller", p.From, "")
+	d.party("Seller", p.From, "")
 	d.blanks("Seller: number in the system of warranties")
-	d.party(g, "Buyer", p.To, d.details.Customer)
+	d.party("Buyer", p.To, d.details.Customer)
 	d.diamondLines()
-	for i, item := range items {
-		if !warranted(item) {
-			d.raise(NoWarranty, d.goods[i].about)
+	for _, item := range d.goods {
+		if !item.warranted() {
+			d.raise(NoWarranty, item.about)
 		}
 	}
 	d.Statement = warrantyText
@@ -329,7 +377,15 @@ func (d *Document) warranty(g *provenance.Graph, items []*provenance.Item, p Par
 
 // warranted tells whether a warranty about the item or something it was made of
 // stands, or its holder produced all of it.
-func warranted(item *provenance.Item) bool {
+func (g Goods) warranted() bool {
+	item := g.entries
+	if item == nil {
+		isWarranty := func(d summary.Document) bool { return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_WARRANTY }
+		return !slices.ContainsFunc(g.Parts, func(p summary.Part) bool {
+			produced := hasFirstOwner(p) && !p.Chains[0].Gap
+			return naturalDiamond(p.Matter) && !produced && !slices.ContainsFunc(p.Documents, isWarranty)
+		})
+	}
 	produced := true
 	superseded := item.Superseded()
 	for _, at := range provenance.Upstream(item) {

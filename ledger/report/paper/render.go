@@ -18,7 +18,12 @@ const (
 )
 
 func (d *Document) foot() string {
-	return fmt.Sprintf("Filled from the ledger %s at %d entries. Blank lines are what the ledger does not know. Its record is proven by a bundle, not by this form.", d.Ledger, d.Entries)
+	proof := "a bundle"
+	if len(d.goods) > 0 && d.goods[0].entries == nil {
+		proof = "the summary that the associations signed"
+	}
+	return fmt.Sprintf("Filled from the ledger %s at %d entries. Blank lines are what the ledger does not know. "+
+		"Its record is proven by %s, not by this form.", d.Ledger, d.Entries, proof)
 }
 
 // stopped returns the line that heads a form of goods with a stop, or "".

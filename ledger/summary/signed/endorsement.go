@@ -140,13 +140,18 @@ func EncodeEndorsement(members []byte, runs []bundle.Statement) ([]byte, error) 
 // VerifyEndorsement checks that a quorum of the trusted ledger endorsed exactly this declarant and these goods.
 // The caller checks the relations, and the key's signature on the manifest.
 func VerifyEndorsement(file []byte, trust bundle.Trust, d Declarant, goods []Subject) (*Endorsement, error) {
+	return VerifyEndorsementWith(file, func(members []byte) (*bundle.Report, error) { return bundle.Verify(members, trust) }, d, goods)
+}
+
+// VerifyEndorsementWith is to VerifyEndorsement what VerifyWith is to Verify.
+func VerifyEndorsementWith(file []byte, verify func([]byte) (*bundle.Report, error), d Declarant, goods []Subject) (*Endorsement, error) {
 	members, statements, err := split(EndorsementMagic, file)
 	runs := d.Runs(goods)
 	if err != nil || len(statements) != len(runs) {
 		return nil, fmt.Errorf("%w: the file is damaged, or for another number of goods", ErrEndorsement)
 	}
 	e := &Endorsement{}
-	if e.Members, err = bundle.Verify(members, trust); err != nil {
+	if e.Members, err = verify(members); err != nil {
 		return nil, err
 	}
 	for i, s := range statements {

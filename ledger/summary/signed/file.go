@@ -105,12 +105,17 @@ type Report struct {
 // Verify checks that a quorum of the trusted ledger signed every summary of a file. The caller checks that they are
 // about the items that it expects.
 func Verify(file []byte, trust bundle.Trust) (*Report, error) {
+	return VerifyWith(file, func(members []byte) (*bundle.Report, error) { return bundle.Verify(members, trust) })
+}
+
+// VerifyWith is Verify for a caller with its own check of the members, such as against newer ones.
+func VerifyWith(file []byte, verify func(members []byte) (*bundle.Report, error)) (*Report, error) {
 	members, statements, err := SplitFile(file)
 	if err != nil {
 		return nil, err
 	}
 	r := &Report{}
-	if r.Members, err = bundle.Verify(members, trust); err != nil {
+	if r.Members, err = verify(members); err != nil {
 		return nil, err
 	}
 	if len(r.Members.Items) > 0 {

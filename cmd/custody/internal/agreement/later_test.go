@@ -43,13 +43,9 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 	folder := b.path("")
 	check(t, "declare", newsOnly, inJSON(b.json(withIDs(sold, "declare", "--out", folder)...)), sold...)
 	id := sold[1].item.String()
-	for name, text := range map[string]string{
-		"declaration": read(folder, "declaration.html"), "verify declaration": b.types("verify", folder),
-		"verify": b.types("verify", b.bundle(sold[1])),
-	} {
-		if !strings.Contains(text, telling.EndsAtSale) {
-			t.Errorf("%s does not say that the record ends at the sale", name)
-		}
+	check(t, "verify declaration", newsOnly, inJSON(b.json("verify", folder)), sold...)
+	if !strings.Contains(b.types("verify", b.bundle(sold[1])), telling.EndsAtSale) {
+		t.Error("verify does not say that the record ends at the sale")
 	}
 	check(t, "EPCIS", 0, inJSON(b.types("epcis", id)), sold[1])
 	for _, g := range sold {

@@ -62,7 +62,7 @@ func outputsAgree(t *testing.T, w *world) {
 		})
 	}
 	view("owner and customer", w.owner, stock,
-		declarations, calmDeclaration, lists, gaps, screening, proofs, webShop, pages, shipments, sales, certificates, checkPages)
+		declarations, calmDeclaration, forms, lists, gaps, screening, proofs, webShop, pages, shipments, sales, certificates, checkPages)
 	view("maker", w.vendor, stones, assemblies, func(t *testing.T, b *company, _ []*goods) { proofs(t, b, unadvised) })
 	view("prospect", w.prospect, offered, offers)
 	view("memo holder", w.holder, lent, memos)
@@ -132,10 +132,12 @@ func decode[T any](text string) (value T) {
 }
 
 func declarations(t *testing.T, b *company, all []*goods) {
-	all = filter(all, hasEntries) // TODO: declare all goods once declarations rest on signed summaries.
+	if b.confidential { // signed summaries lack these notes, which are about an offer or another item
+		all = filter(all, func(g *goods) bool { return g.want != "note in-transit" && g.want != "note claimed-first" })
+	}
 	folder := b.path("")
-	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json(withIDs(all, "declare", "--out", folder)...)), all...)
-	check(t, "declare", private|describes|statement, inGroupedText(b.types(withIDs(all, "declare", "--out", b.path(""))...)), all...)
+	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json("declare", "--all", "--out", folder)), all...)
+	check(t, "declare", private|describes|statement, inGroupedText(b.types("declare", "--all", "--out", b.path(""))), all...)
 	check(t, "declaration.json", details|describes, inJSON(read(folder, "declaration.json")), all...)
 	check(t, "declaration.html", details|describes, inHTML(read(folder, "declaration.html"), "item"), all...)
 	workbook := must(excelize.OpenFile(filepath.Join(folder, "declaration.xlsx")))
@@ -145,6 +147,11 @@ func declarations(t *testing.T, b *company, all []*goods) {
 		fmt.Fprintf(&lines, "%q\n", cells)
 	}
 	check(t, "declaration.xlsx", describes, inLines(lines.String()), all...)
+	if b.confidential {
+		history := b.path("")
+		b.auditor.types("bundle", "--declaration", folder, "-o", history)
+		b.types("verify", folder, "--history", history)
+	}
 	verified := b.json("verify", folder)
 	check(t, "verify declaration JSON", details|describes, inJSON(verified), all...)
 	start, _, _ := strings.Cut(b.types("verify", folder), "The declaration verifies")
@@ -185,7 +192,7 @@ func (g *goods) filed() []string {
 
 func calmDeclaration(t *testing.T, b *company, all []*goods) {
 	folder := b.path("")
-	honest := filter(all, func(g *goods) bool { return len(g.adverse()) == 0 && g.against == "" && hasEntries(g) })
+	honest := filter(all, func(g *goods) bool { return len(g.adverse()) == 0 && g.against == "" })
 	text := b.types(withIDs(honest, "declare", "--out", folder)...) + b.types("verify", folder)
 	red := regexp.MustCompile(`class="[^"]*(bad|warnings).*`)
 	if found := alarm.FindString(text) + red.FindString(read(folder, "declaration.html")); found != "" {
@@ -231,7 +238,7 @@ func gaps(t *testing.T, b *company, all []*goods) {
 		}
 	}
 	folder := b.path("")
-	b.types(withIDs(filter(all, hasEntries), "declare", "--out", folder)...)
+	b.types("declare", "--all", "--out", folder)
 	for _, item := range decode[declaration.Declaration](read(folder, "declaration.json")).Items {
 		for _, m := range item.Materials {
 			if m.Unknown() && !m.Alloying {
@@ -241,7 +248,7 @@ func gaps(t *testing.T, b *company, all []*goods) {
 	}
 	for _, g := range all {
 		for gold, want := range map[bool]bool{false: g.unknown, true: g.placement == billLine || g.placement == setStone} {
-			if m := (material{g.item.String(), gold}); asked[m] != want || hasEntries(g) && undeclared[m] != want {
+			if m := (material{g.item.String(), gold}); asked[m] != want || undeclared[m] != want {
 				t.Errorf("unknown origin: %s: gold %t: gaps says %t and declare %t, want %t", g, gold, asked[m], undeclared[m], want)
 			}
 		}
@@ -312,6 +319,18 @@ func proofs(t *testing.T, b *company, all []*goods) {
 	})
 }
 
+// forms reads the statements that a seller fills without a file.
+func forms(t *testing.T, b *company, all []*goods) {
+	each(t, all, func(g *goods, id string) {
+		form := []string{"us-loose", "us-jewelry", "eu-origin"}[len(g.news)%3]
+		var filed []string
+		for _, p := range decode[*paper.Document](b.json("paper", form, id)).Filed() {
+			filed = append(filed, name(p.Concern))
+		}
+		checkFiled(t, form, g, filed)
+	})
+}
+
 func checkFiled(t *testing.T, form string, g *goods, got []string) {
 	isMissing := func(c string) bool { return !slices.Contains(got, c) }
 	if want := g.filed(); slices.ContainsFunc(want, isMissing) || len(want) == 0 && len(got) > 0 {
@@ -346,7 +365,7 @@ func pages(t *testing.T, b *company, all []*goods) {
 		check(t, "first page", private|partial, inHTML(first, "tr"), all...)
 		check(t, "goods to check", private|newsOnly, inHTML(b.stockPages("&state=contested", len(all)), "tr"), all...)
 		check(t, "stock page", private, inHTML(b.stockPages("", len(all)), "tr"), all...)
-		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), filter(all, hasEntries)...)
+		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), all...)
 		check(t, "screening page", 0, inGroupedHTML(b.page("screening?stock=1")), filter(all, func(g *goods) bool { return !g.private })...)
 		each(t, all, func(g *goods, id string) {
 			check(t, "item page", private|details|describes, inHTML(b.page("item/"+id), "body"), g)

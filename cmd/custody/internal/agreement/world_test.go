@@ -55,7 +55,7 @@ type world struct {
 
 	confidential bool
 
-	guild, laboratory, cutter *company
+	guild, auditor, laboratory, cutter *company
 	// The owner keeps its goods in stock. The vendor has the same goods again, to offer, lend and assemble.
 	owner, vendor, prospect, holder *company
 }
@@ -81,6 +81,8 @@ func newWorldOf(t *testing.T, confidential bool) *world {
 	t.Cleanup(func() { w.client.Close() })
 	node := w.net.Nodes()[0]
 	w.guild = &company{world: w, dealer: must(parties.DealerOf(w.net.LedgerID(), node.Association, node.Governance))}
+	w.auditor = w.admit("Example Audit", custodyv1.Role_ROLE_AUDITOR)
+	w.equip(w.auditor)
 	w.laboratory = w.accredit("Example Laboratory")
 	w.cutter = w.admit("Example Cutters", custodyv1.Role_ROLE_CUTTER)
 	w.owner = w.newShop("Example Owner")
@@ -115,16 +117,21 @@ func (w *world) accredit(name string) *company {
 
 func (w *world) newShop(name string) *company {
 	b := w.admit(name, custodyv1.Role_ROLE_RETAILER)
+	w.equip(b)
+	b.types("book", "sync", "--off") // backups would take half of the time
+	b.types("business", "--name", name, "--address", "1 Example Street")
+	b.types("login")
+	return b
+}
+
+// equip gives a company a profile with its key.
+func (w *world) equip(b *company) {
 	b.home = w.t.TempDir()
 	party := b.dealer.Party()
 	profile := must(account.CreateProfile(b.home, "shop", account.Profile{Party: party, Association: w.net.Nodes()[0].Association}))
 	must(0, os.WriteFile(profile.GenesisPath(), w.net.Genesis(), 0o600))
 	key := keyfile.Key{Private: b.dealer.Key, Party: party, ReferenceSecret: make([]byte, keyfile.ReferenceSecretBytes)}
 	must(0, keyfile.Create(profile.KeyPath(), key, []byte(passphrase), keyfile.Options{WorkFactor: 2}))
-	b.types("book", "sync", "--off") // backups would take half of the time
-	b.types("business", "--name", name, "--address", "1 Example Street")
-	b.types("login")
-	return b
 }
 
 // do records an event and returns its id.

@@ -139,7 +139,7 @@ func (s *Service) ownRecord() rules.Party {
 
 // placeSummary says what each part of a summary is. The result is not Current if the views have other parts.
 func placeSummary(r *proof.Summarized, whole *Fetched, last book.Cached) *ItemSummary {
-	found := &ItemSummary{Summary: new(*r.Summary), Basis: r.Basis(), Places: placesInViews(whole)}
+	found := &ItemSummary{Summary: new(*r.Summary), Basis: r.Basis(), Places: whole.Places()}
 	if r.Signed == nil {
 		found.Places = placesInEntries(r.Entries)
 		// No bundle has these, so their absence does not end them.
@@ -156,8 +156,8 @@ func placesInEntries(item *provenance.Item) (places []PartPlace) {
 	return places
 }
 
-// placesInViews follows the order of provenance.Item.Parts.
-func placesInViews(f *Fetched) (places []PartPlace) {
+// Places says what each part is, in the order of provenance.Item.Parts.
+func (f *Fetched) Places() (places []PartPlace) {
 	m := f.View.GetMatter()
 	for i := range m.GetBill() {
 		places = append(places, PartPlace{f.ID, uint32(i + 1)})
@@ -168,7 +168,7 @@ func placesInViews(f *Fetched) (places []PartPlace) {
 	for _, child := range m.GetChildren() {
 		id := wire.ItemID(child)
 		if at := slices.IndexFunc(f.Parts, func(part *Fetched) bool { return part.ID == id }); at >= 0 {
-			places = append(places, placesInViews(f.Parts[at])...)
+			places = append(places, f.Parts[at].Places()...)
 		} else {
 			places = append(places, PartPlace{Item: id})
 		}

@@ -57,7 +57,7 @@ func IsUnpacked(folder fs.FS) bool {
 func openFolder(folder fs.FS) (*archive, error) {
 	members := map[string]*member{}
 	err := fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || name == "." || entry.IsDir() && name == "bundles" || !entry.IsDir() && isClutter(name) {
+		if err != nil || name == "." || entry.IsDir() && (name == "bundles" || name == "summaries") || !entry.IsDir() && isClutter(name) {
 			return err
 		}
 		info, err := entry.Info()
@@ -122,13 +122,7 @@ func newArchive(members map[string]*member) (*archive, error) {
 	}
 	expected := map[string]bool{manifestFile: true, JSONFile: true}
 	var bundleBytes uint64
-	var names []string
-	for i, listed := range a.Bundles {
-		if names = append(names, bundleName(i)); listed.Lists != "" {
-			names = append(names, listsName(i))
-		}
-	}
-	for _, name := range names {
+	for _, name := range a.proofs() {
 		f, err := a.member(name, bundle.BytesMax)
 		if err != nil {
 			return nil, err
@@ -155,17 +149,18 @@ func (a *archive) readManifest() (err error) {
 	}
 	// The list is counted first, since a short text can decode to a long one.
 	var outline struct {
-		Format  string
-		Bundles []struct{}
+		Format             string
+		Bundles, Summaries []struct{}
 	}
-	switch err := json.Unmarshal(a.manifestBytes, &outline); {
+	err = json.Unmarshal(a.manifestBytes, &outline)
+	switch count := len(outline.Bundles) + len(outline.Summaries); {
 	case err != nil:
 		return fmt.Errorf("%s: %w", manifestFile, err)
 	case outline.Format != manifestFormat && outline.Format != releasedFormat:
 		return fmt.Errorf("%s has the format %.50q; this release reads %s and %s",
 			manifestFile, outline.Format, releasedFormat, manifestFormat)
-	case len(outline.Bundles) == 0 || len(outline.Bundles) > bundlesMax:
-		return fmt.Errorf("%s lists %d bundles, expected 1 to %d", manifestFile, len(outline.Bundles), bundlesMax)
+	case count == 0 || count > bundlesMax:
+		return fmt.Errorf("%s lists %d bundles or files of summaries, expected 1 to %d", manifestFile, count, bundlesMax)
 	}
 	if err := json.Unmarshal(a.manifestBytes, &a.manifest); err != nil {
 		return fmt.Errorf("%s: %w", manifestFile, err)
@@ -174,6 +169,11 @@ func (a *archive) readManifest() (err error) {
 		return fmt.Errorf("%s was edited: it is not in the form in which it is written", manifestFile)
 	}
 	itemsCount := 0
+	for _, listed := range a.Summaries {
+		if itemsCount += len(listed.Lines); itemsCount > ItemsMax {
+			return fmt.Errorf("%s lists more than %d items", manifestFile, ItemsMax)
+		}
+	}
 	for i, b := range a.Bundles {
 		if itemsCount += len(b.Items); len(b.Items) == 0 || itemsCount > ItemsMax {
 			return fmt.Errorf("%s lists no item for %s, or more than %d in all", manifestFile, bundleName(i), ItemsMax)
@@ -217,6 +217,15 @@ func (a *archive) read(name string, bytesMax uint64) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return content, nil
+}
+
+// readListed returns a member that has the manifest's hash.
+func (a *archive) readListed(name, what, hash string) ([]byte, error) {
+	file, err := a.read(name, bundle.BytesMax)
+	if err == nil && hashOf(file) != hash {
+		return nil, fmt.Errorf("%s is not the %s that the declaration was made from", name, what)
+	}
+	return file, err
 }
 
 type limitedReaderAt struct {

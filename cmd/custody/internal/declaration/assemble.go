@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -29,6 +30,10 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	for _, text := range []*string{&d.Declarant.Name, &d.Declarant.Address, &d.Declarant.Day} {
 		*text = oneLine(*text)
 	}
+	d.Basis = proof.ByEntries
+	if first.file == nil {
+		d.Basis = proof.BySignatures
+	}
 	oldest := first.time
 	for _, b := range batches {
 		d.Size = min(d.Size, b.size)
@@ -37,6 +42,9 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	d.ProofDay = dayOf(oldest)
 	for _, item := range items {
 		item.addOwnWord(own)
+		if !item.summarized {
+			d.Unsummarized++
+		}
 	}
 	slices.SortFunc(items, byLabel)
 	d.Gaps = group(items, func(item *Item) []Cause { return item.gaps })
@@ -58,7 +66,7 @@ func distinctItems(batches []*Batch) (items []*Item, err error) {
 	declared := map[string]bool{}
 	for _, b := range batches {
 		if b.ledger != batches[0].ledger {
-			return nil, fmt.Errorf("the bundles are of two ledgers, %s and %s", batches[0].ledger, b.ledger)
+			return nil, fmt.Errorf("the proofs are of two ledgers, %s and %s", batches[0].ledger, b.ledger)
 		}
 		for _, item := range b.items {
 			if declared[item.ID] {
@@ -81,7 +89,12 @@ func (item *Item) addOwnWord(own Declarant) {
 	said := own.Items[item.ID]
 	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
-	if !slices.Contains(item.owners, own.Party) {
+	owned := slices.Contains(item.owners, own.Party)
+	if item.signed != nil {
+		owned = !own.NotOwned[item.ID]
+		item.addPurchases(own.Bought[item.ID])
+	}
+	if !owned {
 		item.addGap("other-owner", "The last recorded owner is not the declarant.")
 	}
 	for _, m := range item.Materials {
@@ -107,4 +120,20 @@ func (own Declarant) about(s Step) OwnStep {
 		said.Name = own.Names[s.Party]
 	}
 	return OwnStep{Name: oneLine(said.Name), Invoice: oneLine(said.Invoice), Day: oneLine(said.Day)}
+}
+
+func (item *Item) addPurchases(byPart map[int][]Purchase) {
+	for _, m := range item.Materials {
+		for _, p := range byPart[m.part] {
+			for _, text := range []*string{&p.Supplier, &p.Invoice, &p.Day} {
+				*text = oneLine(*text)
+			}
+			m.Bought = append(m.Bought, p)
+		}
+		part := item.signed.Body.Parts[m.part]
+		severalLots := len(m.Bought) > 1 || len(part.Chains) != 1 || len(part.Chains[0].Pooled) > 0
+		m.mixed = severalLots && slices.ContainsFunc(item.Materials, func(other *Material) bool {
+			return other != m && other.part == m.part && other.Code == m.Code
+		})
+	}
 }

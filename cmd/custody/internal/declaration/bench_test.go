@@ -27,7 +27,7 @@ func BenchmarkDeclare(b *testing.B) {
 		maps.Copy(lists, list)
 	}
 	for b.Loop() {
-		p := must(New(Declarant{Heading: Heading{Party: party.ID.String()}}, []*Batch{must(ExtractAdvised(file, proved, lists, ids))}))
+		p := must(New(Declarant{Heading: Heading{Party: party.ID.String()}}, []*Batch{must((Source{File: file, Proved: proved, Lists: lists}).Extract(ids))}))
 		for _, name := range Files {
 			must(0, p.Write(io.Discard, name))
 		}

@@ -53,24 +53,32 @@ func earlierOwners(history provenance.History, lot *provenance.Item) *summary.Ea
 	return nil
 }
 
+const (
+	unrecordedOwners = "earlier owners not recorded"
+	producedByOwner  = "produced by its first owner, who says so"
+)
+
+// beforeRecord words the gap before a record, by summary.Chain.Acquired.
+var beforeRecord = map[string]string{
+	summary.Added:            "added in the workshop; " + unrecordedOwners,
+	"produced":               "owners before its maker not recorded", // who did not produce the materials
+	"bought-from-non-member": "a supplier outside the ledger; " + unrecordedOwners,
+	"trade-in":               "traded in by a customer; " + unrecordedOwners,
+}
+
 // firstStep says what was before the record of a lot.
 func firstStep(lot *provenance.Item) Step {
 	if !lot.Begins() {
-		return Step{Who: "added in the workshop; earlier owners not recorded", Gap: true}
+		return Step{Who: beforeRecord[summary.Added], Gap: true}
 	}
-	s := Step{Who: "earlier owners not recorded", Gap: true, lot: lot.ID.String(), registrant: lot.MadeBy.Party.String()}
-	switch lot.Acquisition {
-	case custodyv1.Acquisition_ACQUISITION_PRODUCED:
-		if lot.Matter.Form == custodyv1.Form_FORM_PIECE || lot.Created.Form == custodyv1.Form_FORM_PIECE {
-			// its maker did not produce the materials
-			s.Who = "owners before its maker not recorded"
-		} else {
-			s.Who, s.Gap = "produced by its first owner, who says so", false
-		}
-	case custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER:
-		s.Who = "a supplier outside the ledger; earlier owners not recorded"
-	case custodyv1.Acquisition_ACQUISITION_TRADE_IN: // without a lot, so that no customer is named as its supplier
-		return Step{Who: "traded in by a customer; earlier owners not recorded", Gap: true}
+	s := Step{Who: cmp.Or(beforeRecord[codeOf(lot.Acquisition)], unrecordedOwners), Gap: true}
+	isPiece := lot.Matter.Form == custodyv1.Form_FORM_PIECE || lot.Created.Form == custodyv1.Form_FORM_PIECE
+	if lot.Acquisition == custodyv1.Acquisition_ACQUISITION_PRODUCED && !isPiece {
+		s = Step{Who: producedByOwner}
+	}
+	if lot.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN { // no customer is named as a supplier
+		s.lot = lot.ID.String()
+		s.registrant = lot.MadeBy.Party.String()
 	}
 	return s
 }

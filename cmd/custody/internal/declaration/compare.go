@@ -35,7 +35,7 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 		return 0, fmt.Errorf("cannot be read: %w", err)
 	}
 	if int64(len(content)) > bytesMax {
-		return 0, errors.New("is much longer than what the bundles give")
+		return 0, errors.New("is much longer than what the proof gives")
 	}
 	got, err := digestOf(file, content, bytesMax)
 	recorded := cmp.Or(p.manifest.Files[file], want.hash)
@@ -49,7 +49,7 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 	case file == WorkbookFile:
 		return 0, errors.New("is not the workbook that the proof gives: it was changed, or saved again by a spreadsheet")
 	case got.hash != recorded && recorded != want.hash: // the first difference may be one of wording
-		return 0, errors.New("differs from what the bundles give, and from the file that the manifest records")
+		return 0, errors.New("differs from what the proof gives, and from the file that the manifest records")
 	}
 	own, _, err := p.expected.render(file)
 	if err != nil {
@@ -84,6 +84,6 @@ func differs(where string, got, want []byte) error {
 		common++
 	}
 	from := max(0, common-context)
-	return fmt.Errorf("differs from what the bundles give: %s has %.70q, expected %.70q",
+	return fmt.Errorf("differs from what the proof gives: %s has %.70q, expected %.70q",
 		where, bytes.TrimSpace(got[from:]), bytes.TrimSpace(want[from:]))
 }

@@ -7,6 +7,10 @@ type Declarant struct {
 	Items     map[string]OwnItem  `json:"items,omitempty"`     // by id
 	Purchases map[string]Purchase `json:"purchases,omitempty"` // by registered item
 	Names     map[string]string   `json:"names,omitempty"`     // by party id
+	// Bought takes the place of both where a summary names no lot or party. It is by item, then by index of the part.
+	Bought map[string]map[int][]Purchase `json:"bought,omitempty"`
+	// NotOwned marks the items of such summaries that the declarant has sold, holds or is offered.
+	NotOwned map[string]bool `json:"not_owned,omitempty"`
 }
 
 // Heading says who declares what, and when.
@@ -34,11 +38,12 @@ type OwnItem struct {
 	Name  string `json:"name,omitempty"`
 }
 
-// Purchase is how the declarant got an item from outside the ledger.
+// Purchase is how the declarant got an item.
 type Purchase struct {
 	Supplier string `json:"supplier"` // a name, or a stand-in such as "Supplier 1"
 	Invoice  string `json:"invoice,omitempty"`
 	Day      string `json:"day,omitempty"`
+	Member   bool   `json:"member,omitempty"` // the supplier is on the ledger
 	// SaidUnknown says that the supplier replied that it does not know an origin. Such a reply is not on the ledger.
 	SaidUnknown bool `json:"said_unknown,omitempty"`
 }

@@ -1,20 +1,23 @@
 // Package declaration makes and verifies declarations of origin.
 //
-//	bundle → Extract → Batch ┐
-//	         Declarant       ┴ New → Proof → document, workbook, JSON, archive
+//	signed summaries, bundle → Source.Extract → Batch ┐
+//	                                        Declarant ┴ New → Proof → Sign → document, workbook, JSON, archive
 //
-// A declaration is a function of verified bundles and the declarant's own word. The archive holds
-// both, so Verify computes the declaration again. Its facts must agree; documents in other words must have
+// A declaration is a function of verified summaries, of bundles on an open ledger, and of the declarant's own word.
+// The archive holds them all, so Verify computes the declaration again.
+// Its facts must agree; documents in other words must have
 // the hashes in the manifest. Package released renders archives without hashes. Origins, treatments, routes and
-// concerns come from summary.Of. docs/reference/declaration.md defines the files.
+// concerns come from the summary. docs/reference/declaration.md defines the files.
 //
 // The package uses no clock, network or private book.
 package declaration
 
 import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -35,6 +38,12 @@ type Declaration struct {
 type Overview struct {
 	// Unadvised counts the items for which the proof has no advisory list.
 	Unadvised int `json:"advisories_not_checked,omitempty"`
+	// Unsummarized counts the items for which it has no signed summary.
+	Unsummarized int `json:"summaries_not_checked,omitempty"`
+	// Basis is proof.ByEntries if the archive has bundles.
+	Basis proof.Basis `json:"basis"`
+	// Signed means that the archive has the declarant's signature and the associations' endorsement.
+	Signed bool `json:"signed"`
 
 	Fingerprint string      `json:"fingerprint"` // covers the bundles and the declarant's word
 	Ledger      string      `json:"ledger"`
@@ -73,6 +82,8 @@ type Item struct {
 	Own       OwnItem     `json:"own_word,omitzero"`
 	What      string      `json:"what"`
 	Mass      Mass        `json:"mass"`
+	Count     uint32      `json:"count,omitempty"`
+	Portion   bool        `json:"portion,omitempty"` // the offered part of the item
 	HSCode    string      `json:"hs_code,omitempty"`
 	Current   bool        `json:"current"` // associations state that nothing followed
 	Materials []*Material `json:"materials"`
@@ -82,7 +93,9 @@ type Item struct {
 	Route      summary.Route     `json:"route"`
 
 	id                ledger.ItemID
-	within            []string // the pieces that it is set in
+	summarized        bool            // the proof has its signed summary
+	signed            *signed.Summary // nil if the proof has its entries
+	within            []string        // the pieces that it is set in
 	owners            []string
 	gaps              []Cause // without Items
 	route             string  // in words
@@ -123,7 +136,11 @@ type Material struct {
 	// Chains has the owners, oldest first, of each lot that went into the material.
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
+	// Bought is the declarant's word on its suppliers. With the entries, that is in Chains.
+	Bought []Purchase `json:"bought_from,omitempty"`
 
+	mixed          bool               // the part has lots of several origins, so that its summary does not say who supplied this one
+	part           int                // index in the summary
 	unit           custodyv1.Material // decides between carats and grams
 	originDisputed bool               // Disputed also covers its nature
 	gold           bool
@@ -163,6 +180,11 @@ type Mass struct {
 type Step struct {
 	Who   string `json:"who"`
 	Party string `json:"party,omitempty"`
+	// A summary has Role and Country in place of Party, Since and Entry, and the owners before a melt as a set.
+	Role    string          `json:"role,omitempty"`
+	Country string          `json:"country,omitempty"`
+	Pooled  []summary.Owner `json:"pooled,omitempty"`
+
 	Since string `json:"since,omitempty"`
 	Entry uint64 `json:"entry,omitempty"`
 	Gap   bool   `json:"gap,omitempty"` // the ledger does not show who owned the goods

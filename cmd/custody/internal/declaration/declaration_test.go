@@ -32,7 +32,7 @@ func declare(w *pt.World, own Declarant, ids ...ledger.ItemID) *Proof {
 	var batches []*Batch
 	for _, id := range ids {
 		file, proved := w.Bundle(id)
-		batches = append(batches, must(Extract(file, proved, []ledger.ItemID{id})))
+		batches = append(batches, must((Source{File: file, Proved: proved}).Extract([]ledger.ItemID{id})))
 	}
 	return must(New(own, batches))
 }
@@ -58,7 +58,7 @@ func TestEveryMaterialCountsOnceAndHasOwners(t *testing.T) {
 		for _, item := range h.Graph().Items {
 			if item.Status != rules.Live {
 				file, proved := h.Bundle(item.ID)
-				if _, err := Extract(file, proved, []ledger.ItemID{item.ID}); fault.CodeOf(err) != Ended {
+				if _, err := (Source{File: file, Proved: proved}).Extract([]ledger.ItemID{item.ID}); fault.CodeOf(err) != Ended {
 					t.Errorf("goods that have ended: %v", err)
 				}
 				continue

@@ -6,22 +6,24 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/report"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Ended is the code of the error for goods that no longer exist.
 const Ended fault.Code = "declared-item-ended"
 
-// Batch is a bundle and the lines of the items that it is to prove. It keeps no graph.
+// Batch is a bundle, a file of summaries or both, and the lines that they prove. It keeps no graph.
 type Batch struct {
-	file       []byte
+	file       []byte // the bundle; nil without one
+	summaries  []byte // nil without any
 	lists      []byte // the file of advisory lists; nil without any
 	ledger     ledger.LedgerID
 	ledgerName string
@@ -30,14 +32,20 @@ type Batch struct {
 	items      []*Item
 }
 
-// Extract returns the lines of some subjects of a verified bundle.
-func Extract(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*Batch, error) {
-	return ExtractAdvised(file, proved, nil, ids)
+// Source is a verified bundle with what the nodes signed about its items. All of it goes into the archive.
+type Source struct {
+	File   []byte
+	Proved *bundle.Report
+	Lists  advisory.Lists // may be nil
+
+	// Summaries may lack items, or be empty. SummaryFile has exactly these.
+	Summaries   []*signed.Summary
+	SummaryFile []byte
 }
 
-// ExtractAdvised is Extract with the bundle's verified advisory lists, which go into the archive.
-func ExtractAdvised(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID) (*Batch, error) {
-	return extract(file, proved, lists, ids, func(*provenance.Graph, *provenance.Item) {})
+// Extract returns the lines of some subjects.
+func (s Source) Extract(ids []ledger.ItemID) (*Batch, error) {
+	return s.extract(ids, func(*provenance.Graph, *provenance.Item) {})
 }
 
 type visitor func(*provenance.Graph, *provenance.Item)
@@ -50,7 +58,16 @@ func signedAt(proved *bundle.Report) uint64 {
 	return 1000 * slices.MinFunc(proved.Cosigned, func(a, b bundle.Cosigned) int { return cmp.Compare(a.At, b.At) }).At
 }
 
-func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []ledger.ItemID, visit visitor) (*Batch, error) {
+func (s Source) extract(ids []ledger.ItemID, visit visitor) (*Batch, error) {
+	proved, lists := s.Proved, s.Lists
+	today := map[ledger.ItemID]*signed.Summary{}
+	for _, one := range s.Summaries {
+		// An older one could hide what the bundle shows.
+		if !slices.Contains(ids, one.Item) || one.Ledger != proved.Ledger || one.Size < proved.Checkpoint.Size {
+			return nil, fmt.Errorf("the summary of item %s is of other goods, or older than the bundle", one.Item)
+		}
+		today[one.Item] = one
+	}
 	for _, id := range ids {
 		if !slices.ContainsFunc(proved.Items, func(i bundle.Item) bool { return i.ID == id }) {
 			return nil, fmt.Errorf("the bundle is not about item %s", id)
@@ -60,14 +77,14 @@ func extract(file []byte, proved *bundle.Report, lists advisory.Lists, ids []led
 	if err != nil {
 		return nil, err
 	}
-	b := &Batch{file: file, ledger: g.Ledger, ledgerName: g.Name, size: g.Size, time: max(g.Time, signedAt(proved))}
+	b := &Batch{file: s.File, summaries: s.SummaryFile, ledger: g.Ledger, ledgerName: g.Name, size: g.Size, time: max(g.Time, signedAt(proved))}
 	if len(lists) > 0 {
 		if b.lists, err = lists.Encode(); err != nil {
 			return nil, err
 		}
 	}
 	for _, id := range ids {
-		item, err := extractItem(g, g.Item(id))
+		item, err := extractItem(g.Item(id), today[id])
 		if err != nil {
 			return nil, err
 		}
@@ -100,38 +117,58 @@ var endings = map[rules.Status]string{
 	rules.Destroyed: "destroyed",
 }
 
-func extractItem(g *provenance.Graph, i *provenance.Item) (*Item, error) {
-	if i.Status != rules.Live {
-		return nil, fault.New(Ended, "", "item %s cannot be declared: %s", i.ID, endings[i.Status])
+// CheckLive returns an Ended error for goods that no longer exist.
+func CheckLive(id ledger.ItemID, status rules.Status) error {
+	if status != rules.Live {
+		return fault.New(Ended, "", "item %s cannot be declared: %s", id, endings[status])
 	}
-	item := &Item{id: i.ID, ID: i.ID.String(), What: goodsName(i), Mass: massOf(i.Matter.Mass, i.Matter.Material), HSCode: i.HSCode, Current: i.Stated}
-	outermost := i
-	for ; outermost.Piece != nil; outermost = outermost.Piece {
-		item.within = append(item.within, outermost.Piece.ID.String())
+	return nil
+}
+
+// extractItem returns the line of an item of a bundle. today may be nil.
+func extractItem(i *provenance.Item, today *signed.Summary) (*Item, error) {
+	var s *summary.Summary
+	if today == nil {
+		s = summary.Of(i)
+	} else {
+		s = (&proof.Summarized{Item: i.ID, Summary: today.Body, Signed: today, Entries: i}).Detailed()
 	}
-	for _, share := range outermost.Title {
-		item.owners = append(item.owners, share.Owner.Party.String())
+	item, err := newItem(i.ID, s)
+	if err != nil {
+		return nil, err
 	}
-	s := summary.Of(i)
-	item.Concerns = telling.Concerns(s.Concerns.Public())
-	item.Treatments = telling.Treatments(s)
-	item.endsAtSale = s.EndsAtSale
-	item.Route = s.Route()
+	item.summarized = today != nil
+	item.addEntries(i)
+	item.addGaps()
+	return item, nil
+}
+
+// newItem returns a line without its owners.
+func newItem(id ledger.ItemID, s *summary.Summary) (*Item, error) {
+	if err := CheckLive(id, s.Status); err != nil {
+		return nil, err
+	}
+	item := &Item{
+		id: id, ID: id.String(), What: goodsName(s), Mass: massOf(s.Matter.Mass, s.Matter.Material), Count: s.Matter.Count,
+		HSCode: s.HSCode, Concerns: telling.Concerns(s.Concerns.Public()), Treatments: telling.Treatments(s),
+		Route: s.Route(), endsAtSale: s.EndsAtSale,
+	}
 	item.route = telling.Route(item.Route)
-	names := telling.Names{Graph: g, InWords: true}
-	for _, text := range names.Corrections(i) {
+	item.addMaterials(s)
+	return item, item.addStatements(s)
+}
+
+func (item *Item) addCorrections(sentences []string) {
+	for _, text := range sentences {
 		item.corrections = append(item.corrections, Cause{Code: corrected, Rank: summary.Note, Text: text})
 	}
-	item.addMaterials(names, i, s)
-	item.addGaps(i)
-	return item, item.addStatements(i, s)
 }
 
 func (item *Item) addGap(code, text string) {
 	item.gaps = append(item.gaps, Cause{Code: code, Text: text})
 }
 
-func (item *Item) addGaps(i *provenance.Item) {
+func (item *Item) addGaps() {
 	for _, m := range item.Materials {
 		switch {
 		case m.Unlisted:
@@ -152,20 +189,9 @@ func (item *Item) addGaps(i *provenance.Item) {
 			item.addGap("earlier-owners", "The owners before the first record are not on the ledger.")
 		}
 	}
-	for _, gap := range report.Gaps(i.Graph(), i) {
-		item.addGap("custody", gap.Text)
-	}
 	for _, c := range item.Concerns {
 		if c.Scope != "" {
 			item.addGap("related-goods", c.Text)
 		}
-	}
-	if !i.Stated && item.endsAtSale {
-		item.addGap("not-current", telling.EndsAtSale)
-	} else if !i.Stated {
-		item.addGap("not-current", "The proof does not show that nothing followed, such as a sale or a withdrawn document.")
-	} else if !i.UpstreamChecked() {
-		item.addGap("upstream-not-current",
-			"The proof lacks what was said later of goods that these were made of, such as a withdrawn document.")
 	}
 }

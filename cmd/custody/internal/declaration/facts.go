@@ -21,6 +21,9 @@ type facts struct {
 	Size                        uint64
 	ProofDay                    string `json:"proof_day"`
 	Unadvised                   int    `json:"advisories_not_checked"`
+	Unsummarized                int    `json:"summaries_not_checked"`
+	Basis                       string
+	Signed                      bool
 	Declarant                   Heading
 	Counts                      Counts
 	Totals                      unordered[totalFacts]
@@ -74,14 +77,15 @@ type statementFacts struct {
 }
 
 type itemFacts struct {
-	Item, Label string
-	Own         OwnItem `json:"own_word"`
-	Mass        massFacts
-	HSCode      string `json:"hs_code"`
-	Concerns    unordered[summary.Concern]
-	Route       summary.Route
-	Current     bool
-	Materials   []materialFacts
+	Item, Label      string
+	Own              OwnItem `json:"own_word"`
+	Mass             massFacts
+	HSCode           string `json:"hs_code"`
+	Concerns         unordered[summary.Concern]
+	Route            summary.Route
+	Current, Portion bool
+	Count            uint32
+	Materials        []materialFacts
 }
 
 type materialFacts struct {
@@ -100,7 +104,8 @@ type materialFacts struct {
 	Documents          []uint64 `json:"document_entries"`
 	Answered           bool     `json:"supplier_answered"`
 	Chains             [][]stepFacts
-	MoreLots           int `json:"more_lots"`
+	Bought             []Purchase `json:"bought_from"`
+	MoreLots           int        `json:"more_lots"`
 }
 
 type issuerFacts struct {
@@ -109,11 +114,13 @@ type issuerFacts struct {
 }
 
 type stepFacts struct {
-	Party, Since string
-	Earlier      *summary.Earlier `json:"supplier_word,omitempty"`
-	Entry        uint64
-	Gap          bool
-	Own          struct{ Invoice, Day string } `json:"own_word"`
+	Party, Since  string
+	Role, Country string
+	Pooled        []summary.Owner
+	Earlier       *summary.Earlier `json:"supplier_word,omitempty"`
+	Entry         uint64
+	Gap           bool
+	Own           struct{ Invoice, Day string } `json:"own_word"`
 }
 
 // nameFact is empty for a placeholder such as "n/a", of which an earlier release may have known fewer.
@@ -170,7 +177,7 @@ func factsOf(file []byte) ([]byte, error) {
 func compareFacts(claimed, own []byte) error {
 	// Values are counted first, since a short text can decode to a long list.
 	if comma := []byte(","); bytes.Count(claimed, comma) > 2*bytes.Count(own, comma)+1000 {
-		return errors.New("has many more values than the bundles give")
+		return errors.New("has many more values than the proof gives")
 	}
 	got, err := factsOf(claimed)
 	if err != nil {

@@ -4,12 +4,17 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
 const (
 	manifestFile   = "manifest.json"
 	manifestFormat = "custody-declaration-proof/v2"
 	releasedFormat = "custody-declaration-proof/v1" // has neither Release nor Files
+
+	// anyDestination is the destination of a declaration with every statement that may apply.
+	anyDestination = "any"
 
 	releaseBytesMax = 100
 	// renderingBytesMax bounds what Release and Files add to a manifest.
@@ -18,29 +23,100 @@ const (
 
 // manifest has the hash of every other member of the archive and file of the folder.
 type manifest struct {
-	Format    string            `json:"format"`
-	Declarant Declarant         `json:"own_word"`
-	Bundles   []listedBundle    `json:"bundles"`
-	Release   string            `json:"release,omitempty"` // that wrote the documents
-	Files     map[string]string `json:"files,omitempty"`   // the hash of each of documents
+	Format    string         `json:"format"`
+	Declarant Declarant      `json:"own_word"`
+	Bundles   []listedBundle `json:"bundles,omitempty"`
+	// Summaries take the place of Bundles. Only they come with a Destination, and may come with a Key.
+	Summaries   []listedSummaries `json:"summaries,omitempty"`
+	Destination string            `json:"destination,omitempty"`
+	Key         sign.PublicKey    `json:"key,omitzero"` // that signs the manifest
+
+	Release string            `json:"release,omitempty"` // that wrote the documents
+	Files   map[string]string `json:"files,omitempty"`   // the hash of each of documents
 }
 
 type listedBundle struct {
-	SHA256 string   `json:"sha256"`
-	Lists  string   `json:"advisories_sha256,omitempty"`
-	Items  []string `json:"items"` // the subjects that are declared
+	SHA256    string   `json:"sha256"`
+	Lists     string   `json:"advisories_sha256,omitempty"`
+	Summaries string   `json:"summaries_sha256,omitempty"`
+	Items     []string `json:"items"` // the subjects that are declared
+}
+
+type listedSummaries struct {
+	SHA256 string `json:"sha256"`
+	Lines  []line `json:"lines"` // one for each summary, in order
+}
+
+// line is the quantity that is declared of an item.
+type line struct {
+	Item       string `json:"item"`
+	Micrograms uint64 `json:"micrograms"`
+	Count      uint32 `json:"count"`
+}
+
+func (b *Batch) lines() (all []line) {
+	for _, item := range b.items {
+		all = append(all, line{item.ID, item.Mass.Micrograms, item.Count})
+	}
+	return all
+}
+
+func (m *manifest) add(b *Batch) {
+	if b.file == nil {
+		m.Summaries = append(m.Summaries, listedSummaries{hashOf(b.summaries), b.lines()})
+		m.Destination = anyDestination
+		return
+	}
+	listed := listedBundle{SHA256: hashOf(b.file)}
+	if b.lists != nil {
+		listed.Lists = hashOf(b.lists)
+	}
+	if b.summaries != nil {
+		listed.Summaries = hashOf(b.summaries)
+	}
+	for _, item := range b.items {
+		listed.Items = append(listed.Items, item.ID)
+	}
+	m.Bundles = append(m.Bundles, listed)
+}
+
+// proofs returns the names of the members that the manifest calls for, except itself and the JSON.
+func (m manifest) proofs() (names []string) {
+	for i, listed := range m.Bundles {
+		if names = append(names, bundleName(i)); listed.Lists != "" {
+			names = append(names, listsName(i))
+		}
+		if listed.Summaries != "" {
+			names = append(names, summariesName(i))
+		}
+	}
+	for i := range m.Summaries {
+		names = append(names, summariesName(i))
+	}
+	if !m.Key.IsZero() {
+		names = append(names, signatureFile, endorsementFile)
+	}
+	return names
 }
 
 // inputs returns the manifest in releasedFormat. Its hash is the fingerprint, which the documents print, and which
 // stays when another release writes them again.
 func (m manifest) inputs() ([]byte, error) {
-	return json.Marshal(manifest{Format: releasedFormat, Declarant: m.Declarant, Bundles: m.Bundles})
+	m.Format = releasedFormat
+	m.Release = ""
+	m.Files = nil
+	return json.Marshal(m)
 }
 
-// fitsFormat reports whether Release and Files are as Format requires.
+// fitsFormat reports whether the fields are as Format requires.
 func (m manifest) fitsFormat() bool {
-	if m.Format == releasedFormat {
-		return m.Release == "" && m.Files == nil
+	switch {
+	case len(m.Summaries) > 0 && (len(m.Bundles) > 0 || m.Destination != anyDestination),
+		len(m.Summaries) == 0 && (m.Destination != "" || !m.Key.IsZero() || m.Declarant.Bought != nil || m.Declarant.NotOwned != nil):
+		return false
+	case m.Format == releasedFormat:
+		hasSummaries := slices.ContainsFunc(m.Bundles, func(b listedBundle) bool { return b.Summaries != "" })
+		return m.Release == "" && m.Files == nil && m.Summaries == nil && !hasSummaries
 	}
 	lacksHash := func(file string) bool { return len(m.Files[file]) != 2*sha256.Size }
 	return m.Release != "" && len(m.Release) <= releaseBytesMax &&

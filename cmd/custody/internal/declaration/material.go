@@ -14,41 +14,38 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// addMaterials adds a line for each origin of each part. The graph supplies only what a summary lacks: ids and entries.
-func (item *Item) addMaterials(names telling.Names, i *provenance.Item, s *summary.Summary) {
-	for n, part := range provenance.Origins(i) {
-		history := part.History()
-		blank := newMaterial(i, part.Part)
-		blank.Treatments = s.Parts[n].Treatments()
+// addMaterials adds a line for each origin of each part.
+func (item *Item) addMaterials(s *summary.Summary) {
+	for n, part := range s.Parts {
+		blank := newMaterial(s, n)
+		blank.Of = item.ID
 		if part.Matter.NatureUnknown() {
 			item.addGap("nature-unknown", "Whether a stone or pearl is natural is not known.")
 		}
 		if len(part.Origins) == 0 || part.Unlisted {
-			blank.addChains(names, history, []*provenance.Item{part.Item})
 			item.Materials = append(item.Materials, blank)
 			continue
 		}
-		for k, o := range s.Parts[n].Origins {
+		for _, o := range part.Origins {
 			m := *blank
 			m.addOrigin(o, otherNature(s, n, o))
-			if telling.MayBePlating(i, part.Part) {
+			if telling.MayBePlatingOf(s, part) {
 				m.Material = plating
 				m.Code += "/plating"
 			}
-			m.addBasis(part.Part, &part.Origins[k])
-			m.addChains(names, history, part.Origins[k].Path())
 			item.Materials = append(item.Materials, &m)
 		}
 	}
 }
 
 // newMaterial returns the line of a part, with an unknown origin.
-func newMaterial(item *provenance.Item, part provenance.Part) *Material {
+func newMaterial(s *summary.Summary, index int) *Material {
+	part := s.Parts[index]
 	matter := part.Matter
 	return &Material{
-		unasked: !isAsked(matter),
-		Line:    part.Line, Of: part.Item.ID.String(), Unlisted: part.Unlisted, unit: matter.Material,
-		Part:     partName(item, part),
+		unasked: !isAsked(matter), part: index, Treatments: part.Treatments(),
+		Line: part.Line, Unlisted: part.Unlisted, unit: matter.Material,
+		Part:     partName(s, part),
 		Material: materialName(matter), Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
 		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
 	}
@@ -80,6 +77,17 @@ func (m *Material) addOrigin(o summary.Origin, otherNature bool) {
 	m.Evidence = cmp.Or(codeOf(o.Level), unknown)
 	m.Basis = o.Word.Basis.String()
 	m.word = o.Word
+	m.Answered = o.Answered
+	m.supplied = o.Supplied
+	m.ProducerSaysSo = telling.ProducerSaysSoOf(o)
+	for _, issuer := range o.Word.Issuers {
+		m.Issuers = append(m.Issuers, report.Issuer{Name: issuer.Name, Associations: issuer.Associations})
+	}
+	if o.ReportedAt != 0 {
+		m.ReportedOn = dayOf(o.ReportedAt)
+	} else if o.ReportedMonth != 0 {
+		m.ReportedOn = dayOf(o.ReportedMonth)[:len(monthLayout)]
+	}
 }
 
 // isAsked reports whether a supplier is asked for the origin of such matter: it is, or may be, mined.
@@ -90,6 +98,8 @@ func isAsked(m rules.Matter) bool {
 	return m.Material != custodyv1.Material_MATERIAL_OTHER && m.Nature != custodyv1.Nature_NATURE_IMITATION &&
 		m.Nature != custodyv1.Nature_NATURE_LAB_GROWN
 }
+
+const monthLayout = "2006-01"
 
 var inWords = telling.Names{InWords: true}
 
@@ -108,57 +118,6 @@ func originOf(s summary.Origin, disputed bool) Origin {
 		slices.Sort(o.Countries)
 	}
 	return o
-}
-
-func (m *Material) addBasis(part provenance.Part, o *provenance.Origin) {
-	word := o.Word()
-	basis, documents := word.Basis, o.Papers()
-	if r := o.Reported; r != nil {
-		m.ReportedOn = dayOf(r.Document.RecordedAt)
-		if !slices.Contains(documents, r.Document) {
-			documents = append(documents, r.Document)
-		}
-	}
-	for _, d := range documents {
-		m.Documents = append(m.Documents, d.Index)
-		if a := d.Attest; a.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
-			m.Answered = true
-			m.supplied = m.supplied || len(a.Countries) > 0 || a.OriginKind != 0 && a.OriginKind != custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
-		}
-		if d.Basis == basis {
-			m.sayers = append(m.sayers, d.Party.String())
-		}
-	}
-	for _, w := range o.Warnings { // an answer that contradicts the record is an answer too
-		if d := w.Document; w.Code == provenance.WarningContrary && d != nil && d.Stands() {
-			m.Answered = m.Answered || d.Attest.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-		}
-	}
-	m.ProducerSaysSo = telling.ProducerSaysSo(*o)
-	for _, issuer := range word.Issuers {
-		m.Issuers = append(m.Issuers, report.Issuer{Party: issuer.Party.String(), Name: issuer.Name, Associations: issuer.Associations})
-	}
-	if basis == provenance.BasisSeller && o.Reported == nil {
-		m.sayers = append(m.sayers, recorders(part, o)...)
-	}
-}
-
-// recorders returns the parties that put an origin on the record or corrected it.
-func recorders(part provenance.Part, o *provenance.Origin) (parties []string) {
-	if part.Line > 0 {
-		parties = append(parties, part.ListedBy().Party.String())
-	} else {
-		lots, _ := beginnings(o.Path())
-		for _, lot := range lots {
-			parties = append(parties, lot.MadeBy.Party.String())
-		}
-	}
-	for _, w := range o.Warnings {
-		if w.Code == provenance.WarningCorrected || w.Event == o.GrownBy() {
-			parties = append(parties, w.Event.Party.String())
-		}
-	}
-	return parties
 }
 
 func massOf(micrograms uint64, unit custodyv1.Material) (m Mass) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -13,13 +14,13 @@ import (
 const plating = "gold (possibly plating)"
 
 // goodsName describes an item, and gives the gross weight of a piece if that is known.
-func goodsName(i *provenance.Item) string {
-	name := telling.Name(i, "")
+func goodsName(i *summary.Summary) string {
+	name := telling.NameOf(i, "")
 	if i.Matter.Form != custodyv1.Form_FORM_PIECE {
 		return name
 	}
-	if stones := telling.Stones(i); len(stones) > 0 {
-		stone := telling.PartName(stones[0])
+	if stones := telling.StonesOf(i); len(stones) > 0 {
+		stone := telling.PartNameOf(stones[0])
 		name = strings.Replace(name, stone, stone+inAll(i, stones[0].Matter), 1)
 	}
 	if i.Matter.Mass > 0 {
@@ -29,19 +30,19 @@ func goodsName(i *provenance.Item) string {
 }
 
 // inAll follows a weight that is of several equal pieces together.
-func inAll(i *provenance.Item, weighed rules.Matter) string {
+func inAll(i *summary.Summary, weighed rules.Matter) string {
 	if i.Matter.Form == custodyv1.Form_FORM_PIECE && i.Matter.Count > 1 && weighed.Mass > 0 {
 		return " in all"
 	}
 	return ""
 }
 
-func partName(i *provenance.Item, part provenance.Part) string {
-	name := telling.PartName(part) + inAll(i, part.Matter)
-	if telling.MayBePlating(i, part) {
+func partName(i *summary.Summary, part summary.Part) string {
+	name := telling.PartNameOf(part) + inAll(i, part.Matter)
+	if telling.MayBePlatingOf(i, part) {
 		name = plating + " of unknown fineness and weight"
 	}
-	return strings.Join(append([]string{name}, telling.PartNumbers(part)...), ", ")
+	return strings.Join(append([]string{name}, telling.NumbersOf(part.Numbers)...), ", ")
 }
 
 // materialName gives a noun to what the record calls only "other" or by its species.

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration/released"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/version"
 )
 
@@ -35,30 +36,24 @@ type Proof struct {
 	*Declaration
 	// ArchivedJSON says how far Verify checked the JSON in the archive.
 	ArchivedJSON Match
+	// Signature is nil unless Signed.
+	Signature *Signature
 
 	manifest manifest
 	expected *rendering // for Compare
 	output   *rendering // for Write
-	bundles  [][]byte
-	lists    [][]byte // for each bundle; nil if it has none
+	batches  []*Batch
 }
 
 // New makes the declaration of the batches' items. It takes the batches over.
 func New(own Declarant, batches []*Batch) (*Proof, error) {
-	p := &Proof{}
+	p := &Proof{batches: batches}
 	m := manifest{Format: manifestFormat, Declarant: own}
 	var itemsCount, bundleBytes int
 	for _, b := range batches {
-		listed := listedBundle{SHA256: hashOf(b.file)}
-		if p.lists = append(p.lists, b.lists); b.lists != nil {
-			listed.Lists = hashOf(b.lists)
-		}
-		for _, item := range b.items {
-			listed.Items = append(listed.Items, item.ID)
-		}
-		m.Bundles, p.bundles = append(m.Bundles, listed), append(p.bundles, b.file)
+		m.add(b)
 		itemsCount += len(b.items)
-		bundleBytes += len(b.file) + len(b.lists)
+		bundleBytes += len(b.file) + len(b.lists) + len(b.summaries)
 	}
 	inputs, err := m.inputs()
 	if err != nil {
@@ -76,7 +71,7 @@ func New(own Declarant, batches []*Batch) (*Proof, error) {
 }
 
 // Bundles returns the number of bundles.
-func (p *Proof) Bundles() int { return len(p.bundles) }
+func (p *Proof) Bundles() int { return len(p.manifest.Bundles) }
 
 // Release returns the release that a verified archive names as its writer, if any. Nothing proves it.
 func (p *Proof) Release() string { return p.manifest.Release }
@@ -103,6 +98,9 @@ func (d *Declaration) WriteJSON(w io.Writer) error {
 
 // outputManifest returns the manifest of the documents that Write writes.
 func (p *Proof) outputManifest() ([]byte, error) {
+	if p.Signature != nil {
+		return p.Signature.manifest, nil
+	}
 	m := p.manifest
 	if _, ok := p.output.renderer.(*released.Declaration); ok {
 		return m.inputs()
@@ -129,17 +127,20 @@ func (p *Proof) writeArchive(w io.Writer) error {
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)})
 	}
-	names, contents := []string{manifestFile}, [][]byte{manifest}
-	for i, file := range p.bundles {
-		names, contents = append(names, bundleName(i)), append(contents, file)
-		if p.lists[i] != nil {
-			names, contents = append(names, listsName(i)), append(contents, p.lists[i])
-		}
+	contents := map[string][]byte{manifestFile: manifest}
+	for i, b := range p.batches {
+		contents[bundleName(i)] = b.file
+		contents[listsName(i)] = b.lists
+		contents[summariesName(i)] = b.summaries
 	}
-	for i, name := range names {
+	if s := p.Signature; s != nil {
+		contents[signatureFile] = s.signature
+		contents[endorsementFile] = s.endorsement
+	}
+	for _, name := range append([]string{manifestFile}, p.manifest.proofs()...) {
 		member, err := create(name)
 		if err == nil {
-			_, err = member.Write(contents[i])
+			_, err = member.Write(contents[name])
 		}
 		if err != nil {
 			return err
@@ -148,7 +149,9 @@ func (p *Proof) writeArchive(w io.Writer) error {
 	// The JSON is long and repetitive, and the default level spends much time on it for little gain.
 	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
 	member, err := create(JSONFile)
-	if err == nil {
+	if err == nil && p.Signature != nil && p.Signature.json != nil {
+		_, err = member.Write(p.Signature.json)
+	} else if err == nil {
 		err = p.output.WriteJSON(member)
 	}
 	if err != nil {
@@ -160,6 +163,10 @@ func (p *Proof) writeArchive(w io.Writer) error {
 func bundleName(index int) string { return fmt.Sprintf("bundles/%05d.custody", index+1) }
 
 func listsName(index int) string { return fmt.Sprintf("bundles/%05d%s", index+1, advisory.Extension) }
+
+func summariesName(index int) string {
+	return fmt.Sprintf("summaries/%05d%s", index+1, signed.Extension)
+}
 
 func hashOf(content []byte) string {
 	sum := sha256.Sum256(content)

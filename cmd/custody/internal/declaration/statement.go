@@ -3,7 +3,6 @@ package declaration
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -15,9 +14,9 @@ type itemStatement struct {
 	points []Cause
 }
 
-func (item *Item) addStatements(i *provenance.Item, known *summary.Summary) error {
+func (item *Item) addStatements(known *summary.Summary) error {
 	us := paper.USLoose
-	if i.Matter.Form == custodyv1.Form_FORM_PIECE || i.Set() {
+	if known.Matter.Form == custodyv1.Form_FORM_PIECE || isSet(known) {
 		us = paper.USJewelry
 	}
 	var diamonds Mass
@@ -29,9 +28,9 @@ func (item *Item) addStatements(i *provenance.Item, known *summary.Summary) erro
 	if diamonds == (Mass{}) {
 		return nil
 	}
-	details := paper.Details{InWords: true, Summaries: summary.Known{i.ID: known}}
+	record := paper.Record{Goods: []paper.Goods{{ID: item.id, Summary: known}}}
 	for _, kind := range []paper.Kind{us, paper.EUOrigin} {
-		d, err := paper.Fill(kind, i.Graph(), []*provenance.Item{i}, details)
+		d, err := record.Fill(kind, paper.Details{InWords: true})
 		if err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -34,6 +35,21 @@ func (o *Overview) Unchecked() string {
 	return fmt.Sprintf("Not checked: the proof lacks the advisory lists for %d of %s. "+
 		"A recall, a stolen number or a withdrawn document may be missing from this declaration.",
 		o.Unadvised, telling.Count(o.Counts.Items, "item"))
+}
+
+// RestsOn says what the archive has, and what it lacks.
+func (o *Overview) RestsOn() string {
+	switch {
+	case o.Signed:
+		return "The proof has summaries that the associations signed, not the ledger's entries. It has the declarant's digital signature."
+	case o.Basis == proof.BySignatures:
+		return "The proof has summaries that the associations signed, not the ledger's entries. It is unsigned: nothing proves who declared."
+	case o.Unsummarized > 0:
+		return fmt.Sprintf("The proof has the ledger's entries, but no signed summary for %d of %s. "+
+			"Later corrections and findings on the rest of their lots were not checked.",
+			o.Unsummarized, telling.Count(o.Counts.Items, "item"))
+	}
+	return "The proof has the ledger's entries, and summaries that the associations signed."
 }
 
 // Sold says that records end at a sale. It is empty if none does.
@@ -95,8 +111,12 @@ func (m *Material) Details() string {
 	if len(m.RefinedBy) > 0 {
 		refined = words.Join(", ", telling.RefinedBy(m.RefinedBy), m.RefinerID)
 	}
+	reported := "reported on "
+	if len(m.ReportedOn) == len(monthLayout) {
+		reported = "reported in "
+	}
 	return words.Join("; ", words.After("mine ", m.Mine), words.After("produced by ", m.producerText()), refined,
-		words.After("reported on ", m.ReportedOn), words.After("the record also names ", m.otherNames))
+		words.After(reported, m.ReportedOn), words.After("the record also names ", m.otherNames))
 }
 
 // RouteText returns the route in words.
@@ -111,6 +131,13 @@ func (m *Material) Owners() (lines []string) {
 		}
 		lines = append(lines, strings.Join(steps, " → "))
 	}
+	for _, p := range m.Bought {
+		from := "the declarant bought from " + words.Join(", ", p.Supplier, words.After("invoice ", p.Invoice), p.Day) + ownMark
+		if !p.Member {
+			from += ", outside the ledger"
+		}
+		lines = append(lines, from)
+	}
 	if m.MoreLots > 0 {
 		lines = append(lines, fmt.Sprintf("[%s, whose owners are in the proof]", telling.Count(m.MoreLots, "more lot")))
 	}
@@ -119,7 +146,7 @@ func (m *Material) Owners() (lines []string) {
 
 // String writes the step for a chain.
 func (s Step) String() string {
-	text, earlier := s.Who, "earlier owners not recorded"
+	text, earlier := s.Who, unrecordedOwners
 	if s.Earlier != nil {
 		earlier = "outside the ledger: " + telling.EarlierOwners(*s.Earlier)
 		text = earlier

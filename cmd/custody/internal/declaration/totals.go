@@ -89,16 +89,20 @@ func suppliers(items []*Item, own Declarant) []*Supplier {
 	byName := map[string]*Supplier{}
 	for m := range materials(items) {
 		counted := map[string]bool{"": true}
+		bought := slices.Clone(m.Bought)
 		for _, first := range m.lots {
-			name := own.about(first).Name
-			if counted[name] || m.Alloying || m.Unlisted || m.unasked {
+			bought = append(bought, Purchase{Supplier: own.about(first).Name, SaidUnknown: own.Purchases[first.lot].SaidUnknown})
+		}
+		for _, from := range bought {
+			name := from.Supplier
+			if counted[name] || from.Member || m.mixed || m.Alloying || m.Unlisted || m.unasked {
 				continue
 			}
 			counted[name] = true
 			if byName[name] == nil {
 				byName[name] = &Supplier{Name: name}
 			}
-			byName[name].count(m, own.Purchases[first.lot])
+			byName[name].count(m, from)
 		}
 	}
 	for _, s := range byName {

@@ -13,15 +13,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
-// Verify verifies every bundle of an archive, computes the declaration from them, and compares it
+// Verify verifies every bundle, summary and signature of an archive, computes the declaration from them, and compares it
 // with the one in the archive.
 func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error)) (*Proof, error) {
 	return VerifyEach(r, size, verify, func(*provenance.Item) {})
 }
 
-// VerifyEach is Verify, and calls visit with each declared item. What visit saw counts only if it returns no error.
+// VerifyEach is Verify, and calls visit with each item that is declared from a bundle.
+// What visit saw counts only if it returns no error.
 func VerifyEach(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
 	a, err := openArchive(r, size)
 	if err != nil {
@@ -46,32 +48,26 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 			frozen.Add(g, i)
 		}
 	}
-	batches := make([]*Batch, len(a.Bundles))
-	for i, listed := range a.Bundles {
-		name := bundleName(i)
-		file, err := a.read(name, bundle.BytesMax)
+	batches := make([]*Batch, len(a.Bundles)+len(a.Summaries))
+	for i := range batches {
+		var err error
+		if len(a.Bundles) > 0 {
+			batches[i], err = a.bundleBatch(i, verify, each)
+		} else {
+			batches[i], err = a.summaryBatch(i, verify)
+		}
 		if err != nil {
 			return nil, err
-		}
-		if hashOf(file) != listed.SHA256 {
-			return nil, fmt.Errorf("%s is not the bundle that the declaration was made from", name)
-		}
-		var lists []byte
-		if listed.Lists != "" {
-			if lists, err = a.read(listsName(i), advisory.BytesMax); err != nil {
-				return nil, err
-			}
-			if hashOf(lists) != listed.Lists {
-				return nil, fmt.Errorf("%s is not the file that the declaration was made from", listsName(i))
-			}
-		}
-		if batches[i], err = listed.extract(file, lists, verify, each); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	p, err := New(a.Declarant, batches)
 	if err != nil {
 		return nil, err
+	}
+	if !a.Key.IsZero() {
+		if p, err = a.verifySignature(p, verify); err != nil {
+			return nil, err
+		}
 	}
 	p.manifest.Release = a.Release
 	p.manifest.Files = a.Files
@@ -88,27 +84,88 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 	if p.ArchivedJSON, err = p.Compare(claimed, JSONFile); err != nil {
 		return nil, fmt.Errorf("%s in the archive %w", JSONFile, err)
 	}
+	if p.Signed && p.ArchivedJSON == Recorded {
+		if p.Signature.json, err = a.read(JSONFile, math.MaxUint64); err != nil {
+			return nil, err
+		}
+	}
 	return p, nil
 }
 
-func (l listedBundle) extract(file, listsFile []byte, verify func([]byte) (*bundle.Report, error), visit visitor) (_ *Batch, err error) {
-	ids := make([]ledger.ItemID, len(l.Items))
-	for i, text := range l.Items {
+type bundleVerifier = func(file []byte) (*bundle.Report, error)
+
+func (a *archive) bundleBatch(index int, verify bundleVerifier, visit visitor) (_ *Batch, err error) {
+	listed, name := a.Bundles[index], bundleName(index)
+	ids := make([]ledger.ItemID, len(listed.Items))
+	for i, text := range listed.Items {
 		if ids[i], err = ledger.ParseItemID(text); err != nil {
-			return nil, err
+			return nil, inMember(manifestFile, err)
 		}
 	}
-	proved, err := verify(file)
+	var s Source
+	if s.File, err = a.readListed(name, "bundle", listed.SHA256); err != nil {
+		return nil, err
+	}
+	if s.Proved, err = verify(s.File); err != nil {
+		return nil, inMember(name, err)
+	}
+	if listed.Lists != "" {
+		file, err := a.readListed(listsName(index), "file", listed.Lists)
+		if err != nil {
+			return nil, err
+		}
+		if s.Lists, err = advisory.Verify(file, s.Proved); err != nil {
+			return nil, inMember(listsName(index), err)
+		}
+	}
+	if listed.Summaries != "" {
+		var proved *signed.Report
+		if s.SummaryFile, proved, err = a.readSummaries(index, listed.Summaries, verify); err != nil {
+			return nil, err
+		}
+		s.Summaries = proved.Summaries
+	}
+	b, err := s.extract(ids, visit)
+	return b, inMember(name, err)
+}
+
+func (a *archive) summaryBatch(index int, verify bundleVerifier) (*Batch, error) {
+	listed, name := a.Summaries[index], summariesName(index)
+	file, proved, err := a.readSummaries(index, listed.SHA256, verify)
 	if err != nil {
 		return nil, err
 	}
-	var lists advisory.Lists
-	if l.Lists != "" {
-		if lists, err = advisory.Verify(listsFile, proved); err != nil {
-			return nil, err
+	if len(proved.Summaries) != len(listed.Lines) {
+		return nil, fmt.Errorf("%s has %d summaries for %d lines", name, len(proved.Summaries), len(listed.Lines))
+	}
+	b, err := ExtractSummaries(file, proved)
+	if err != nil {
+		return nil, inMember(name, err)
+	}
+	for i, l := range b.lines() {
+		if l != listed.Lines[i] {
+			return nil, fmt.Errorf("%s has item %s with %d micrograms and a count of %d, but another item or quantity is declared",
+				name, l.Item, l.Micrograms, l.Count)
 		}
 	}
-	return extract(file, proved, lists, ids, visit)
+	return b, nil
+}
+
+func (a *archive) readSummaries(index int, hash string, verify bundleVerifier) ([]byte, *signed.Report, error) {
+	file, err := a.readListed(summariesName(index), "file", hash)
+	if err != nil {
+		return nil, nil, err
+	}
+	proved, err := signed.VerifyWith(file, verify)
+	return file, proved, inMember(summariesName(index), err)
+}
+
+// inMember names the member that an error is about. err may be nil.
+func inMember(name string, err error) error {
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
 }
 
 // expectReleased makes Compare expect the documents of c7ac53a6. Write repeats them, unless they may lack a

@@ -135,14 +135,14 @@ func TestAlteredArchiveFails(t *testing.T) {
 		want   string
 	}{
 		{"country code", func(m members) { m.replace(JSONFile, `"BW"`, `"CA"`) }, `has "\"CA\"", expected "\"BW\""`},
-		{"country name", func(m members) { m.replace(JSONFile, "Botswana", "Canada") }, "differs from what the bundles give"},
+		{"country name", func(m members) { m.replace(JSONFile, "Botswana", "Canada") }, "differs from what the proof gives"},
 		{"country in a bundle", func(m members) { m.swap(bytes.ReplaceAll(m[bundleName(0)], []byte("BW"), []byte("CA"))) }, "00001.custody: "},
 		{"stock number", func(m members) { m.replace(manifestFile, "R-1", "R-2") }, "differs"},
 		{"missing bundle", func(m members) { delete(m, bundleName(1)) }, "00002.custody is missing"},
 		{"missing and unlisted bundle", func(m members) {
 			delete(m, bundleName(1))
 			m.edit(func(d *manifest) { d.Bundles = d.Bundles[:1] })
-		}, "what the bundles give"},
+		}, "what the proof gives"},
 		{"replaced bundle", func(m members) { m[bundleName(0)] = foreign }, "is not the bundle"},
 		{"bundle of another ledger", func(m members) { m.swap(foreign) }, "00001.custody: "},
 		{"bundle of other goods", func(m members) { m.swap(m[bundleName(1)]) }, "is not about item"},

@@ -51,6 +51,7 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Goods*", d.Declarant.Scope()},
 		{"Summary", d.Summary()},
 		{"Ledger", fmt.Sprintf("%s, at %d entries", d.LedgerName, d.Size)},
+		{"Proof", d.RestsOn()},
 		{"Fingerprint", d.Fingerprint},
 		{ownMark, "The declarant's own word, which the proof does not cover."},
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},

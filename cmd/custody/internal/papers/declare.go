@@ -3,10 +3,13 @@ package papers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -21,6 +24,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,6 +37,8 @@ type DeclareRequest struct {
 	Supplier, Invoice string
 	// NameSuppliers puts the names of other businesses, and suppliers' invoices, into the files.
 	NameSuppliers bool
+	// Sign opens the key and signs, under confidential trade.
+	Sign bool
 }
 
 // Declared is a declaration with its proof.
@@ -47,11 +54,36 @@ type Declared struct {
 	Objections []supplier.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
 	Omitted dealer.Omissions
+	// NotSigned says why a declaration is unsigned although the request asked to sign it.
+	NotSigned error
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
-// It signs and records nothing. The caller syncs first.
+// It records nothing. The caller syncs first.
 func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, error) {
+	d, err := s.declare(ctx, r, nil)
+	if err != nil || !r.Sign || !d.CanSign() {
+		return d, err
+	}
+	result, err := s.SignDeclared(ctx, d)
+	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
+		if err := s.core.Sync(ctx); err != nil {
+			return nil, err
+		}
+		if d, err = s.declare(ctx, r, refused.Unrelated); err != nil {
+			return nil, err
+		}
+		result, err = s.SignDeclared(ctx, d)
+	}
+	if errors.Is(err, keyfile.ErrNoTerminal) || errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrUnreachable) {
+		d.NotSigned = err
+		return d, ctx.Err()
+	}
+	return result, err
+}
+
+// declare makes an unsigned declaration, and omits the unrelated items.
+func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []ledger.ItemID) (*Declared, error) {
 	business, err := s.core.Book.Business()
 	if err != nil {
 		return nil, err
@@ -72,7 +104,18 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	if err != nil {
 		return nil, err
 	}
-	batches, omitted, err := s.fetchDeclared(ctx, ids)
+	if len(ids) > declaration.ItemsMax {
+		return nil, fault.New(declaration.TooLarge, "",
+			"%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
+	}
+	var batches []*declaration.Batch
+	var omitted []proof.Omission
+	confidentialFrom, err := s.core.Client.Confidential(ctx)
+	if confidentialFrom != 0 {
+		batches, omitted, err = s.fetchSummarized(ctx, ids, unrelated, &own)
+	} else if err == nil {
+		batches, omitted, err = s.fetchDeclared(ctx, ids)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +126,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	for _, o := range d.Omitted {
 		own.Omit(validText(o.Label))
 	}
-	if d.StandIns, err = s.addOwnWord(&own, batches, r.NameSuppliers); err != nil {
+	if d.StandIns, err = s.addOwnWord(ctx, &own, batches, r.NameSuppliers); err != nil {
 		return nil, err
 	}
 	if d.Objections, err = s.supplier.Objections(ids); err != nil {
@@ -109,7 +152,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 
 // newsOfDeclared returns a node's word on the goods whose proof ends early.
 func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item) (map[ledger.ItemID]summary.Concerns, error) {
-	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current })
+	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current || i.Summarized() })
 	all := map[ledger.ItemID]summary.Concerns{}
 	var mu sync.Mutex
 	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
@@ -208,10 +251,6 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 // fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
 // of them deprives a whole bundle of its statements.
 func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, []proof.Omission, error) {
-	if len(ids) > declaration.ItemsMax {
-		return nil, nil, fault.New(declaration.TooLarge, "",
-			"%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
-	}
 	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
 		return nil, nil, err
@@ -227,12 +266,31 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 			groups[owned[id]] = append(groups[owned[id]], id)
 		}
 	}
+	var unsigned atomic.Bool // too few nodes sign summaries, so that no later bundle waits for them
+	members, membersReport, err := s.core.Client.PolicyBundle(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
 	extract := func(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*declaration.Batch, error) {
 		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
 		if err != nil {
 			return nil, err
 		}
-		batch, err := declaration.ExtractAdvised(file, proved, lists, ids)
+		source := declaration.Source{File: file, Proved: proved, Lists: lists}
+		if !unsigned.Load() {
+			found, err := proof.SignedSummaries(ctx, s.core.Client, ids...)
+			if err != nil {
+				return nil, err
+			}
+			unsigned.CompareAndSwap(false, found == nil)
+			source.Summaries = slices.Collect(maps.Values(found))
+		}
+		if len(source.Summaries) > 0 {
+			if source.SummaryFile, err = summaryFile(members, membersReport, source.Summaries); err != nil {
+				return nil, err
+			}
+		}
+		batch, err := source.Extract(ids)
 		if fault.CodeOf(err) == declaration.Ended {
 			err = proof.Unfit{Err: err}
 		}
@@ -247,7 +305,9 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 }
 
 // addOwnWord copies from the book what concerns the batches, and never a price or a customer.
-func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.Batch, named bool) (standIns map[string]string, err error) {
+func (s *Service) addOwnWord(
+	ctx context.Context, own *declaration.Declarant, batches []*declaration.Batch, named bool,
+) (standIns map[string]string, err error) {
 	trades, err := s.core.Book.Trades(book.Purchases)
 	if err != nil {
 		return nil, err
@@ -266,7 +326,24 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 		contacts[party.String()] = name
 	}
 	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	finder := &purchaseFinder{views: views{core: s.core}, splits: splits, bought: bought, withMembers: named}
+	describe := func(t book.Trade) declaration.Purchase {
+		if t.WithMember() {
+			t.Name = cmp.Or(contacts[t.Partner.String()], t.Partner.String())
+		}
+		p := suppliers.purchase(t, s.core.Now().Location())
+		p.Member = t.WithMember()
+		p.SaidUnknown = unknown[t.Item.String()]
+		return p
+	}
 	for _, b := range batches {
+		if err := finder.addTo(ctx, own, b.Summaries(), describe); err != nil {
+			return nil, err
+		}
 		items, lots, owners := b.Mentioned()
 		rows, err := s.core.Book.Rows(book.WithID(items...).Brief())
 		if err != nil {
@@ -277,9 +354,7 @@ func (s *Service) addOwnWord(own *declaration.Declarant, batches []*declaration.
 		}
 		for _, lot := range lots {
 			if t := bought[lot]; t.Name != "" && !t.WithMember() {
-				purchase := suppliers.purchase(t, s.core.Now().Location())
-				purchase.SaidUnknown = unknown[lot]
-				own.Purchases[lot] = purchase
+				own.Purchases[lot] = describe(t)
 			}
 		}
 		for _, party := range owners {

@@ -70,7 +70,7 @@ func (r *Summarized) Detailed() *summary.Summary {
 		return a.Line == b.Line && a.Matter.Material == b.Matter.Material && a.Matter.Mass == b.Matter.Mass
 	})
 	concerns := s.Concerns.Filter(func(c summary.Concern) bool {
-		return c.Code == summary.InTransit || !sameParts && c.Part > 0
+		return c.Code == summary.InTransit || c.Code == summary.ClaimedFirst || !sameParts && c.Part > 0
 	})
 	for _, c := range r.Summary.Concerns {
 		if at := slices.IndexFunc(s.Concerns, func(own summary.Concern) bool { return isSameNews(own, c) }); at >= 0 {

@@ -541,6 +541,8 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 		row, sale := rows[l.now()], wire.MovesTitle(l.offer.Mode)
 		switch {
 		case l.void(), l.Returned:
+		case row != nil && sh.Incoming && sale && l.State == LineOpen && row.View.GetPortion() && len(row.View.OpenOffers) == 1:
+			items = append(items, l.now()) // its summary is of the offered part
 		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
 			leftOut = append(leftOut, l.Label)
 		case s.core.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):

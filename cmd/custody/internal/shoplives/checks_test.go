@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -204,10 +203,6 @@ func (c *computer) checkDeclaration() {
 	owned := c.onLedger(client.ItemQuery{Owner: &c.party})
 	d, err := c.Papers.Declare(c.ctx, papers.DeclareRequest{})
 	if len(owned) == 0 && fault.CodeOf(err) == dealer.NothingToDeclare {
-		return
-	}
-	// TODO: drop this once declarations rest on signed summaries.
-	if proof.IsConfidential(err) || err == nil && proof.IsConfidential(d.Omitted.Err()) {
 		return
 	}
 	require(err == nil, "%s cannot declare its stock: %v", c.name, err)

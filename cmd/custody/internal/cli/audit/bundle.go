@@ -17,7 +17,7 @@ import (
 
 // Bundle is 'custody bundle'.
 func Bundle(a *cli.App) *cobra.Command {
-	var out, list, offer string
+	var out, list, offer, declared string
 	var asJSON, governance, upstream, summaries bool
 	cmd := &cobra.Command{
 		Use:   "bundle ITEM... -o FILE",
@@ -35,6 +35,10 @@ what was said of them later, such as a document that was taken back.
 With --summary the file has only the summaries that the associations sign, and names no
 earlier owner. Under confidential trade, only that can be had of goods that you bought.
 
+With --declaration an association writes a folder with the full history of a confidential
+declaration's goods, for customs. It discloses other members' trade, and needs a key that
+the node lists in readers.yaml, or an auditor's.
+
 With --governance the file is about no item: it shows how the keys and the quorum of the
 associations changed since the founding, for 'custody policy --bundle' and 'custody
 verify --bundle'.`,
@@ -42,6 +46,12 @@ verify --bundle'.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if asJSON {
 				a.Output = "json"
+			}
+			if declared != "" {
+				if out == "" || len(args) > 0 || list != "" || offer != "" || governance || summaries {
+					return cli.Usage(cmd, "--declaration chooses the goods itself, and needs -o FOLDER")
+				}
+				return saveHistory(a, declared, out)
 			}
 			var items []ledger.ItemID
 			var err error
@@ -128,6 +138,7 @@ verify --bundle'.`,
 	cmd.Flags().StringVarP(&out, "output", "o", "", "`file` to write; it must not exist yet")
 	cmd.Flags().StringVar(&list, "list", "", "`file` with one item id on a line")
 	cmd.Flags().StringVar(&offer, "offer", "", "`event` id of an offer: its item, or the items of all offers of its group")
+	cmd.Flags().StringVar(&declared, "declaration", "", "for associations: `folder` or proof.zip of a declaration")
 	cmd.Flags().BoolVar(&summaries, "summary", false, "the signed summaries instead of the history")
 	cmd.Flags().BoolVar(&upstream, "upstream", false, "what the items were made of as items of the file, too")
 	cmd.Flags().BoolVar(&governance, "governance", false, "no item: the changes of the policy alone")

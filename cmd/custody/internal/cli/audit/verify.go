@@ -17,7 +17,7 @@ import (
 
 // Verify is 'custody verify'.
 func Verify(a *cli.App) *cobra.Command {
-	var policyPath, bundlePath, eventPath, out string
+	var policyPath, bundlePath, eventPath, out, history string
 	var documentPaths []string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
@@ -27,7 +27,8 @@ event, without any node. The content of the file says which it is. It is checked
 ('custody policy' prints one), or against the genesis of the ledger.
 
 For a declaration of origin, give its folder, its proof.zip or its JSON file. The declaration
-is computed again from the bundles in proof.zip and compared with the files that you gave.
+is computed again from proof.zip and compared with the files that you gave. --history checks
+that the entries from an association fit a declaration that has only summaries.
 
 A bundle's advisories are read from NAME.advisories beside it. Warnings about the goods come
 first, and do not change the exit code. --document tells whether a file is one of the documents
@@ -47,6 +48,8 @@ the members that this computer knows.`,
 			declared, err := findDeclaration(args[0])
 			switch {
 			case err != nil:
+			case declared == nil && history != "":
+				err = cli.Usage(cmd, "--history is for a declaration, and %s is none", args[0])
 			case declared != nil && out != "":
 				err = cli.MustBeNew(out)
 			case out != "":
@@ -72,6 +75,7 @@ the members that this computer knows.`,
 				return err
 			}
 			if declared != nil {
+				declared.history = history
 				return cmp.Or(a.Show(declared.verify(trust, out, documents)), documents.verdict())
 			}
 			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
@@ -111,6 +115,7 @@ the members that this computer knows.`,
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its policy changed")
 	cmd.Flags().StringVar(&eventPath, "event", "", "for a proof: `file` with the signed event (a SignedEvent message), or its entry as 'custody history -o json' prints it")
 	cmd.Flags().StringVar(&out, "out", "", "for a declaration: new `folder` to write its files to, as computed from the proof")
+	cmd.Flags().StringVar(&history, "history", "", "for a declaration: `folder` that 'custody bundle --declaration' wrote")
 	cmd.Flags().StringArrayVar(&documentPaths, "document", nil, "a `file` to look for among the documents on record; may be repeated")
 	return cmd
 }

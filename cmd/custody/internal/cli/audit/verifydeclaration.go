@@ -23,6 +23,7 @@ import (
 type declarationFiles struct {
 	archive string
 	copies  map[string]string // paths, by the name that declaration.Files has for them
+	history string            // the folder of --history
 	others  []string          // quoted names of further files in the folder
 }
 
@@ -98,6 +99,8 @@ type declarationResult struct {
 	NotShown       []string                 `json:"does_not_prove"`
 	Statements     []*declaration.Statement `json:"statements"`
 	Items          []declaredItem           `json:"items"`
+	Signature      *declaration.Signature   `json:"signature,omitempty"`
+	History        []string                 `json:"history,omitempty"` // the bundles that fit
 	proof.Currency
 }
 
@@ -122,6 +125,15 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 		return nil, err
 	}
 	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
+	for _, s := range p.Summaries() {
+		documents.searchSummary(s)
+	}
+	if files.history != "" {
+		if r.History, err = checkHistory(files.history, p, trust); err != nil {
+			return nil, err
+		}
+	}
+	r.Signature = p.Signature
 	r.Release = p.Release()
 	r.Statements = p.Statements
 	for _, item := range p.Items {
@@ -238,9 +250,15 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 	}
 	r.NotShown = []string{
 		"That what the parties state about the goods is true, or that an object before you is one of them.",
-		"Who made the declaration, and that it has all the goods of a shipment or a stock: the archive is not signed.",
+		notSigned,
 		"The declarant's name, the date, stock numbers, names of goods and businesses, suppliers and invoices: they are the declarant's own word.",
 		fmt.Sprintf("Anything after entry %d, or after %s.", r.Size-1, r.ProofDay),
+	}
+	if r.Basis == proof.BySignatures {
+		r.concludeOnSummaries()
+	}
+	if r.Unsummarized > 0 {
+		r.NotShown = append(r.NotShown, "That nothing was later corrected or found on the rest of the goods' lots: signed summaries are missing.")
 	}
 	if len(r.TextNotChecked) > 0 {
 		r.NotShown = slices.Insert(r.NotShown, 0, "That the text of "+telling.List(r.TextNotChecked, "and")+" says what the record says.")
@@ -248,10 +266,31 @@ func (r *declarationResult) conclude(p *declaration.Proof, caveat string) {
 	if r.Unadvised > 0 {
 		r.NotShown = slices.Insert(r.NotShown, 0, "That no recall or other advisory stands against the goods: advisory lists are missing.")
 	}
-	if current < len(p.Items) {
-		r.NotShown = append(r.NotShown, fmt.Sprintf("That nothing followed on %s: a later sale or a withdrawn document may have been left out.", telling.Count(len(p.Items)-current, "item")))
+	if current < len(p.Items) && !r.Signed {
+		r.NotShown = append(r.NotShown, fmt.Sprintf("That nothing followed on %s: a later sale or another entry may have been left out.", telling.Count(len(p.Items)-current, "item")))
 	}
 	r.NotShown = append(r.NotShown, caveat)
+}
+
+const notSigned = "Who made the declaration, and that it has all the goods of a shipment or a stock: the archive is not signed."
+
+func (r *declarationResult) concludeOnSummaries() {
+	r.Proves = []string{
+		fmt.Sprintf("Enough associations of ledger %s signed a summary of each item. Each has the declared quantity, and no item stands twice.", r.LedgerName),
+		"Materials, weights, origins, who says so, owners by role, treatments, routes, totals, gaps and concerns were computed again from them. " +
+			"The checked files follow from them.",
+	}
+	if s := r.Signature; s != nil {
+		r.Proves = append(r.Proves, fmt.Sprintf("Member %s signed the declaration. The associations state that at entry %d the key was its own, and that it %s.",
+			s.Party, s.Size-1, s.RelationsText()))
+		r.NotShown[slices.Index(r.NotShown, notSigned)] = "That it has all the goods of a shipment or a stock."
+	}
+	entries := "That the summaries follow from the ledger: signatures were checked, not entries. The declarant's association can give you the full history."
+	if len(r.History) > 0 {
+		r.Proves = append(r.Proves, "The history has the entries of every item. They give the materials, quantities, recorded origins and owners of its summary.")
+		entries = "That the rest of each summary, such as its concerns, follows from the ledger. That takes an audit of the whole log."
+	}
+	r.NotShown = append(r.NotShown, entries, "That no declared item is set in, or was made into, another one.")
 }
 
 func (r *declarationResult) Text(w io.Writer) {
@@ -264,19 +303,33 @@ func (r *declarationResult) Text(w io.Writer) {
 		r.AgainstStatements().Write(w, "Against the statements on diamonds")
 		fmt.Fprintln(w)
 	}
-	fmt.Fprintln(w, words.Join("\n", r.Summary(), r.Sold()))
+	fmt.Fprintln(w, words.Join("\n", r.Summary(), r.Sold(), r.RestsOn()))
 	r.WriteRoutes(w)
 	fmt.Fprintln(w)
 	verdict := "The declaration verifies: it follows from the ledger's record."
+	if r.Basis == proof.BySignatures {
+		verdict = "The declaration verifies: it follows from the summaries that the associations signed."
+	}
 	if len(r.TextNotChecked) > 0 {
+		culprit := "somebody changed it\ntogether with the archive, which is not signed"
+		if r.Signed {
+			culprit = "the declarant changed it\nbefore signing"
+		}
 		verdict = "The declaration verifies only in the codes and numbers of its JSON. What follows is computed from the ledger's record."
 		fmt.Fprintf(w, "ATTENTION: the text of %s was not checked.\n"+
-			"It differs from what this program writes. Another release may have worded it, or somebody changed it\n"+
-			"together with the archive, which is not signed. Read the files that --out FOLDER writes instead.\n\n",
-			telling.List(r.TextNotChecked, "and"))
+			"It differs from what this program writes. Another release may have worded it, or %s. "+
+			"Read the files that --out FOLDER writes instead.\n\n",
+			telling.List(r.TextNotChecked, "and"), culprit)
 	}
 	r.Documents.write(w)
 	fmt.Fprintf(w, "%s\n\n  fingerprint  %s\n  ledger       %s, %s\n", verdict, r.Fingerprint, r.LedgerName, r.Ledger)
+	if s := r.Signature; s != nil {
+		fmt.Fprintf(w, "  declared by  member %s, by its own word %.80q\n  signed       as of %s, when it %s\n",
+			s.Party, r.Declarant.Name, s.Day, s.RelationsText())
+	}
+	if len(r.History) > 0 {
+		fmt.Fprintf(w, "  history      fits the declaration, in %s\n", telling.Count(len(r.History), "bundle"))
+	}
 	fmt.Fprintf(w, "  proof as of  %s; the declarant's date is %.40q\n", r.ProofDay, r.Declarant.Day)
 	if len(r.TextNotChecked) > 0 {
 		fmt.Fprintf(w, "  release      %q, according to the archive\n", r.Release)

@@ -9,7 +9,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
 // checkedFile is a reader's file, and the documents on record that have its hash.
@@ -20,7 +23,8 @@ type checkedFile struct {
 	Counts   bool            `json:"counts"` // it is on record, and no filing of it is discredited
 	Filings  []filedDocument `json:"filings,omitempty"`
 
-	hash []byte
+	hash        []byte
+	inSummaries bool // it was looked for in summaries, which do not list every document
 }
 
 type filedDocument struct {
@@ -92,9 +96,41 @@ func (files checkedFiles) search(item *provenance.Item) {
 	}
 }
 
+// searchSummary adds the files whose keyed hashes a signed summary has.
+func (files checkedFiles) searchSummary(s *signed.Summary) {
+	for _, f := range files {
+		f.inSummaries = true
+		hash := summary.FileHash(s.Item, f.hash)
+		for n, part := range s.Body.Parts {
+			at := slices.IndexFunc(part.Files, func(listed summary.File) bool { return bytes.Equal(listed.Hash, hash) })
+			if at < 0 {
+				continue
+			}
+			d := filedDocument{
+				Item: s.Item.String(), Document: vocabulary.Word(part.Files[at].Kind), Counts: true,
+				Text: "The associations' summary lists it among the documents that count.",
+			}
+			if slices.ContainsFunc(s.Body.Concerns, func(c summary.Concern) bool {
+				return c.Code == summary.Recalled && c.Detail == "document" && (c.Part == 0 || c.Part == n+1)
+			}) {
+				d.Counts = false
+				d.Text = "A document of these goods was recalled, and the summary does not say which."
+			}
+			if !slices.Contains(f.Filings, d) {
+				f.Counts = d.Counts && (f.Counts || !f.OnRecord)
+				f.OnRecord = true
+				f.Filings = append(f.Filings, d)
+			}
+		}
+	}
+}
+
 func (files checkedFiles) write(w io.Writer) {
 	for _, f := range files {
-		if !f.OnRecord {
+		if !f.OnRecord && f.inSummaries {
+			fmt.Fprintf(w, "%s is NOT confirmed: no summary lists this file. A summary has the latest documents that still count, "+
+				"and none from before a melt. A new scan or a copy saved again is another file.\n", f.File)
+		} else if !f.OnRecord {
 			fmt.Fprintf(w, "%s is NOT on record: no document of these goods is this file. A new scan or a copy saved again is another file.\n", f.File)
 		}
 		for _, d := range f.Filings {
@@ -109,6 +145,12 @@ func (files checkedFiles) write(w io.Writer) {
 // verdict returns an error unless every file is on record and counts.
 func (files checkedFiles) verdict() error {
 	for _, f := range files {
+		if !f.Counts && f.inSummaries {
+			return &cli.ExitError{
+				Err: errors.New(f.File + " is not confirmed as a document of these goods"), Code: cli.ExitTampered,
+				Hint: "The summaries themselves verify. An association can look for the file in the full history.",
+			}
+		}
 		if !f.Counts {
 			return &cli.ExitError{Err: errors.New(f.File + " is not a document that counts for these goods"), Code: cli.ExitTampered, Hint: "The record itself verifies."}
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -23,7 +24,7 @@ import (
 // Declare is 'custody declare'.
 func Declare(a *cli.App) *cobra.Command {
 	var r papers.DeclareRequest
-	var all bool
+	var all, unsigned bool
 	var list, folder, shipment string
 	cmd := &cobra.Command{
 		Use:   "declare ITEM...|--all",
@@ -37,7 +38,10 @@ owners. What is not known is shown as not known. It writes a folder:
   proof.zip         with which anybody can check them: 'custody verify FOLDER'
 
 The files name your suppliers and their invoices only with --suppliers, and never
-have a price. Nothing is recorded on the ledger or sent to anybody.`,
+have a price. Nothing is recorded on the ledger or sent to anybody.
+
+Under confidential trade, the proof has the summaries that the associations sign, and
+names no earlier owner. Your key signs it, and the associations confirm that the key is yours.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args) > 0 || list != ""
@@ -61,12 +65,16 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 			if err != nil {
 				return err
 			}
+			r.Sign = !unsigned
 			d, err := s.Papers.Declare(cmd.Context(), r)
 			if err != nil {
 				return err
 			}
 			if err := cli.WriteDeclaration(folder, d.Proof); err != nil {
 				return err
+			}
+			if d.NotSigned != nil {
+				a.Warn(fmt.Errorf("the proof is marked as unsigned: %w", d.NotSigned))
 			}
 			a.Omit(d.Omitted)
 			return a.Print(declared{
@@ -83,6 +91,7 @@ have a price. Nothing is recorded on the ledger or sent to anybody.`,
 	flags.StringVar(&r.Sale, "sale", "", "the goods sold on your invoice of this `number`")
 	flags.StringVar(&shipment, "shipment", "", "the goods of the shipment of this `number`")
 	flags.BoolVar(&r.NameSuppliers, "suppliers", false, "name suppliers, their invoices and other owners in the files")
+	flags.BoolVar(&unsigned, "unsigned", false, "under confidential trade: do not sign the proof, as for a draft")
 	flags.StringVar(&folder, "out", "", "`folder` to write; it must not exist yet; default: declaration-DATE")
 	return cli.Everyday(cmd)
 }
@@ -132,6 +141,9 @@ func (d declared) Text(w io.Writer) {
 	}
 	for _, standIn := range slices.Sorted(maps.Keys(d.StandIns)) {
 		fmt.Fprintf(w, "  %s is %s\n", standIn, d.StandIns[standIn])
+	}
+	if d.Basis == proof.BySignatures || d.Unsummarized > 0 {
+		fmt.Fprintf(w, "\n%s\n", d.RestsOn())
 	}
 	fmt.Fprintf(w, "\nWrote %s to %s. Read it before you sign.\n", telling.List(d.Files, "and"), d.Folder)
 }

@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -48,13 +49,16 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 			if err != nil {
 				return err
 			}
+			form.Kind = paper.Kind(args[0])
+			form.Date = a.Now()
 			g, err := cli.ItemGraph(a, cmd, args[1:], bundlePath)
+			if proof.IsConfidential(err) {
+				return printSummaryForm(a, args[1], form, html)
+			}
 			if err != nil {
 				return err
 			}
 			proof.DropMaterials(g)
-			form.Kind = paper.Kind(args[0])
-			form.Date = a.Now()
 			p, private := printoutOf(a, cmd, nil, g)
 			return printForm(a, p, private, form, html)
 		},
@@ -85,7 +89,28 @@ type formResult struct {
 	Private []papers.Unprinted `json:"private_concerns,omitempty"`
 }
 
-func printForm(a *cli.App, p *papers.Printout, private []papers.Unprinted, form papers.FormRequest, html string) error {
+func printSummaryForm(a *cli.App, item string, form papers.FormRequest, html string) error {
+	ids, err := cli.ParseItems(a, []string{item})
+	if err != nil {
+		return err
+	}
+	s, err := a.Shop()
+	if err != nil {
+		return err
+	}
+	filler, err := s.Papers.SummaryFormFiller(a.Context(), ids[0])
+	if err != nil {
+		return err
+	}
+	private, err := s.Papers.PrivateConcerns(a.Context(), papers.PrivateQuery{Items: ids})
+	if err != nil {
+		a.Warn(fmt.Errorf("your screening and your suppliers could not be checked: %w", err))
+	}
+	warnOf(a, private)
+	return printForm(a, filler, private, form, html)
+}
+
+func printForm(a *cli.App, p papers.FormFiller, private []papers.Unprinted, form papers.FormRequest, html string) error {
 	document, err := p.Form(form)
 	if err != nil {
 		return err

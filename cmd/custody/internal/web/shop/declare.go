@@ -21,10 +21,48 @@ const declarationsMax = 3
 // declarations keeps the latest ones, so that a document and its proof come from one run.
 type declarations struct {
 	mu     sync.Mutex
-	latest []*declaration.Proof
+	latest []*declarationPage
 }
 
-func (d *declarations) add(p *declaration.Proof) {
+type declarationPage struct {
+	Declared *papers.Declared
+	Request  papers.DeclareRequest
+}
+
+const declarationTitle = "Declaration of origin"
+
+var declarationForms = []*form{{
+	Name: "sign-declaration", Title: "Sign the declaration", Button: "Sign", run: signDeclaration,
+	Note:   "Your key signs its files, and the associations confirm that the key is yours. Nothing is recorded on the ledger.",
+	Fields: []site.Field{{Name: "declaration", Type: "hidden", Required: true}},
+}}
+
+// signDeclaration signs what the person saw.
+func signDeclaration(t *task) error {
+	kept := &t.work.server.declarations
+	page := kept.find(t.Values["declaration"])
+	if page == nil {
+		return fault.New(papers.DeclarationOutdated, "", "this declaration is no longer open; declare the goods again")
+	}
+	d, err := t.Dealer.Papers.SignDeclared(t.Ctx, page.Declared)
+	if err != nil {
+		return err
+	}
+	kept.add(&declarationPage{d, page.Request})
+	t.Text = "The declaration is signed. Save its files anew: those that you saved before are unsigned."
+	t.Back = site.BackLink{Address: "declare/" + d.Fingerprint, Text: "To the signed declaration"}
+	return nil
+}
+
+func (v *visit) showKeptDeclaration() error {
+	page := v.declarations.find(v.R.PathValue("id"))
+	if page == nil {
+		return site.ErrNoPage
+	}
+	return v.Render("declare", declarationTitle, page)
+}
+
+func (d *declarations) add(p *declarationPage) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.latest = append(d.latest, p); len(d.latest) > declarationsMax {
@@ -32,10 +70,10 @@ func (d *declarations) add(p *declaration.Proof) {
 	}
 }
 
-func (d *declarations) find(fingerprint string) *declaration.Proof {
+func (d *declarations) find(fingerprint string) *declarationPage {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if at := slices.IndexFunc(d.latest, func(p *declaration.Proof) bool { return p.Fingerprint == fingerprint }); at >= 0 {
+	if at := slices.IndexFunc(d.latest, func(p *declarationPage) bool { return p.Declared.Fingerprint == fingerprint }); at >= 0 {
 		return d.latest[at]
 	}
 	return nil
@@ -65,7 +103,7 @@ func (v *visit) showDeclaration() error {
 		r.Items = append(r.Items, id)
 	}
 	v.Sync(site.PagePatience) // for the frame; it gives up waiting, which a declaration must not
-	return v.renderSlowly("declare", "Declaration of origin", func(ctx context.Context) (any, error) {
+	return v.renderSlowly("declare", declarationTitle, func(ctx context.Context) (any, error) {
 		if err := v.Dealer.Sync(ctx); err != nil {
 			return nil, err
 		}
@@ -73,8 +111,9 @@ func (v *visit) showDeclaration() error {
 		if err != nil {
 			return nil, err
 		}
-		v.declarations.add(d.Proof)
-		return map[string]any{"Declared": d, "Request": r}, nil
+		page := &declarationPage{d, r}
+		v.declarations.add(page)
+		return page, nil
 	})
 }
 
@@ -84,7 +123,7 @@ func (v *visit) sendDeclaration() error {
 		return site.ErrNoPage
 	}
 	var file bytes.Buffer
-	if err := p.Write(&file, name); err != nil {
+	if err := p.Declared.Write(&file, name); err != nil {
 		return err
 	}
 	if v.R.FormValue("show") == "" {

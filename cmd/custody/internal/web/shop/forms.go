@@ -209,7 +209,7 @@ func tradeForm(kind paper.Kind, title string) *form {
 
 func allForms() []*form {
 	return slices.Concat(forms, supplierForms, screeningForms, shipmentForms, backupForms, computerForms, orderForms,
-		benchForms, benchTaskForms, borderForms, correctionForms, jewelryForms, noticeForms, draftForms, undoForms)
+		benchForms, benchTaskForms, borderForms, correctionForms, jewelryForms, noticeForms, draftForms, undoForms, declarationForms)
 }
 
 // formNamed gives nil for an unknown name.

@@ -99,7 +99,7 @@ func printReport(t *task) error {
 }
 
 func printTradeForm(t *task) error {
-	p, err := t.Dealer.Papers.Printout(t.Ctx, t.Line.ID)
+	p, err := t.Dealer.Papers.FormFiller(t.Ctx, t.Line.ID)
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ func routes() site.Routes[*visit] {
 		"GET /purchases":             (*visit).showPurchases,
 		"GET /declare":               (*visit).showDeclaration,
 		"POST /declare":              (*visit).showDeclaration,
+		"GET /declare/{id}":          (*visit).showKeptDeclaration,
 		"GET /declare/{id}/{file}":   (*visit).sendDeclaration,
 		"GET /suppliers":             (*visit).showSuppliers,
 		"GET /screening":             (*visit).showScreening,

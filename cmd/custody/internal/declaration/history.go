@@ -1,0 +1,88 @@
+package declaration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+)
+
+// History checks that bundles have the entries behind the summaries of a declaration.
+type History struct {
+	missing map[ledger.ItemID]*signed.Summary
+}
+
+// History returns a check that has seen no bundle.
+func (p *Proof) History() *History {
+	h := &History{missing: map[ledger.ItemID]*signed.Summary{}}
+	for _, s := range p.Summaries() {
+		h.missing[s.Item] = s
+	}
+	return h
+}
+
+// Covers reports whether a bundle had the entries of a declared item.
+func (h *History) Covers(item *Item) bool { return h.missing[item.id] == nil }
+
+// Add compares a verified bundle with the summaries of its subjects.
+func (h *History) Add(proved *bundle.Report) (err error) {
+	graphs := map[uint64]*provenance.Graph{}
+	for _, subject := range proved.Items {
+		s, head := h.missing[subject.ID], proved.Checkpoint
+		if s == nil {
+			continue
+		}
+		if s.Ledger != proved.Ledger || head.Size < s.Size || head.Size == s.Size && head.Root != s.Root {
+			return errors.New("it is older than the declaration, or of another ledger")
+		}
+		if graphs[s.Size] == nil {
+			if graphs[s.Size], err = graphAt(proved, s.Size); err != nil {
+				return err
+			}
+		}
+		item, err := graphs[s.Size].AsOf(s.Item, s.CutOff, s.Portion)
+		if err != nil {
+			return err
+		}
+		if got, want := recordedFacts(summary.Of(item)), recordedFacts(s.Body); got != want {
+			return fmt.Errorf("the entries of item %s give %.300q, but its summary has %.300q", s.Item, got, want)
+		}
+		delete(h.missing, s.Item)
+	}
+	return nil
+}
+
+// graphAt returns the graph of a bundle's entries below a size.
+func graphAt(proved *bundle.Report, size uint64) (*provenance.Graph, error) {
+	then := *proved
+	then.Applied = slices.DeleteFunc(slices.Clone(then.Applied), func(a bundle.Applied) bool { return a.Index >= size })
+	then.Items = slices.DeleteFunc(slices.Clone(then.Items), func(i bundle.Item) bool { return i.Registered >= size })
+	return provenance.OfBundle(&then)
+}
+
+// recordedFacts returns what follows from an item's own history. The rest of a summary may depend on any entry.
+func recordedFacts(s *summary.Summary) string {
+	facts := []any{s.Matter.Mass, s.Matter.Count, s.Owner}
+	for _, p := range s.Parts {
+		facts = append(facts, materialCode(p.Matter), p.Matter.Mass, p.Matter.Count)
+		for _, o := range p.Origins {
+			recorded := cmp.Or(o.Recorded, &o.Source)
+			facts = append(facts, o.Micrograms, codeOf(recorded.Kind), recorded.Countries)
+		}
+		var owners []string // a set, since a later document can keep equal chains apart
+		for _, chain := range p.Chains {
+			for _, o := range slices.Concat(chain.Pooled, chain.Owners) {
+				owners = append(owners, o.Role+"/"+o.Country)
+			}
+		}
+		slices.Sort(owners)
+		facts = append(facts, slices.Compact(owners))
+	}
+	return fmt.Sprint(facts)
+}

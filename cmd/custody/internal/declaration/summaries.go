@@ -1,0 +1,111 @@
+package declaration
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ExtractSummaries returns the lines of all summaries of a verified file.
+func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
+	members := proved.Members
+	b := &Batch{summaries: file, ledger: members.Ledger, ledgerName: members.Genesis.Name, size: math.MaxUint64, time: math.MaxUint64}
+	for _, s := range proved.Summaries {
+		item, err := newItem(s.Item, s.Body)
+		if err != nil {
+			return nil, err
+		}
+		item.addSigned(s)
+		item.addGaps()
+		b.items = append(b.items, item)
+		b.size = min(b.size, s.Size)
+		b.time = min(b.time, max(s.At, signedAt(members)))
+	}
+	return b, nil
+}
+
+// Summaries returns those that the lines rest on, in the manifest's order. It is empty if they rest on bundles.
+func (p *Proof) Summaries() (all []*signed.Summary) {
+	for _, b := range p.batches {
+		all = append(all, b.Summaries()...)
+	}
+	return all
+}
+
+// Summaries is like Proof.Summaries.
+func (b *Batch) Summaries() (all []*signed.Summary) {
+	for _, item := range b.items {
+		if item.signed != nil {
+			all = append(all, item.signed)
+		}
+	}
+	return all
+}
+
+// Summarized reports whether the proof has the item's signed summary, and so its later news.
+func (item *Item) Summarized() bool { return item.summarized }
+
+// addSigned takes the place of addEntries.
+func (item *Item) addSigned(s *signed.Summary) {
+	item.signed = s
+	item.summarized = true
+	item.Portion = s.Portion
+	if s.Portion {
+		item.What += "; the part of a lot that is on offer"
+	}
+	item.addCorrections(inWords.CorrectionsOf(s.Body))
+	if isSet(s.Body) {
+		item.addGap("set-in-piece", "It is set in a piece, which the proof does not name.")
+	}
+	for _, m := range item.Materials {
+		part := s.Body.Parts[m.part]
+		for _, chain := range part.Chains {
+			steps := stepsOf(chain)
+			m.Chains = append(m.Chains, steps)
+			m.lots = append(m.lots, steps[0])
+		}
+		if slices.Contains(part.Gaps, summary.GapMissing) {
+			item.addGap("custody", "The goods, or what they were made of, were missing for a time.")
+		}
+		if slices.Contains(part.Gaps, summary.GapOutside) {
+			item.addGap("custody", "The goods, or what they were made of, were outside the ledger for a time.")
+		}
+		if part.NamesOmitted {
+			item.addGap("names-omitted", "The record names more producers or refiners than the summary lists.")
+		}
+	}
+}
+
+// isSet reports whether a stone or metal is in a piece.
+func isSet(s *summary.Summary) bool {
+	return s.Matter.Form != custodyv1.Form_FORM_PIECE && s.Parts[0].Screening.Set
+}
+
+// stepsOf returns what was before the record, and then the owners.
+func stepsOf(c summary.Chain) []Step {
+	first := Step{Who: unrecordedOwners, Gap: true}
+	switch {
+	case len(c.Earlier.Owners) > 0:
+		first.Earlier = &c.Earlier
+	case !c.Gap:
+		first = Step{Who: producedByOwner}
+	case len(c.Acquired) == 1:
+		first.Who = cmp.Or(beforeRecord[c.Acquired[0]], unrecordedOwners)
+	}
+	steps := []Step{first}
+	if len(c.Pooled) > 0 {
+		steps = append(steps, Step{Who: telling.Chain(summary.Chain{Pooled: c.Pooled}), Pooled: c.Pooled})
+	}
+	for _, o := range c.Owners {
+		steps = append(steps, Step{
+			Who: telling.Chain(summary.Chain{Owners: []summary.Owner{o}}), Role: o.Role, Country: o.Country,
+			Gap: o.Role == summary.Consumer || o.Role == summary.NonMember,
+		})
+	}
+	return steps
+}
