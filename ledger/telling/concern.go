@@ -61,7 +61,7 @@ func Clause(c summary.Concern) string {
 		text = w.clause(c)
 	}
 	if c.Past {
-		text = wording{text: "before this record, according to a supplier: {label}[ ({ground})][ ({found})]"}.clause(c)
+		text = wording{text: pastText}.clause(c)
 	}
 	if format, ok := scopeFormats[c.Scope]; ok {
 		text = fmt.Sprintf(format, text)
@@ -71,6 +71,8 @@ func Clause(c summary.Concern) string {
 	}
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsGraphic(r) }), " ")
 }
+
+const pastText = "before this record, according to a supplier: {label}[ ({ground})][ ({found})]"
 
 var scopeFormats = map[summary.Scope]string{
 	summary.Related:     "for other goods from the same parcel, %s",

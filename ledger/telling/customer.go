@@ -53,7 +53,7 @@ func NameOf(s *summary.Summary, own string) string {
 		words = append(words, PartNameOf(stones[0]))
 	}
 	if len(stones) > 1 {
-		words = append(words, "and other stones")
+		words = append(words, "and "+otherStones(stones[0], stones[1:]))
 	}
 	return strings.Join(words, ", ")
 }

@@ -29,7 +29,8 @@ func Treatments(s *summary.Summary) string {
 		switch text := TreatmentWords(part.Treatments()); {
 		case text == "":
 		case s.Matter.Form == custodyv1.Form_FORM_PIECE:
-			list = addOnce(list, Noun(part.Matter)+" "+text)
+			treatedAlike := func(p summary.Part) bool { return slices.Equal(p.Treatments(), part.Treatments()) }
+			list = addOnce(list, partLabel(part, slices.DeleteFunc(slices.Clone(s.Parts), treatedAlike))+" "+text)
 		default:
 			list = append(list, text)
 		}

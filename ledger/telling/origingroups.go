@@ -68,20 +68,13 @@ func originGroups(s *summary.Summary) (groups []originGroup) {
 	return groups
 }
 
-// nameGroups calls each group by its noun, and by more where that would not tell two apart.
+// nameGroups calls each group by its noun, and by more if another has the same material.
 func nameGroups(groups []originGroup) {
-	uses := map[string]int{}
-	for _, g := range groups {
-		uses[g.noun()]++
-	}
 	for i, g := range groups {
-		switch noun := g.noun(); {
-		case uses[noun] > 1 || uses[Noun(g.parts[0].Matter)] > 1:
-			groups[i].name = g.fullName()
-		case g.plural() && uses[noun[:len(noun)-1]] > 0:
-			groups[i].name = "other " + noun
-		default:
-			groups[i].name = noun
+		differs := func(other originGroup) bool { return !sameMaterial(g.parts[0], other.parts[0]) }
+		groups[i].name = g.noun()
+		if alike := slices.DeleteFunc(slices.Clone(groups), differs); len(alike) > 1 {
+			groups[i].name = g.fullName(slices.ContainsFunc(alike, originGroup.plural))
 		}
 	}
 }
@@ -106,8 +99,8 @@ func (g originGroup) verb() string {
 	return "was"
 }
 
-// fullName returns the noun with weight, nature and number: 1.02 ct natural diamond GIA 2300000017.
-func (g originGroup) fullName() string {
+// fullName returns the noun with count, weight, nature and number: 1.02 ct natural diamond GIA 2300000017.
+func (g originGroup) fullName(amongMany bool) string {
 	m := g.parts[0].Matter
 	total, weighed := uint64(0), true
 	for _, part := range g.parts {
@@ -124,5 +117,15 @@ func (g originGroup) fullName() string {
 	if numbers := NumbersOf(g.parts[0].Numbers); len(g.parts) == 1 && len(numbers) > 0 {
 		number = "(" + numbers[0] + ")"
 	}
-	return phrase(weight, nature, g.noun(), unknownNature(m), number) + NatureMark(g.parts...)
+	amount, inAll := weight, ""
+	switch count := stoneCount(g.parts...); {
+	case g.plural() && count != "":
+		amount = count
+		if weighed {
+			inAll = "(" + weight + " in all)"
+		}
+	case !weighed && count == "1" && amongMany:
+		amount = "single"
+	}
+	return phrase(amount, nature, g.noun(), unknownNature(m), inAll, number) + NatureMark(g.parts...)
 }

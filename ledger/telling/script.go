@@ -18,6 +18,9 @@ func ScriptTable() json.RawMessage {
 	for ground, word := range groundWords {
 		grounds[vocabulary.Value(ground)] = word
 	}
-	table, _ := json.Marshal(map[string]any{"codes": codes, "scopes": scopeFormats, "grounds": grounds}) // of strings and numbers
+	gaps := map[string]string{"": Gap(""), summary.GapMissing: Gap(summary.GapMissing), summary.GapOutside: Gap(summary.GapOutside)}
+	table, _ := json.Marshal(map[string]any{ // of strings and numbers
+		"codes": codes, "scopes": scopeFormats, "grounds": grounds, "past": pastText, "fields": fieldWords, "gaps": gaps,
+	})
 	return table
 }

@@ -81,8 +81,8 @@ func (p *linkPages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			p.config.Logger.Debug("share link request failed", "error", err)
 			h.Set("Retry-After", "60")
 			w.WriteHeader(http.StatusServiceUnavailable)
-			w.Write(check.Notice("Please try again in a minute", "The ledger cannot answer just now. That says nothing about the piece. "+
-				"If this lasts, the same link works with the web address of any other association of this ledger."))
+			w.Write(check.Notice("Please try again in a minute", "Nothing was checked: this site is busy, or too few associations can sign just now. "+
+				"That says nothing about the piece. If this lasts, the same link works with the web address of any other association of this ledger."))
 		}
 	}
 }

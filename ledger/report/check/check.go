@@ -1,5 +1,6 @@
 // Package check makes the page on which anybody checks a piece. The page is one file that
-// loads nothing; its script verifies a bundle in the reader's browser. See docs/reference/share-links.md.
+// loads nothing; its script verifies a signed summary or a bundle in the reader's browser.
+// See docs/reference/share-links.md.
 package check
 
 import (
@@ -19,11 +20,13 @@ var (
 	markup string
 	//go:embed check.css
 	style string
+	//go:embed summary.css
+	summaryStyle string
 
-	templates = sync.OnceValue(func() *template.Template { return template.Must(look.New(style).Parse(markup)) })
+	templates = sync.OnceValue(func() *template.Template { return template.Must(look.New(style + summaryStyle).Parse(markup)) })
 )
 
-// Offline gives the page that checks bundles of one ledger from files. The same program
+// Offline gives the page that checks summaries and bundles of one ledger from files. The same program
 // always gives the same bytes, so that its hash can be published.
 func Offline(id ledger.LedgerID) []byte { return Linked(id, "", nil, nil) }
 

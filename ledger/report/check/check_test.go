@@ -33,6 +33,10 @@ func TestCheckPage(t *testing.T) {
 		"who says so":       testWhoSaysSo,
 		"files":             testFiles,
 		"upheld disputes":   testUpheldDisputes,
+		"summary vectors":   testSummaryVectors,
+		"summary words":     testSummaryWords,
+		"summary files":     testSummaryFiles,
+		"summary links":     testSummaryLinks,
 		"links":             testLinks,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -52,7 +53,7 @@ func joinModules(names ...string) string {
 	return strings.ReplaceAll(joined, "\r", "") // a browser drops them before it hashes the script
 }
 
-// schema is what the script takes from Go instead of repeating it: the fields of events, and the vocabulary.
+// schema is what the script takes from Go instead of repeating it: the fields of events and summaries, and the vocabulary.
 type schema struct {
 	Bodies     []protoreflect.Name                                      `json:"bodies"`
 	Messages   map[protoreflect.Name]map[protoreflect.FieldNumber]field `json:"messages"`
@@ -82,6 +83,7 @@ func schemaModule() string {
 	}
 	s.addMessage(new(custodyv1.Event).ProtoReflect().Descriptor())
 	s.addMessage(new(custodyv1.Motion).ProtoReflect().Descriptor())
+	s.addMessage(new(summaryv1.Summary).ProtoReflect().Descriptor())
 	for _, t := range vocabulary.Treatments() {
 		s.Treatments[t.Code] = t.Words
 	}
@@ -96,7 +98,11 @@ func schemaModule() string {
 }
 
 func (s *schema) addMessage(message protoreflect.MessageDescriptor) protoreflect.Name {
+	if s.Messages[message.Name()] != nil {
+		return message.Name()
+	}
 	fields := map[protoreflect.FieldNumber]field{}
+	s.Messages[message.Name()] = fields
 	for i := range message.Fields().Len() {
 		f := message.Fields().Get(i)
 		kind := protoreflect.Name(f.Kind().String())
@@ -110,7 +116,6 @@ func (s *schema) addMessage(message protoreflect.MessageDescriptor) protoreflect
 		}
 		fields[f.Number()] = field{f.Name(), kind, f.IsList()}
 	}
-	s.Messages[message.Name()] = fields
 	return message.Name()
 }
 

@@ -15,7 +15,8 @@ import (
 
 // recordVectors gives the ledger of what a file of the specification's vectors accepts.
 func recordVectors(t *testing.T, name string) *ledgertest.Ledger {
-	l := ledgertest.New(t, 3)
+	foundings := map[string][]func(*ledger.Genesis){"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential}}
+	l := ledgertest.New(t, 3, foundings[name]...)
 	for line := range bytes.Lines(must(os.ReadFile("../../testdata/vectors/" + name + ".jsonl"))) {
 		var v struct {
 			ledger.SignedEvent
@@ -40,7 +41,7 @@ func recordVectors(t *testing.T, name string) *ledgertest.Ledger {
 
 // testRuleVectors: the script accepts every entry that the specification does.
 func testRuleVectors(t *testing.T, b *browsertest.Browser) {
-	for _, name := range []string{"rules", "goods", "members"} {
+	for _, name := range []string{"rules", "goods", "members", "confidential", "format3"} {
 		l := recordVectors(t, name)
 		head := &checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Size: l.Head.Size}}
 		got := each[string](b, true, `async ([file, root, entries]) => {

@@ -14,6 +14,8 @@ export function el(name, ...children) {
 
 export const section = (title, ...children) => el('section', el('h2', title), ...children);
 
+export const fold = (title, ...children) => el('details.fold', el('summary', title, drawing('icon-down', 'icon')), ...children);
+
 /** A list of terms and values, without the rows whose value is empty. */
 export function facts(rows) {
   const given = Object.entries(rows).filter(([, value]) => value);

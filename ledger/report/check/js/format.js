@@ -62,11 +62,11 @@ export function parseResolution({ content, index, time }) {
   return { ...parseMessage('Motion', motion), id: hex(sha256('custody/motion/v1\n', motion)), votes };
 }
 
-function varint(r) {
+export function varint(r) {
   for (let value = 0, scale = 1; ; scale *= 128) {
     const byte = r.number(1);
     value += (byte & 127) * scale;
-    demand(Number.isSafeInteger(value) && byte > 0 || scale === 1, 'form', 'a number in an event is not canonical');
+    demand(Number.isSafeInteger(value) && byte > 0 || scale === 1, 'form', `a number in ${r.what} is not canonical`);
     if (byte < 128) return value;
   }
 }

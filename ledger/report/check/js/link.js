@@ -11,15 +11,15 @@ export function fingerprintOf(ledger) {
   return bits.match(/.{25}/g).map(group => group.match(/.{5}/g).map(digit => base32[parseInt(digit, 2)]).join('')).join('-');
 }
 
-/** Demands that a link is signed for the ledger and item of a verified bundle, so that a node cannot answer with another. */
-export async function verifyLink(token, state) {
+/** Demands that a link is signed for the ledger and an item of a verified file, so that a node cannot answer with another. */
+export async function verifyLink(token, state, subjects = state.subjects) {
   const bits = Array.from(token.toUpperCase(), digit => base32.indexOf(digit).toString(2).padStart(5, '0')).join('');
   const bytes = Uint8Array.from(bits.match(/.{8}/g) ?? [], byte => parseInt(byte, 2));
   const r = new Reader(bytes, 'the link');
   const link = { version: r.number(1), id: r.hex(20), key: r.hex(32), expires: r.number(4), shop: utf8(r.sized(1)), piece: utf8(r.sized(1)) };
   const signed = signingBytes('share-link.v1', concat(unhex(state.ledger), bytes.subarray(0, r.at)));
   demand(await signatureHolds(unhex(link.key), signed, bytes.subarray(r.at)), 'trust', 'the link is not signed for this ledger');
-  link.item = state.subjects.find(item => item.id === link.id);
+  link.item = subjects.find(item => item.id === link.id);
   demand(link.item, 'changed', 'the record is of another piece than the link names');
   link.party = state.keys.get(keyId('01' + link.key))?.party;
   return link;

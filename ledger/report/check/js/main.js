@@ -5,8 +5,10 @@ import { el } from './dom.js';
 import { bundleBytesMax, listsMagic } from './format.js';
 import { traceGoods, upstreamOf } from './goods.js';
 import { verifyLink } from './link.js';
-import { fileView, pieceView } from './piece.js';
+import { fileView, pieceView, wayOf } from './piece.js';
 import { sha256 } from './sha2.js';
+import { summariesMagic, verifySummaries } from './summary.js';
+import { listedFileView, summariesView, unlistedFileView } from './summaryview.js';
 import { refusalView, summaryNeededView, verdictView } from './verdict.js';
 import { verifyBundle, verifyLists } from './verify.js';
 import { needsSummary } from './version4.js';
@@ -48,20 +50,48 @@ async function recordView(file, lists, token) {
   const items = link ? [link.item] : shownItems(state);
   demand(items.length, 'form', 'the file is about no piece');
   const problem = refused ? [el('p.under.problem', el('strong.bad', 'The advisory list was left out: '), `${refused.message}.`)] : [];
-  return { items, elements: [verdictView(items, { state, since, refused }), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))] };
+  return {
+    elements: [verdictView(items, { state, since, refused }), ...problem, ...items.map(item => pieceView(item, { state, file, link, since }))],
+    history: link && wayOf(link.item, { state, link }),
+    findDocument: (name, hash) => fileView(items, name, hash),
+  };
 }
 
-let latest, checkedItems;
+/** `entries` is the view of a bundle beside the summary, if any. It adds steps and older documents, and no verdict. */
+async function signedView(file, token, entries) {
+  const { members, summaries } = await verifySummaries(await contentOf(file), await chosenTrust());
+  const link = token && await verifyLink(token, members, summaries), shown = link ? [link.item] : summaries;
+  return {
+    elements: summariesView(shown, { members, link, address: URL.createObjectURL(file), history: entries?.history }),
+    findDocument(name, hash) {
+      const found = listedFileView(shown, name, hash);
+      return found.length ? found : (entries?.findDocument ?? unlistedFileView)(name, hash);
+    },
+  };
+}
 
-async function show(file, lists, token) {
-  const started = performance.now(), view = latest = recordView(file, lists, token).catch(error => ({ elements: refusalView(error) }));
+/** A summary that does not verify is refused, whatever the bundle says. */
+async function linkView(token) {
+  const [summary, file, lists] = ['summary', 'bundle', 'lists'].map(name => new Blob([unbase64(result.dataset[name])]));
+  demand(token, 'trust', 'the address has no link');
+  demand(summary.size || file.size, 'unable', 'too few associations have signed its summary; try again in a minute');
+  if (!summary.size) return recordView(file, lists, token);
+  return signedView(summary, token, file.size ? await recordView(file, lists, token).catch(() => null) : null);
+}
+
+const chosenView = async (file, lists) => await beginsWith(file, summariesMagic) ? signedView(file) : recordView(file, lists);
+
+let latest, documentFinder;
+
+async function show(pending) {
+  const started = performance.now(), view = latest = pending.catch(error => ({ elements: refusalView(error) }));
   result.setAttribute('aria-busy', 'true');
-  const { items, elements } = await view;
+  const { findDocument, elements } = await view;
   if (view !== latest) return; // another file was chosen meanwhile
-  checkedItems = items;
+  documentFinder = findDocument;
   result.replaceChildren(...elements);
   documentResult.replaceChildren();
-  documentResult.parentElement.hidden = !items;
+  documentResult.parentElement.hidden = !findDocument;
   result.removeAttribute('aria-busy');
   document.title = result.querySelector('h1').textContent;
   scrollTo(0, 0);
@@ -71,20 +101,20 @@ async function show(file, lists, token) {
 const documentBytesMax = 64 << 20;
 
 async function showDocument(file) {
-  const items = checkedItems;
+  const find = documentFinder;
   result.setAttribute('aria-busy', 'true');
   let elements = [el('p', 'This file is empty, or larger than the 64 MB that this page reads.')];
   try {
-    if (file.size && file.size <= documentBytesMax) elements = fileView(items, file.name, hex(sha256(new Uint8Array(await file.arrayBuffer()))));
+    if (file.size && file.size <= documentBytesMax) elements = find(file.name, hex(sha256(new Uint8Array(await file.arrayBuffer()))));
   } catch {
     elements = [el('p', 'This file cannot be read.')];
   }
-  if (items === checkedItems) documentResult.replaceChildren(...elements);
+  if (find === documentFinder) documentResult.replaceChildren(...elements);
   result.removeAttribute('aria-busy');
   documentResult.scrollIntoView({ block: 'nearest' });
 }
 
-const showChosen = () => chooser.files.length && show(chooser.files[0], listChooser.files[0]);
+const showChosen = () => chooser.files.length && show(chosenView(chooser.files[0], listChooser.files[0]));
 
 async function beginsWith(file, text) {
   const magic = concat(text);
@@ -96,13 +126,14 @@ async function takeDropped(files) {
   let changed = false;
   result.setAttribute('aria-busy', 'true');
   for (const file of files) {
-    const isRecord = !checkedItems || /\.(custody|bundle)$/i.test(file.name) || await beginsWith(file, 'custody-bundle/');
+    const isRecord = !documentFinder || /\.(custody|bundle|summary)$/i.test(file.name) ||
+      await beginsWith(file, 'custody-bundle/') || await beginsWith(file, summariesMagic);
     const field = chooser && (await beginsWith(file, listsMagic) ? listChooser : isRecord && chooser);
     const transfer = new DataTransfer();
     transfer.items.add(file);
     (field || documentChooser).files = transfer.files;
     if (field) changed = true;
-    else if (checkedItems) await showDocument(file);
+    else if (documentFinder) await showDocument(file);
   }
   if (!changed || !showChosen()) result.removeAttribute('aria-busy');
 }
@@ -113,7 +144,4 @@ addEventListener('drop', event => {
   event.preventDefault();
   takeDropped([...event.dataTransfer.files]);
 });
-if (!chooser) {
-  const [file, lists] = [result.dataset.bundle, result.dataset.lists].map(text => new Blob([unbase64(text)]));
-  show(file, lists, location.pathname.split('/').at(-1));
-}
+if (!chooser) show(linkView(location.pathname.split('/').at(-1)));

@@ -97,6 +97,7 @@ function adopt(state, { index, time }, proposal) {
 function overtaken({ actions: a, by }, { actions: b, by: doneBy }, policy) {
   return !namesFit(policy, a) || a.add_node && a.add_node.association === b.remove_association ||
     a.node && a.node.node_id === b.node?.node_id || a.quorum && b.quorum && Object.keys(a).length === 1 || a.rules && b.rules ||
+    a.confidential && b.confidential && Object.keys(a).length === 1 ||
     a.recovery_key && (!votingNode(policy, by) || b.recovery_key && by === doneBy);
 }
 
@@ -112,6 +113,7 @@ export function enact(state, index, next) {
   }
   if (recovery_key) setRecoveryKey(state, adopted.by, index, unreserved(recovery_key));
   if (removed) revokeKeys(state, memberNamed(state.policy, removed).id, index, () => true);
+  if (adopted.actions.confidential) state.confidential = true;
   if (rules) state.council.nextRules = rules;
   endProposals(state, open => overtaken(open, adopted, next));
   dropApprovals(state, key => !votingNode(next, key.party));
@@ -119,7 +121,8 @@ export function enact(state, index, next) {
 
 export const memberEffects = {
   members_propose(state, event) {
-    const { rules } = event.body;
+    const { rules, confidential } = event.body;
+    demand(!confidential || !state.confidential, 'rules', 'trade is confidential already');
     demand(!rules || rules.version === state.council.version + 1, 'rules', 'it does not propose the next version of the rules');
     propose(state, event, event.body);
   },

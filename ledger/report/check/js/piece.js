@@ -13,11 +13,14 @@ import { papersOfPart, treatmentsOf, undisclosedTreatments } from './treatments.
 import { concernView, confirmedAt, statusOf } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, noun, numbersOf, originLines, outsiderName, phrase } from './words.js';
 import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weight } from './words.js';
-import { lossOf, routeText, treatmentWords, whoSays, withArticle, word } from './words.js';
+import { lossOf, partLabel, routeText, treatmentWords, whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
 const warningText = warning => concernText(concernOf(warning));
-const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
+export const shopNote = shop => `The shop chose the name "${shop}" itself. Nobody has checked it.`;
+export const recoveriesText = ({ recoveries }) =>
+  recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' ');
+export const sellerNote = '“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier.';
 
 /** `record` has the verified `state` and its `file`; from a node also the `link` and what it knows `since`. */
 export function pieceView(item, record) {
@@ -37,7 +40,7 @@ export function pieceView(item, record) {
       aboutRecord(item, record)));
 }
 
-function picture(goods, own) {
+export function picture(goods, own) {
   if (goods.form === 'piece') {
     if (/\bring\b/i.test(own)) return drawing('cut-ring', 'cut');
     goods = stonesOf(goods)[0] ?? goods;
@@ -63,7 +66,8 @@ function firstFacts(item, record) {
   const holder = state.parties.has(outer.holder) ? partyName(outer.holder, record) : outsiderName(events.find(e => e.type === 'release').body);
   const inRepair = state.parties.has(outer.holder) && !state.parties.has(outer.owners[0]);
   const parts = partsOf(item.goods), notes = concerns.filter(concern => !isAdverse(concern));
-  const treated = parts.flatMap(part => treatmentsOf(part).map(code => `${noun(part)}: ${treatmentWords([code])}`));
+  const without = code => parts.filter(part => !treatmentsOf(part).includes(code));
+  const treated = parts.flatMap(part => treatmentsOf(part).map(code => `${partLabel(part, without(code))}: ${treatmentWords([code])}`));
   const corrections = upstreamOf(item).flatMap(up => up.corrections ?? []).flatMap(event => {
     const changes = changesOf(event, 'origin'); // that is a warning
     return changes.length ? `On ${day(event.time)}: ${changes.join('; ')}.` : [];
@@ -83,9 +87,9 @@ function firstFacts(item, record) {
     'Held by': `${capital(holder)}${inRepair ? ', for repair' : ''}, as of ${asOf}`,
     'Record ends': since && (!state.parties.has(outer.owners[0]) || !confirmedAt(item)) &&
       'At the sale. Later repairs and changes of weight are not shown. Later laboratory findings on treatments are not checked.',
-    'Shop name': record.link?.shop && `The shop chose the name "${record.link.shop}" itself. Nobody has checked it.`,
+    'Shop name': record.link?.shop && shopNote(record.link.shop),
     'Ledger fingerprint': el('code', fingerprintOf(state.ledger)),
-    'Ledger restored': state.recoveries.map(({ time, lost }) => `${day(time)}, after a breakdown. Entries lost: ${lost || 'none known'}.`).join(' '),
+    'Ledger restored': recoveriesText(state),
   });
 }
 
@@ -95,7 +99,7 @@ const reviewFate = ({ type, body }, state) => {
 };
 
 /** Follows the item and each part set in it back to where its record begins; of a lot, the main input and the earliest. */
-function wayOf(item, record) {
+export function wayOf(item, record) {
   const about = new Map(), followed = [item];
   for (const part of followed) {
     if (followed.length < drawnMax) followed.push(...part.goods.children);
@@ -214,6 +218,7 @@ function aboutRecord(item, { state, since, file }) {
   const signers = `${state.confirmedBy.length} of ${state.policy.nodes.length} trade associations: ${listed(state.confirmedBy)}`;
   return section('Who keeps the record',
     el('p', `Signed by ${signers}. They confirm who recorded what, and when. They have not checked origin or grades.`),
+    el('p', 'Your device checked the entries themselves.', since && ' No signed summary was available, so later corrections to its lot are not shown.'),
     el('details', el('summary', 'For customs, insurers and auditors'), facts({
       'Tariff': goods.hs_code && `HS ${goods.hs_code.slice(0, 4)}.${goods.hs_code.slice(4)}`,
       'Weight': capital(weight(goods)),

@@ -5,14 +5,14 @@ import { pastsOf, sortedSet } from './sources.js';
 /**
  * @typedef {{processed_in?: string, customs_origin?: string, exported_from?: string}} Places
  * @typedef {{from: number, to: number, owners: string[], within?: Traveler}} Span
- * @typedef {{goods: Places, events: LedgerEvent[], spans: Span[], corrections?: {before: Places}[]}} Traveler
- * @typedef {{item: Traveler, events: LedgerEvent[], spans: Span[]}} Stage An item, with its events and owners of some time.
+ * @typedef {{goods: Places, events: LedgerEvent[], spans: Span[], corrections?: {before: Places, index: number}[]}} Traveler
+ * @typedef {{item: Traveler, to: number, events: LedgerEvent[], spans: Span[]}} Stage An item, with its events and owners of some time.
  */
 
 /** @type {(item: Traveler, from: number, to: number) => Stage[]} The item, and the pieces that it was set in. */
 function stagesBetween(item, from, to) {
   const spans = item.spans.map(span => ({ ...span, from: Math.max(from, span.from), to: Math.min(to, span.to) })).filter(span => span.from < span.to);
-  const own = { item, events: item.events.filter(({ index }) => index >= from && index < to), spans: spans.filter(span => !span.within) };
+  const own = { item, to, events: item.events.filter(({ index }) => index >= from && index < to), spans: spans.filter(span => !span.within) };
   return [own, ...spans.flatMap(span => span.within ? stagesBetween(span.within, span.from, span.to) : [])];
 }
 
@@ -20,8 +20,21 @@ function stagesBetween(item, from, to) {
 export function stagesOf(part) {
   /** @type {Map<any, number>} */
   const left = new Map([[part.item, Infinity]]);
-  for (const { item, from } of pastsOf(part.origin)) {
-    for (const input of from) if (input.item !== item) left.set(input.item, Math.max(left.get(input.item) ?? 0, item.events[0].index));
+  /** @type {(input: unknown, into: {events: LedgerEvent[]}) => unknown} */
+  const moved = (input, into) => left.set(input, Math.max(left.get(input) ?? 0, into.events[0].index));
+  const open = new Set(left.keys());
+  for (const at of open) {
+    const { flow, goods, parts } = at.first;
+    if (goods.form === 'piece' || flow === 'sorted' || flow === 'line') { // it has only some of its inputs' past
+      for (const { item, from } of pastsOf(at === part.item ? part.origin : parts[0])) {
+        for (const input of from) if (input.item !== item) moved(input.item, item);
+      }
+      continue;
+    }
+    for (const input of at.inputs) {
+      moved(input, at);
+      open.add(input);
+    }
   }
   return [...left].flatMap(([item, to]) => stagesBetween(item, 0, to));
 }
@@ -33,9 +46,15 @@ export const soldWith = (stages, { index, party, withdrawn }) => stages.flatMap(
 /** @type {(places: Places) => (string | undefined)[]} */
 const placesOf = places => [places.processed_in, places.customs_origin, places.exported_from];
 
+/** Returns the item of a stage without the corrections after it. @param {Stage} stage */
+function describedThen({ item: { goods, events, corrections = [] }, to }) {
+  const later = corrections.find(({ index }) => index >= to);
+  return { goods: later?.before ?? goods, events, corrections: corrections.filter(({ index }) => index < to) };
+}
+
 /** @type {(stages: Stage[], parties: Map<string, {country: string}>) => [string, string[]][]} Words, and their countries. */
 export function routeOf(stages, parties) {
-  const items = stages.map(stage => stage.item), events = stages.flatMap(stage => stage.events);
+  const items = stages.map(describedThen), events = stages.flatMap(stage => stage.events);
   const [changes, crossings, releases] = ['transform', 'border_cross', 'release'].map(type => events.filter(event => event.type === type));
   const members = [...stages.flatMap(stage => stage.spans).flatMap(span => span.owners), ...changes.map(({ party }) => party)];
   const sales = releases.filter(({ body }) => body.reason === 'sold');

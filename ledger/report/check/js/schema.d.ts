@@ -1,4 +1,12 @@
 // The part of schema.js that typed modules use. The Go function schemaModule generates that module.
+export type Field = { name: string; type: string; list?: boolean };
+
 export const schema: {
-  concerns: { codes: Record<string, { rank: string; order: number } | undefined> };
+  messages: Record<string, Record<number, Field>>;
+  enums: Record<string, Record<number, string> | undefined>;
+  concerns: {
+    codes: Record<string, { rank: string; order: number; label: string } | undefined>;
+    fields: Record<string, string | undefined>;
+    gaps: Record<string, string>;
+  };
 };

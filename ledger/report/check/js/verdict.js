@@ -11,10 +11,10 @@ import { capital, day, listed, sourcesOf, stonesOf } from './words.js';
 
 /** A heading is the label of its concern, unless that would claim more than a report. */
 const reportedHeadings = { 'stolen': 'reported stolen', 'stolen-number': 'number reported stolen', 'lost': 'reported lost' };
-const headingOf = ({ code }) => reportedHeadings[code] ?? schema.concerns.codes[code]?.label ?? 'warning';
+export const headingOf = ({ code }) => reportedHeadings[code] ?? schema.concerns.codes[code]?.label ?? 'warning';
 
 /** Heading and sentence for goods that have ended. */
-const endedWords = {
+export const endedWords = {
   voided: ['withdrawn', 'The registration was taken back.'],
   destroyed: ['destroyed', 'The piece is reported destroyed.'],
   consumed: ['no longer exists', 'The piece was made into something else.'],

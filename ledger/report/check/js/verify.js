@@ -69,12 +69,13 @@ function readGenesis(entry, trust) {
   const ledger = hex(sha256(entry.content));
   demand(trust.policy || ledger === trust.ledger, 'trust', `it belongs to another ledger, whose id begins with ${ledger.slice(0, 12)}`);
   const genesis = JSON.parse(utf8(entry.content));
-  const activated = genesis.format === 'custody-genesis/v2', version = genesis.rules_version;
-  const known = activated ? version >= 3 && version <= NEWEST_RULES : genesis.format === 'custody-genesis/v1' && version === 1;
+  const confidential = genesis.format === 'custody-genesis/v3';
+  const activated = confidential || genesis.format === 'custody-genesis/v2', version = genesis.rules_version;
+  const known = activated ? version >= (confidential ? 4 : 3) && version <= NEWEST_RULES : genesis.format === 'custody-genesis/v1' && version === 1;
   demand(known, 'form', 'the ledger has newer rules than this page');
   demand(genesis.associations.every(({ recovery_key }) => Boolean(recovery_key) === activated), 'form', 'the first entry is malformed');
   demand(entry.time === genesis.created_ms && !entry.links.length && /^0+$/.test(entry.prev), 'form', 'the first entry is malformed');
-  const state = { ...foundingState(ledger, genesis), name: genesis.name };
+  const state = { ...foundingState(ledger, genesis), name: genesis.name, confidential };
   if (activated) activateAtGenesis(state);
   return state;
 }
@@ -92,7 +93,7 @@ async function replay(state, entry) {
   demand(governs === (entry.kind === GOVERNANCE) && type !== 'vote', 'form', 'it is of the wrong kind');
   const isNew = governs && !(type in policyEffects) || type === 'party_recover' || type === 'party_object';
   demand(council || !isNew, 'missing', 'it needs rules that are not in force');
-  const isVersion4 = needsSummary(event) || event.body.never_left;
+  const isVersion4 = needsSummary(event) || event.body.never_left || event.body.confidential;
   demand(council?.version >= 4 || !isVersion4, 'missing', 'it needs rules that are not in force');
   const links = [
     ...partiesOf(event).map(id => state.parties.get(id)?.lastIndex),
@@ -147,7 +148,8 @@ function demandLineage({ subjects, needed, items }, entries) {
   }
 }
 
-async function demandStatementSigned({ policy, readersQuorum }, { payload, signatures }, type = 'statement.v1') {
+/** Returns the associations that signed. */
+export async function demandStatementSigned({ policy, readersQuorum }, { payload, signatures }, type = 'statement.v1') {
   const nodes = signatures.map(({ node }) => policy.nodes[node]), signed = signingBytes(type, payload);
   demand(nodes.every(Boolean) && ascending(signatures.map(({ node }) => node)), 'quorum', "a statement has a stranger's signature");
   for (const [i, node] of nodes.entries()) {
@@ -156,6 +158,7 @@ async function demandStatementSigned({ policy, readersQuorum }, { payload, signa
   }
   const enough = nodes.length >= policy.quorum && (!readersQuorum || filled(readersQuorum, nodes.map(cosignerKey)));
   demand(enough, 'quorum', 'too few associations signed the statement');
+  return nodes.map(node => node.association);
 }
 
 const CONTESTED = 1, LOST = 2, STOLEN = 4, DISPUTED = 16, HELD = 32;

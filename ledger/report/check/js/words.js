@@ -1,6 +1,7 @@
 // Goods, origins and events in a customer's words. A test holds `nameOf` against ledger/telling.
 import { foundCountries } from './advice.js';
 import { sum, unique } from './bytes.js';
+import { changesText } from './changes.js';
 import { sellsOutside } from './custody.js';
 import { partsOf } from './goods.js';
 import { findsOtherNature } from './papers.js';
@@ -12,7 +13,9 @@ import { confirmersOf, gradesKey, gradingOf, namesOther, wordOfOrigins } from '.
 
 const regions = new Intl.DisplayNames('en', { type: 'region' });
 export const country = code => regions.of(code).replace(/^(?=United |Netherlands|Philippines|.*(Republic|Islands)$)/, 'the ');
-export const word = (type, value) => schema.words[type][value];
+export const word = (type, value) => schema.words[type][value?.replaceAll('-', '_')];
+export const kindWord = (kind, harvested) =>
+  harvested && isMined({ kind }) ? 'harvested' : word('OriginKind', kind === 'grown_in' ? 'lab_grown' : kind);
 export const phrase = (...words) => words.filter(Boolean).join(' ');
 export const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
 export const withArticle = text => `${/^[aeiou]/.test(text) ? 'an' : 'a'} ${text}`;
@@ -22,7 +25,8 @@ export const day = ms => new Date(ms).toLocaleDateString('en-GB', { dateStyle: '
 export const isStone = goods => ['diamond', 'gem', 'pearl'].includes(goods.material);
 export const stonesOf = goods => partsOf(goods).filter(isStone).sort((a, b) => b.mass / (b.count || 1) - a.mass / (a.count || 1));
 const idsOf = part => part.outside_ids.length ? part.outside_ids : part.graded ?? [];
-export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsOf).map(id => phrase(id.issuer, id.number)));
+const numberText = ({ kind, issuer, number }) => phrase(issuer || kind === 'laboratory_report' && 'report', number);
+export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsOf).map(numberText));
 
 /**
  * Returns the issuer and number that a customer reads. Those of a commercial document would name a supplier.
@@ -31,30 +35,38 @@ export const numbersOf = goods => unique([goods, ...partsOf(goods)].flatMap(idsO
  */
 export const shownPaper = paper => schema.commercial.includes(paper.kind) ? { issuer: paper.issuer && 'a supplier' } : paper;
 
-export const accredited = issuers => listed(issuers.map(({ name, associations }) => `${name}, accredited by ${listed(associations)}`));
+export const accredited = issuers => listed(unique(issuers.map(({ name, associations }) => `${name}, accredited by ${listed(associations)}`)));
 
 const publicIssuer = ({ body }) => schema.commercial.includes(body.kind) ? undefined : body.issuer;
 
 /** Names a document within a sentence: a grading report of GIA. */
-export const documentName = paper => phrase(withArticle(word('DocumentKind', paper.body.kind)), publicIssuer(paper) && `of ${publicIssuer(paper)}`);
+export const documentTitle = document => phrase(withArticle(word('DocumentKind', document.kind)), document.issuer && `of ${document.issuer}`);
+export const documentName = paper => documentTitle({ kind: paper.body.kind, issuer: publicIssuer(paper) });
 
-/** The clause that follows a claim. A test holds it against ledger/telling. */
-export function whoSays({ basis, issuers, papers }) {
+/** Returns a filed document as a summary has it. */
+const summarizedPaper = paper =>
+  ({ kind: paper.body.kind, issuer: publicIssuer(paper), confirmed_by_other: publicIssuer(paper) && namesOther(paper, paper.issuers) });
+
+/** The clause that follows a claim, by a summary's `documents` or a bundle's `papers`. A test holds it against ledger/telling. */
+export function whoSays(claim) {
+  const { basis, issuers, more_issuers, papers = [], documents = papers.map(summarizedPaper) } = claim;
   if (basis === ISSUER) {
-    const named = unique(papers.filter(paper => publicIssuer(paper) && namesOther(paper, paper.issuers)).map(publicIssuer));
-    return `confirmed by ${accredited(issuers)}${named.length ? `, not by ${listed(named, 'disjunction')}, which the filed copy names as its issuer` : ''}`;
+    const named = unique(documents.filter(document => document.confirmed_by_other).map(({ issuer }) => issuer ?? 'the party'));
+    const others = named.length ? `, not by ${listed(named, 'disjunction')}, which the filed copy names as its issuer` : '';
+    return `confirmed by ${accredited(issuers)}${more_issuers ? ', and other accredited issuers' : ''}${others}`;
   }
   if (basis !== COPY) return 'according to the seller';
-  const copies = [...new Map(papers.map(paper => [documentName(paper), publicIssuer(paper) ?? 'its issuer']))].slice(0, 3);
+  const copies = [...new Map(documents.map(document => [documentTitle(document), document.issuer ?? 'its issuer']))].slice(0, 3);
   if (!copies.length) copies.push(['a document', 'its issuer']);
   const unasked = listed(unique(copies.map(([, issuer]) => issuer)), 'disjunction');
   return `according to ${listed(copies.map(([name]) => name))} that the seller filed; not checked with ${unasked}`;
 }
 
 function gradingText(stone) {
-  const { number, grades, regraded } = gradingOf(stone), graded = gradesKey(stone.description) !== gradesKey({}), numbered = numbersOf(stone).length;
+  const { number, grades, regraded } = stone.grading ?? gradingOf(stone);
+  const graded = gradesKey(stone.description) !== gradesKey({}), numbered = numbersOf(stone).length;
   if (regraded) return phrase(`Grades ${whoSays(grades)}, who changed them; they are not a laboratory's.`, numbered && `Number ${whoSays(number)}.`);
-  if (graded && numbered && grades !== number) return `Grades ${whoSays(grades)}. Number ${whoSays(number)}.`;
+  if (graded && numbered && grades.basis !== number.basis) return `Grades ${whoSays(grades)}. Number ${whoSays(number)}.`;
   return graded || numbered ? `${graded && numbered ? 'Grades and number' : graded ? 'Grades' : `Number ${listed(numbersOf(stone))}`} ${whoSays(graded ? grades : number)}.` : '';
 }
 
@@ -68,7 +80,7 @@ export function gradingLines(goods) {
 function recordedText({ kind, countries, refiner }, material) {
   const places = listed(countries.map(country), 'disjunction');
   const where = !places ? '' : kind === 'unknown' ? `; some of it ${places}` : ` in ${places}${countries.length > 1 ? '; nothing shows in which' : ''}`;
-  return (material === 'pearl' && isMined({ kind }) ? 'harvested' : word('OriginKind', kind)) + where + (refiner ? `; refined by ${refiner}` : '');
+  return kindWord(kind, material === 'pearl') + where + (refiner ? `; refined by ${refiner}` : '');
 }
 
 function correctable({ material, origin, description: d, outside_ids: ids, processed_in, customs_origin, exported_from, hs_code }) {
@@ -140,13 +152,33 @@ export function noun(goods) {
 
 const unknownNature = goods => goods.nature_unknown && 'of unknown nature';
 
+const sameMaterial = (a, b) => noun({ ...a, count: 1 }) === noun({ ...b, count: 1 });
+
+/** The number of stones in some parts, such as "about 300"; '' if a part is not counted. */
+function stoneCount(parts) {
+  const counts = parts.map(part => part.count || Number(part.form === 'single'));
+  return counts.includes(0) ? '' : phrase(parts.some(part => part.count_basis === 'estimated') && 'about', sum(counts));
+}
+
+/** Names the stones after the first, by number if they are of its kind. */
+function otherStones([first, ...rest]) {
+  const count = stoneCount(rest), isAlike = part => sameMaterial(part, first) && part.nature === first.nature;
+  if (!count || !rest.every(isAlike)) return count === '1' ? 'another stone' : 'other stones';
+  const nature = first.nature !== 'natural' && word('Nature', first.nature);
+  return phrase(count, 'more', nature, noun({ ...first, count: count === '1' ? 1 : 2 }), unknownNature(first));
+}
+
+/** Calls a part by its noun or, if one of the `others` has the same material, by count and weight too. */
+export const partLabel = (part, others) => !others.some(other => sameMaterial(part, other)) ? noun(part) :
+  phrase(isStone(part) && stoneCount([part]) === '1' && '1', nameOf(part));
+
 /** `own` is what the shop calls a piece, such as "ring". */
 export function nameOf(goods, own) {
   if (goods.form === 'piece') {
     const stones = stonesOf(goods), metals = partsOf(goods).filter(part => part.material === 'metal');
     const [metal] = metals.sort((a, b) => b.mass - a.mass || isBareGold(a) - isBareGold(b));
     const kind = own || (goods.count > 1 ? `${goods.count} equal pieces` : 'piece of jewelry');
-    return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && 'and other stones'].filter(Boolean).join(', ');
+    return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && `and ${otherStones(stones)}`].filter(Boolean).join(', ');
   }
   if (goods.unlisted) return noun(goods);
   const mass = goods.mass ? weight(goods) : `(${weight(goods)})`;
@@ -211,26 +243,35 @@ function originGroups(goods) {
   return [...groups.values()];
 }
 
-/** Calls a group by its noun or, where that would not tell two apart, by weight, nature and number too. */
-function groupName(parts, nouns) {
-  const [first] = parts, own = noun(first), name = noun({ ...first, count: parts.length > 1 ? 2 : first.count });
-  if (nouns.filter(other => other === own).length === 1) return nouns.includes(own.slice(0, -1)) ? `other ${name}` : name;
+const isPlural = parts => isStone(parts[0]) && (parts.length > 1 || parts[0].count > 1);
+
+/** Names groups of parts so that a reader can tell them apart. */
+export function groupNames(groups) {
+  const hasOtherMetal = groups.some(([part]) => part.material === 'metal' && noun(part) !== 'gold');
+  return groups.map(parts => hasOtherMetal && parts.every(isBareGold) ? 'gold (possibly plating)' :
+    groupName(parts, groups.filter(([other]) => sameMaterial(parts[0], other))));
+}
+
+/** Calls a group by its noun or, if several groups are `alike` in material, by count, weight, nature and number too. */
+function groupName(parts, alike) {
+  const [first] = parts, name = noun({ ...first, count: isPlural(parts) ? 2 : 1 });
+  if (alike.length === 1) return name;
   const mass = parts.every(part => part.mass) && weight({ ...first, mass: sum(parts.map(part => part.mass)) });
   const [number] = parts.length === 1 ? numbersOf(first) : [];
   const nature = first.origin[0].kind !== 'lab_grown' && word('Nature', first.nature); // else its origin says so
   const findsNature = ({ code, paper, advisory }) => code === 'contrary_finding' && (advisory ? advisory.finding === 'nature' : findsOtherNature(paper));
-  const disputed = first.nature === 'natural' && parts.flatMap(part => part.origin).some(source => source.history().warnings.some(findsNature));
-  return phrase(mass, nature, name, unknownNature(first), number && `(${number})`, disputed && '(nature disputed)');
+  const isDisputed = part => part.nature_disputed ?? part.origin.some(source => source.history().warnings.some(findsNature));
+  const disputed = first.nature === 'natural' && parts.some(isDisputed), count = isPlural(parts) && stoneCount(parts);
+  const amount = count || mass || stoneCount(parts) === '1' && alike.some(isPlural) && 'single';
+  return phrase(amount, nature, name, unknownNature(first), count && mass && `(${mass} in all)`, number && `(${number})`, disputed && '(nature disputed)');
 }
 
 /** One line for each group of stones and each metal, and one for all that is unknown. */
 export function originLines(goods) {
-  const groups = originGroups(goods), nouns = groups.map(([part]) => noun(part));
+  const groups = originGroups(goods), labels = groupNames(groups);
   const origins = groups.map(parts => originOf(parts.flatMap(sourcesOf), parts[0].material));
   if (origins.every(origin => !origin)) return ['Not known'];
   if (groups.length === 1) return [capital(origins[0])];
-  const hasOtherMetal = groups.some(([part]) => part.material === 'metal' && noun(part) !== 'gold');
-  const labels = groups.map(parts => hasOtherMetal && parts.every(isBareGold) ? 'gold (possibly plating)' : groupName(parts, nouns));
   const unknown = labels.filter((_, i) => !origins[i]);
   const lines = labels.map((name, i) => origins[i] && `${name}: ${origins[i]}`);
   return [...lines, unknown.length && `${listed(unknown)}: not known`].filter(Boolean).map(capital);
@@ -250,12 +291,15 @@ function findingText({ nature, kind, countries = [], producer, refiner, treatmen
 }
 
 /** Returns the sentence of a concern, from the table of ledger/telling. */
-export function concernText({ code, scope, material, ground = '', detail = '', paper, issuers = [], found, was, count, time, later }) {
-  const { codes, scopes, grounds } = schema.concerns, { text, cases } = codes[code] ?? { text: `a warning that this page does not know (${code})` };
+export function concernText(concern) {
+  const { code, rank = 'warning', scope, material, ground = '', detail = '', issuers = [], found, was, count, changes = [] } = concern;
+  const { paper, document = paper?.body.kind, at, time = at, later } = concern, { codes, scopes, grounds, past } = schema.concerns;
+  const known = Object.hasOwn(codes, code) ? codes[code] : { label: code, text: `a ${rank} that this program does not know ({label})` };
+  const { text, cases } = concern.past ? { text: past } : known;
   const values = {
-    ground: grounds[ground] ?? ground.replaceAll('_', '-'), detail, document: withArticle(word('DocumentKind', paper?.body.kind) ?? 'document'),
+    ground: grounds[ground] ?? ground.replaceAll('_', '-'), detail, document: withArticle(word('DocumentKind', document) ?? 'document'),
     issuers: accredited(issuers), found: findingText(found), was: findingText(was), day: time && day(time),
-    stones: count && `${count} ${count > 1 ? 'stones' : 'stone'}`,
+    stones: count && `${count} ${count > 1 ? 'stones' : 'stone'}`, count: String(count ?? 0), label: known.label, changes: changesText(changes),
   };
   const fill = (_, before = '', optional, after = '', name = optional) => values[name] ? before + values[name] + after : '';
   const chosen = !ground && !detail && cases?.bare || cases?.[ground] || cases?.[`:${detail}`] || text;

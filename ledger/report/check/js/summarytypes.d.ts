@@ -1,0 +1,69 @@
+// What the page reads of summary.proto, as summary.js returns it. A flag is 1 or absent.
+export type Issuer = { name: string; associations: string[] };
+export type Document = { kind: string; basis: number; issuer?: string; confirmed_by_other?: number; count: number };
+export type Word = { basis?: number; issuers: Issuer[]; documents: Document[]; more_issuers?: number };
+export type Owner = { role?: string; country?: string };
+export type Chain = { gap?: number; earlier: { owners: Owner[]; unordered?: number }; pooled: Owner[]; owners: Owner[]; acquired: string[] };
+export type Change = { of?: string; field: string; was?: string; now?: string };
+export type Concern = { code: string; rank: string; part?: number; detail?: string; found: { countries: string[] } };
+
+export interface Origin {
+  kind: string;
+  metal?: string;
+  countries: string[];
+  refiner?: string;
+  refined_by: string[];
+  harvested?: number;
+  reported_month?: number;
+  level?: string;
+  word: Word;
+  disputed?: number;
+  downgraded?: number;
+  earlier: { countries: string[] };
+  slips: { countries: string[] };
+}
+
+export type Goods = { form?: string; material?: string; nature?: string; mass: number; count: number };
+
+export interface Part extends Goods {
+  position: number; // from 1
+  unlisted?: number;
+  nature_disputed: number;
+  treatments: string[];
+  found_treatments: string[];
+  origin: Origin[];
+  route: Record<string, string[]>;
+  chains: Chain[];
+  documents: Document[];
+  files: { kind: string; hash: string }[];
+  gaps: string[];
+}
+
+export interface Summary {
+  ledger: string;
+  id: string;
+  portion: number;
+  size: number;
+  root: Uint8Array;
+  time: number;
+  signers: string[];
+  status: 'live' | 'voided' | 'consumed' | 'destroyed';
+  hs_code?: string;
+  goods: Goods;
+  parts: Part[];
+  concerns: Concern[];
+  owner: Owner;
+  corrections: { of?: string; at: number; changes: Change[] }[];
+  corrections_omitted?: number;
+}
+
+// A verified bundle without subjects.
+export interface Members {
+  ledger: string;
+  name: string;
+  subjects: unknown[];
+  note: { size: number; root: Uint8Array };
+  policy: { nodes: unknown[] };
+  readersQuorum: unknown;
+  recoveries: { time: number; lost?: number }[];
+}

@@ -1,0 +1,193 @@
+// What the page shows of verified summaries. Concerns and their ranks are the summary's own.
+import { hex, sum, unique } from './bytes.js';
+import { drawing, el, facts, fold } from './dom.js';
+import { fingerprintOf } from './link.js';
+import { ownersCard, roleOf } from './owners.js';
+import { picture, recoveriesText, sellerNote, shopNote } from './piece.js';
+import { schema } from './schema.js';
+import { ISSUER, bases } from './sources.js';
+import { keyedHash } from './summary.js';
+import { materialsOf, summaryCorrections, summaryRoute, summaryTreatments } from './summarywords.js';
+import { concernView, endedWords, headingOf } from './verdict.js';
+import { capital, concernText, country, day, documentTitle, gradingLines, listed, nameOf, noun } from './words.js';
+import { numbersOf, partLabel, phrase, stonesOf, weight, withArticle, word } from './words.js';
+/** @import { Concern, Document, Members, Summary } from './summarytypes.js' */
+/** @import { Material } from './summarywords.js' */
+
+/**
+ * @typedef {object} SummaryContext
+ * @property {Members} members
+ * @property {string} address of the file, to save it
+ * @property {{shop: string, piece: string}} [link]
+ * @property {unknown[]} [history] the steps that a verified bundle beside the summary shows
+ */
+
+const summariesShownMax = 100;
+
+/** @type {(summary: Summary, rank: string) => Concern[]} */
+const ofRank = ({ concerns }, rank) => concerns.filter(concern => concern.rank === rank);
+
+/** @type {(summary: Summary) => number} 2 for a stop or an end, 1 for a warning, else 0. */
+const gravity = summary =>
+  ofRank(summary, 'stop').length || summary.status !== 'live' ? 2 : Math.min(ofRank(summary, 'warning').length, 1);
+
+/** @type {(summaries: Summary[], context: SummaryContext) => unknown[]} */
+export function summariesView(summaries, context) {
+  const several = summaries.length > 1, shop = context.link?.shop;
+  const shown = [...summaries].sort((a, b) => gravity(b) - gravity(a)).slice(0, summariesShownMax);
+  const overview = several && el('div.summary', el('h1.name', `${summaries.length} items`), el('p',
+    `With a stop or warning: ${summaries.filter(gravity).length}. The most serious come first.`,
+    shown.length < summaries.length && ` This page shows ${shown.length}; “custody verify” lists them all.`));
+  return [
+    el('header.masthead', el('p.shop', drawing('icon-gem', 'icon'), el('bdi', shop || 'Record of origin'))),
+    overview, ...shown.map(summary => summaryView(summary, context, several ? 'h2' : 'h1')),
+  ].filter(Boolean);
+}
+
+/** @type {(summary: Summary, context: SummaryContext, heading: string) => unknown} */
+function summaryView(summary, context, heading) {
+  const { goods, parts } = summary, { link, history } = context, materials = materialsOf(summary);
+  const name = phrase(capital(nameOf(goods, link?.piece)), parts.some(part => part.nature_disputed) && '(nature disputed)');
+  const numbered = stonesOf(goods).length > 1 ? { ...goods, bill: [] } : goods; // the name has only one of the stones
+  const marks = [
+    summary.portion && 'An offered part of a lot', ...numbersOf(numbered).slice(0, 3),
+    goods.form === 'piece' && goods.mass && weight(goods),
+  ];
+  return el('article.summary',
+    el('div.what', picture(goods, link?.piece), el('div', el(`${heading}.name`, name), el('small', marks.filter(Boolean).join(' · ')))),
+    concernCards(summary), recordCard(summary, context), originCard(materials), disclosureCard(summary), ownersCard(materials),
+    el('p.caveat', el('b', 'Is it this piece? '), 'A genuine record can be shown with another piece. ',
+      'Any jeweler can compare the weight, stones and numbers with the piece in your hand.'),
+    el('div.card',
+      fold('For appraisers, insurers and customs', expertFacts(summary, context)),
+      history && el('div.screen', fold('Step by step, from the checked entries', el('ol.way', history)))),
+    link?.shop && el('small', shopNote(link.shop)));
+}
+
+/** @type {(concern: Concern, summary: Summary) => unknown} Names the part if its material does not identify it. */
+function concernLine(concern, { parts }) {
+  const part = parts[(concern.part ?? 0) - 1], label = part && partLabel(part, parts.filter(other => other !== part));
+  const text = phrase(concernText(concern), part && label !== noun(part) && `This concerns: ${label}.`);
+  return concernView('p', { ...concern, text });
+}
+
+/** @type {(rank: string, heading: string, ...lines: unknown[]) => unknown} */
+const concernCard = (rank, heading, ...lines) =>
+  el(`section.concern.${rank}`, drawing(`icon-${rank}`, 'icon'), el('div', el('h2', heading), ...lines));
+
+/** @type {(summary: Summary) => unknown[]} */
+function concernCards(summary) {
+  const association = `the trade association ${listed(summary.signers, 'disjunction')}`;
+  const advice = summary.owner.role === 'consumer' ?
+    `If it is yours, ask the shop that sold it. If it is offered to you, first ask ${association}.` :
+    `Do not buy, insure or clear it before you have asked ${association}.`;
+  const [stops, warnings] = ['stop', 'warning'].map(rank => {
+    const concerns = ofRank(summary, rank);
+    const labels = unique(concerns.map(concern => schema.concerns.codes[concern.code] ? headingOf(concern) : concern.code));
+    return concerns.length && concernCard(rank, `${capital(rank)}: ${listed(labels)}`,
+      concerns.map(concern => concernLine(concern, summary)), rank === 'stop' && el('p', advice));
+  });
+  const end = summary.status !== 'live' && endedWords[summary.status];
+  return [stops, end && concernCard('stop', capital(end[0]), el('p', end[1])), warnings];
+}
+
+/** @type {(summary: Summary, context: SummaryContext) => unknown} */
+function recordCard(summary, { members }) {
+  const asOf = `as of ${day(summary.time)}`, adverse = gravity(summary), all = members.policy.nodes.length;
+  const signers = all > 1 ? `signatures of ${summary.signers.length} of ${all} trade associations` : `signature of ${summary.signers}`;
+  return el('section.card', el('header', el('small', 'The record'),
+    el('h2', adverse ? 'The record itself is genuine' : 'This record is genuine'),
+    el('p.soft', 'Unaltered since it was signed. ',
+      adverse ? `It shows what was known ${asOf}.` : `No theft, recall or warning is on record against these goods ${asOf}.`),
+    el('small', `Your device checked the ${signers} on this summary, not the entries behind it.`),
+    el('small', 'Ledger fingerprint: ', el('span.whole', fingerprintOf(members.ledger))),
+    members.recoveries.length && el('small', `Ledger restored: ${recoveriesText(members)}`)));
+}
+
+/** @type {(materials: Material[]) => string} */
+function originHeading(materials) {
+  if (materials.some(material => material.disputed)) return 'An origin is disputed';
+  if (materials.every(material => !material.place)) return 'The origin is not known';
+  const confirmed = materials.filter(({ word, parts }) => word.basis === ISSUER && !parts.some(part => part.nature_disputed));
+  if (!confirmed.length) return 'The origin is stated, not confirmed';
+  if (confirmed.length === materials.length && !confirmed.some(material => material.partial)) return 'The origin is confirmed';
+  return confirmed.length > 1 || confirmed[0].partial ? 'Only some of the origin is confirmed' :
+    `Only the origin of the ${confirmed[0].name} is confirmed`;
+}
+
+/** @type {(material: Material) => unknown} */
+function materialRow({ name, parts, place, partial, disputed, word, who, asides }) {
+  const mass = parts.every(part => part.mass) && weight({ ...parts[0], mass: sum(parts.map(part => part.mass)) });
+  const claim = phrase(disputed && 'disputed: the record says', partial && 'some', place) + (partial ? '; the rest is unknown' : '');
+  const sign = drawing(`icon-${!disputed && bases[word.basis ?? 0] || 'unknown'}`, 'says');
+  const [title, ...details] = name.split(/ (?=\()/);
+  return el('li',
+    el('p', capital(title), details.map(text => el('small', text)), mass && !name.includes(mass) && el('small', mass)),
+    el('p', el('b', place ? capital(claim) : 'Unknown'), el('small', sign, place ? capital(who) : 'Not on record'),
+      asides && el('small', capital(asides))));
+}
+
+/** @type {(materials: Material[]) => unknown} */
+function originCard(materials) {
+  return el('section.card',
+    el('header', el('small', 'Where the materials came from'), el('h2', originHeading(materials))),
+    el('ul.sources', materials.map(materialRow)),
+    materials.some(({ place, who }) => place && who.includes('the seller')) && el('footer', el('small', sellerNote)));
+}
+
+/** @type {(texts: string[]) => unknown} */
+const paragraphsOf = texts => texts.length && texts.map(text => el('p', text));
+
+/** @type {(summary: Summary) => unknown} */
+function disclosureCard(summary) {
+  const notes = ofRank(summary, 'note').map(note => concernLine(note, summary));
+  const rows = {
+    'Treatment': capital(summaryTreatments(summary)),
+    'Grading': paragraphsOf(gradingLines(summary.goods)),
+    'Route': capital(summaryRoute(summary)),
+    'Corrected': paragraphsOf(summaryCorrections(summary)),
+    'Notes': notes.length && notes,
+  };
+  return Object.values(rows).some(Boolean) && el('section.card', el('header', el('h2', 'Good to know')), facts(rows));
+}
+
+/** @type {(document: Document) => string} */
+function documentLine(document) {
+  const confirmed = `confirmed by ${document.confirmed_by_other ? 'another' : 'an'} accredited issuer`;
+  const standing = ['', "the seller's word", 'a filed copy, not checked with its issuer', confirmed][document.basis];
+  return `${phrase(capital(documentTitle(document)), document.count > 1 && `(${document.count} of them)`)}: ${standing}.`;
+}
+
+/** @type {(summary: Summary, context: SummaryContext) => unknown} */
+function expertFacts({ goods, parts, owner, hs_code: tariff, signers, size, root, time }, { members, address }) {
+  return facts({
+    'Parts': goods.form === 'piece' && paragraphsOf(parts.map(part => capital(nameOf(part)))),
+    'Numbers': numbersOf(goods).join(', '),
+    'Tariff': tariff && `HS ${tariff.slice(0, 4)}.${tariff.slice(4)}`,
+    'Last owner shown': owner.country && `${capital(withArticle(roleOf(owner)))} in ${country(owner.country)}`,
+    'Documents': paragraphsOf(unique(parts.flatMap(part => part.documents).map(documentLine))),
+    'Signed by': `${listed(signers)}. They confirm what was recorded. They have not checked origin or grades.`,
+    'As of': `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`,
+    'Ledger': [`${members.name}, ${size} entries, root `, el('code', hex(root))],
+    'Proof': Object.assign(el('a', 'Download the signed summary'), { href: address, download: 'piece.summary' }),
+  });
+}
+
+/** @type {(concern: Concern) => boolean} A summary does not say which document that is. */
+const discreditsDocument = ({ code, detail }) => code === 'recalled' && detail === 'document';
+
+/** @type {(summaries: Summary[], name: string, hash: string) => unknown[]} Returns nothing if no summary lists the file. */
+export function listedFileView(summaries, name, hash) {
+  return summaries.flatMap(summary => {
+    const keyed = keyedHash(summary, hash), file = summary.parts.flatMap(part => part.files).find(file => file.hash === keyed);
+    const inDoubt = ofRank(summary, 'stop').some(discreditsDocument);
+    return file ? el('p', inDoubt ? el('strong.bad', 'On record, but in doubt. ') : el('strong', 'On record. '),
+      `"${name}" is the file of ${withArticle(word('DocumentKind', file.kind))} for: ${nameOf(summary.goods)}. `,
+      'That alone does not show that its issuer confirmed it.', gravity(summary) && ' Read the concerns above.') : [];
+  });
+}
+
+/** @type {(name: string) => unknown[]} */
+export const unlistedFileView = name => [el('p', el('strong.bad', 'Not in this summary. '),
+  `"${name}" is not among the latest documents that count. It may be withdrawn, older, or never filed. `,
+  'A new scan or a copy saved again is another file.')];

@@ -1,0 +1,116 @@
+// A signed summary in the words of ledger/telling. A test compares them.
+import { sum, unique } from './bytes.js';
+import { changesText } from './changes.js';
+import { sortedSet } from './sources.js';
+import { country, day, groupNames, isStone, kindWord, listed, noun, partLabel, phrase } from './words.js';
+import { routeText, sourcesOf, stonesOf, treatmentWords, whoSays } from './words.js';
+/** @import { Concern, Origin, Part, Summary, Word } from './summarytypes.js' */
+
+/**
+ * @typedef {object} Material Parts of which a customer reads one statement.
+ * @property {string} name
+ * @property {Part[]} parts
+ * @property {string} place '' if it is unknown
+ * @property {boolean} partial the rest is unknown
+ * @property {boolean} disputed
+ * @property {Word} word
+ * @property {string} who
+ * @property {string} asides
+ */
+
+/** @type {(origin: Origin) => boolean} */
+const isKnownOrigin = ({ kind }) => kind !== 'unknown' && kind !== 'grandfathered';
+
+/** @type {(summary: Summary) => Material[]} Stones come first, the largest first. */
+export function materialsOf({ goods, parts: all, concerns }) {
+  /** @type {Map<string, Part[]>} */
+  const groups = new Map();
+  const rest = all.filter(part => !isStone(part)).sort((a, b) => (a.unlisted ?? 0) - (b.unlisted ?? 0) || b.mass - a.mass);
+  for (const part of /** @type {Part[]} */ ([...stonesOf(goods), ...rest])) {
+    const origins = isStone(part) ? part.origin.map(o => [part.nature, o.kind, o.countries, o.level, o.word.basis]) : [];
+    const key = JSON.stringify([noun(part), origins]);
+    groups.set(key, [...groups.get(key) ?? [], part]);
+  }
+  const names = groupNames([...groups.values()]);
+  return [...groups.values()].map((parts, i) => {
+    /** @type {Origin[]} */
+    const origins = parts.flatMap(sourcesOf);
+    const known = origins.filter(isKnownOrigin), word = weakestWord(known);
+    const own = concerns.filter(({ part }) => !part || parts.some(({ position }) => position === part));
+    const corrected = known.some(o => o.downgraded) && known.some(o => o.level === 'stated');
+    return {
+      name: names[i], parts, word, place: placeClause(known), partial: known.length < origins.length,
+      disputed: known.some(o => o.disputed) || own.some(concern => namesOtherCountry(concern, known)),
+      who: corrected ? "according to an owner's correction" : whoSays(word), asides: originAsides(origins),
+    };
+  });
+}
+
+/** @type {(concern: Concern, origins: Origin[]) => boolean} */
+const namesOtherCountry = ({ code, rank, found }, origins) => rank !== 'note' &&
+  ['origin-found', 'documents-differ'].includes(code) &&
+  origins.some(({ earlier }) => found.countries.some(named => earlier.countries.includes(named)));
+
+/** @type {(origins: Origin[]) => string} */
+function placeClause(origins) {
+  const harvested = origins[0]?.harvested;
+  const ways = unique(origins.filter(o => !o.countries.length).map(o => kindWord(o.kind, harvested)));
+  for (const kind of ['mined', 'farmed_in', 'grown_in']) {
+    const codes = unique(origins.filter(o => (o.kind.endsWith('_in') ? o.kind : 'mined') === kind).flatMap(o => o.countries));
+    if (codes.length) ways.push(`${kindWord(kind, harvested)} in ${listed(codes.map(country), 'disjunction')}`);
+  }
+  return ways.length > 1 ? `partly ${ways.join(' and partly ')}` : ways[0] ?? '';
+}
+
+/** @type {(origins: Origin[]) => Word} */
+function weakestWord(origins) {
+  const basis = origins.length && Math.min(...origins.map(({ word }) => word.basis ?? 0));
+  const words = origins.map(({ word }) => word).filter(word => word.basis === basis);
+  return {
+    basis, issuers: words.flatMap(word => word.issuers), documents: words.flatMap(word => word.documents),
+    more_issuers: sum(words.map(word => word.more_issuers ?? 0)),
+  };
+}
+
+/** @type {(origins: Origin[]) => string} Refiners, the month of a reported origin, and countries stated before. */
+function originAsides(origins) {
+  const refinedBy = unique(origins.flatMap(o => o.refined_by));
+  const named = unique(origins.flatMap(o => o.refiner && !o.refined_by.includes(o.refiner) ? o.refiner : []));
+  const reported = Math.max(0, ...origins.map(o => o.reported_month ?? 0));
+  const said = origins.filter(isKnownOrigin).flatMap(o => o.countries);
+  const told = origins.flatMap(o => [...o.countries, ...o.earlier.countries.filter(code => !o.slips.countries.includes(code))]);
+  const earlier = unique(told.filter(code => !said.includes(code)));
+  const refiners = refinedBy.length > 1 ? `the accredited refiners ${listed(refinedBy)}` : `${refinedBy}, an accredited refiner`;
+  return [
+    refinedBy.length && phrase(origins.some(o => !o.refined_by.length) && 'partly', 'refined by', refiners),
+    named.length && `refiner named: ${listed(named)}`,
+    reported && `reported in ${day(reported).replace(/^\d+\s/, '')}`,
+    earlier.length && `the record also names ${listed(earlier.map(country))}`,
+  ].filter(Boolean).join(', ');
+}
+
+/** @type {(part: Part) => string} A found treatment overrides "not treated". */
+const partTreatments = ({ treatments, found_treatments: found }) =>
+  treatmentWords(found.length ? sortedSet([...treatments.filter(code => code !== 'N'), ...found]) : treatments);
+
+/** @type {(summary: Summary) => string} */
+export const summaryTreatments = ({ goods, parts }) => unique(parts.filter(partTreatments).map(part => {
+  const others = parts.filter(other => partTreatments(other) !== partTreatments(part));
+  return phrase(goods.form === 'piece' && partLabel(part, others), partTreatments(part));
+})).join('; ');
+
+const routeLeads = {
+  processed_in: 'processed in', customs_origin: 'customs origin', exported_from: 'exported from', imported_to: 'imported to',
+  businesses: 'made or owned by businesses in', replaced: 'before a correction, the route named',
+};
+
+/** @type {(summary: Summary) => string} */
+export const summaryRoute = ({ parts }) => routeText(Object.entries(routeLeads)
+  .map(([field, lead]) => [lead, sortedSet(parts.flatMap(part => part.route[field]))]).filter(([, codes]) => codes.length));
+
+/** @type {(summary: Summary) => string[]} */
+export function summaryCorrections({ corrections, corrections_omitted: omitted }) {
+  const lines = unique(corrections.map(({ of, at, changes }) =>
+    phrase('Corrected', of && `for the ${of} that went into it,`, `on ${day(at)}: ${changesText(changes)}.`)));
+  return omitted ? [...lines, `The record has ${omitted} earlier correction${omitted > 1 ? 's' : ''}.`] : lines;
+}

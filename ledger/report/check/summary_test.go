@@ -1,0 +1,266 @@
+package check
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+type summaryVectors struct {
+	Genesis string
+	Files   []struct {
+		Name, File, Payload string
+		Accept              bool
+	}
+}
+
+func readSummaryVectors() summaryVectors {
+	return readJSON[summaryVectors]("../../testdata/vectors/summaries.json")
+}
+
+func testSummaryVectors(t *testing.T, b *browsertest.Browser) {
+	v := readSummaryVectors()
+	const verdict = `.then(() => 'accepted', error => error instanceof Refusal ? 'refused' : error.stack)`
+	want := map[bool]string{true: "accepted", false: "refused"}
+	verify := `v => verifySummaries(unhex(v.File), { ledger: hex(sha256(unhex('` + v.Genesis + `'))) })`
+	for i, got := range each[string](b, true, verify+verdict, v.Files) {
+		if got != want[v.Files[i].Accept] {
+			t.Errorf("%s: %s", v.Files[i].Name, got)
+		}
+	}
+
+	// Behind the signatures, both parsers accept the same bytes.
+	var damaged [][]byte
+	payload := must(hex.DecodeString(v.Files[4].Payload))
+	for n := range payload {
+		altered := slices.Clone(payload)
+		altered[n] ^= 1 << (n % 8)
+		damaged = append(damaged, altered, payload[:n])
+	}
+	for i, got := range each[string](b, true, `p => Promise.resolve(unbase64(p)).then(parseSummary)`+verdict, damaged) {
+		if _, err := signed.Parse(damaged[i]); got != want[err == nil] {
+			t.Errorf("%x: %s; in Go: %v", damaged[i], got, err)
+		}
+	}
+}
+
+// everyConcern returns each code and an unknown one, with and without values.
+func everyConcern() (all summary.Concerns) {
+	changes := summary.Changes{{Field: summary.FieldMaterial, Was: "ruby"}, {Field: summary.FieldMaterial, Now: "ruby"}}
+	for field, value := range map[summary.Field]string{
+		summary.FieldWeight: "10000", summary.FieldTotalWeight: "4200000", summary.FieldFineness: "9995",
+		summary.FieldDepth: "6150", summary.FieldTable: "5700", summary.FieldSize: "6500 6525", summary.FieldStones: "3",
+		summary.FieldNature: "lab-grown", summary.FieldTreatments: "D H", summary.FieldOrigin: "by-product farmed-in lab-grown",
+		summary.FieldCountries: "BW US", summary.FieldProcessedIn: "IN", summary.FieldCustomsOrigin: "TH", summary.FieldExportedFrom: "AE",
+	} {
+		changes = append(changes, summary.Change{Of: "gold", Field: field, Was: value}, summary.Change{Of: "pearl", Field: field, Now: value})
+	}
+	for _, code := range append(summary.Codes(), "of-a-later-release") {
+		full := summary.Concern{
+			Code: code, Rank: summary.Warning, Material: "ruby", Ground: "title", Detail: "$& {day}", Document: "grading-report",
+			Issuers: []summary.Issuer{{Name: "Example Laboratory", Associations: []string{"a.example.org"}}},
+			Found:   summary.Finding{Countries: []string{"PE", "US"}, Producer: "P", Refiner: "R", Nature: "lab-grown", Treatments: []string{"D"}},
+			Was:     summary.Finding{Kind: "by-product"}, Count: 2, At: 1_800_000_000_000, Changes: changes,
+		}
+		past := full
+		past.Past = true
+		past.Scope = summary.BehindMelt
+		all = append(all, summary.Concern{Code: code, Rank: summary.Stop}, full, past)
+	}
+	return all
+}
+
+func farmedPearl() *custodyv1.ItemRegister {
+	pearl := pt.Diamond(custodyv1.Nature_NATURE_CULTURED, pt.Mined(pt.Carat, "JP"))
+	pearl.Material = custodyv1.Material_MATERIAL_PEARL
+	pearl.Stage = 0
+	pearl.Origin[0].Kind = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
+	return pearl
+}
+
+// replacedStone returns a band of 21 diamonds from Botswana, of which one was replaced by a Canadian one.
+func replacedStone(w *pt.World, shop *pt.Party) ledger.ItemID {
+	melee := pt.MinedLine(21*pt.Carat/20, "BW")
+	melee.Form = custodyv1.Form_FORM_COUNTED_PARCEL
+	melee.Count = 21
+	melee.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
+	band := w.Make(shop, pt.Piece(pt.GoldLine(4*pt.Gram), melee))[0]
+	rework := w.Removal(band, 2, false)
+	rework.LineRemoval.Count = 1
+	w.Do(shop, rework)
+	stone := w.Make(shop, pt.Diamond(custodyv1.Nature_NATURE_NATURAL, pt.Mined(pt.Carat/20, "CA")))[0]
+	w.Do(shop, w.Change(custodyv1.Process_PROCESS_REWORK, []ledger.ItemID{band, stone}))
+	return band
+}
+
+// testSummaryWords compares the page with package telling.
+func testSummaryWords(t *testing.T, b *browsertest.Browser) {
+	var payloads [][]byte
+	add := func(s *summary.Summary) {
+		payloads = append(payloads, must(signed.Encode(signed.Head{Version: signed.Version, Size: 1}, s)))
+	}
+	for _, v := range readSummaryVectors().Files {
+		if v.Payload != "" {
+			payloads = append(payloads, must(hex.DecodeString(v.Payload)))
+		}
+	}
+	for seed := range uint64(3) {
+		h := pt.NewHistoryVersion4(t, seed)
+		h.Steps(120)
+		h.Make(h.Dealer, farmedPearl())
+		replacedStone(h.World, h.Dealer)
+		h.Ring()
+		for _, item := range h.Graph().Items {
+			add(summary.Disclose(item))
+		}
+	}
+	crowded := must(signed.Parse(payloads[0])).Body
+	crowded.Concerns = everyConcern()
+	crowded.CorrectionsOmitted = 2
+	crowded.Parts[0].FoundTreatments = []string{"D"}
+	for _, part := range crowded.Parts {
+		part.Origins[0].Word.MoreIssuers = 3
+		part.Origins[0].RefinedBy = []string{"Example Refinery"}
+	}
+	add(crowded)
+
+	type told struct{ Texts, Origin, Earlier, Ranked []string }
+	for i, got := range each[told](b, true, `payload => {
+		const s = { ...parseSummary(unbase64(payload)), signers: [] };
+		const view = summaryView(s, { members: { name: '', ledger: s.ledger, policy: { nodes: [] }, recoveries: [] } }, 'h1');
+		if (/undefined|NaN|\[object/.test(view.textContent)) throw new Error(view.textContent);
+		return {
+			Texts: [nameOf(s.goods), summaryTreatments(s), summaryRoute(s), ...gradingLines(s.goods), ...summaryCorrections(s),
+				...s.concerns.map(concernText)].map(text => text.replaceAll('\u00a0', ' ')),
+			Origin: materialsOf(s).flatMap(m => [m.name, m.place, ...m.disputed ? ['disputed'] : [m.place && m.who, m.asides]]),
+			Earlier: s.parts.flatMap(part => part.origin).flatMap(o => o.earlier.countries),
+			Ranked: [...view.querySelectorAll('[data-concern]')].map(({ dataset }) => dataset.rank + ' ' + dataset.concern).sort(),
+		};
+	}`, payloads) {
+		s := must(signed.Parse(payloads[i])).Body
+		want := told{Texts: slices.Concat([]string{telling.NameOf(s, ""), telling.Treatments(s), telling.Route(s.Route())},
+			telling.GradingsOf(s), telling.Names{InWords: true}.CorrectionsOf(s))}
+		for _, c := range s.Concerns {
+			want.Texts = append(want.Texts, telling.Sentence(c))
+			want.Ranked = append(want.Ranked, fmt.Sprintf("%s %s", c.Rank, c.Code))
+		}
+		for _, part := range s.Parts {
+			for _, o := range part.Origins {
+				want.Earlier = append(want.Earlier, o.Earlier.Countries...)
+			}
+		}
+		slices.Sort(want.Ranked)
+		if !slices.Equal(got.Ranked, want.Ranked) || !slices.Equal(got.Earlier, want.Earlier) || len(got.Texts) != len(want.Texts) {
+			t.Fatalf("summary %d:\n got %q\nwant %q", i, got, want)
+		}
+		for n, text := range want.Texts {
+			if got.Texts[n] != text {
+				t.Errorf("summary %d:\n got %s\nwant %s", i, got.Texts[n], text)
+			}
+		}
+		sentence := telling.OriginOf(s)
+		isExtra := func(clause string) bool { return !strings.Contains(sentence, clause) }
+		isLost := func(words string) bool { return !isExtra(words) && !strings.Contains(fmt.Sprint(got.Origin), words) }
+		if slices.ContainsFunc(got.Origin, isExtra) || slices.ContainsFunc([]string{"disputed", "other accredited"}, isLost) {
+			t.Errorf("summary %d:\n got %q\nwant %s", i, got.Origin, sentence)
+		}
+	}
+}
+
+// summaryFile signs an item's summary, with the given concerns in place of the warning that the world has no advisories.
+func summaryFile(w *pt.World, item ledger.ItemID, concerns ...summary.Concern) []byte {
+	members, report := w.Bundle()
+	body := summary.Disclose(w.Graph().Item(item))
+	body.Concerns = append(concerns, body.Concerns.Filter(func(c summary.Concern) bool { return c.Code != summary.NotChecked })...)
+	head := signed.Head{Version: signed.Version, Ledger: w.ID, Size: report.Checkpoint.Size, Root: report.Checkpoint.Root, At: w.Now}
+	head.Item = item
+	s := &signed.Summary{Payload: must(signed.Encode(head, body))}
+	s.Signatures = w.SignedByNodes(signed.PayloadType, s.Payload)
+	return must(signed.EncodeFile(members, []*signed.Summary{s}))
+}
+
+const calm = "This record is genuine"
+
+func testSummaryFiles(t *testing.T, b *browsertest.Browser) {
+	w := pt.NewVersion4(t)
+	shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "BE")
+	b.Show(Offline(w.ID))
+	band := replacedStone(w, shop)
+	w.Do(shop, w.Sale(band, "US"))
+	w.Do(shop, w.NeverLeft(band))
+	answer, hash := w.Declaration(band, 1, "PE"), sha256.Sum256([]byte("answer"))
+	answer.DocumentSha256 = hash[:]
+	w.Do(shop, answer)
+	b.Choose("Proof file", "band.summary", summaryFile(w, band))
+	b.Shows(calm, "20 diamonds 1.00 ct, and 1 more diamond", "0.05 ct natural diamond Mined in Canada", "never left")
+	b.Hides("rivate customer", "outside the ledger")
+	b.Choose(documentField, "answer.pdf", []byte("answer"))
+	b.Shows("On record.")
+	b.Choose(documentField, "other.pdf", []byte("other"))
+	b.Shows("Not in this summary.")
+
+	w.Recall(&custodyv1.Recall{DocumentSha256: hash[:]})
+	b.Choose("Proof file", "band.summary", summaryFile(w, band))
+	b.Choose(documentField, "answer.pdf", []byte("answer"))
+	b.Shows("Stop: recalled", "in doubt")
+
+	b.Choose("Proof file", "pearl.summary", summaryFile(w, w.Make(shop, farmedPearl())[0]))
+	b.Shows(calm, "Farmed in Japan")
+
+	v := readSummaryVectors()
+	b.Show(Offline(ledger.GenesisID(must(hex.DecodeString(v.Genesis)))))
+	b.Choose("Proof file", "two.summary", must(hex.DecodeString(v.Files[6].File)))
+	b.Shows("2 items", "Warning: lot amended", "An offered part")
+}
+
+func testSummaryLinks(t *testing.T, b *browsertest.Browser) {
+	w := pt.NewVersion4(t)
+	ring, shop := w.MixedRing()
+	w.Do(shop, w.Sale(ring, "US"))
+	entries, _ := w.Bundle(ring)
+	link := ledger.ShareLink{Item: ring, Shop: "Corner Shop", Piece: "ring"}
+	open := func(file, entries []byte) {
+		token := must(link.Sign(w.ID, shop.Key))
+		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
+			to.Write(LinkedSummarized(w.ID, token, file, entries, nil, nil))
+		}))
+		defer server.Close()
+		b.Open(server.URL + ledger.ShareLinkPath + token)
+	}
+	file := summaryFile(w, ring)
+	open(file[:len(file)-1], entries)
+	b.Shows("Refused")
+	open(summaryFile(w, w.Make(shop, farmedPearl())[0]), entries)
+	b.Shows("Refused", "another piece")
+	open(nil, nil)
+	b.Shows("Not checked", "Too few associations")
+	open(file, entries)
+	b.Shows(calm, "Corner Shop", "chose the name", "Private customer", "not the entries", "Step by step", w.ID.Fingerprint())
+
+	open(summaryFile(w, ring, summary.Concern{Code: summary.Damaged, Rank: summary.Warning}), nil)
+	b.Hides(calm, "Step by step")
+	b.Print("check-summary", 1)
+	b.Audit()
+	b.Inspect("check-summary")
+
+	link.Shop = browsertest.HostileShown
+	link.Piece = browsertest.HostileShown
+	open(summaryFile(w, ring, summary.Concern{Code: "of-a-later-release", Rank: summary.Stop}), entries)
+	b.Shows("Stop: of-a-later-release", "ask the shop that sold it", browsertest.HostileShown)
+	b.Hides(calm)
+	browsertest.Eval[bool](b, `() => [...document.querySelectorAll('details')].every(fold => fold.open = true)`)
+	b.Inspect("check-summary-stop")
+}
