@@ -42,8 +42,6 @@ type row struct {
 
 	boughtBack bool // another member has owned its lot
 	signedOnly bool // no bundle has it
-	// TODO: drop needsSummary once the check page shows signed summaries.
-	needsSummary bool // the check page does not interpret its entries
 }
 
 var (
@@ -89,12 +87,12 @@ var rows = []*row{
 	{news: "corrected from Russia", want: "warning origin-corrected", unknown: true, against: "russia-once-stated",
 		impossible: reasons{billLine: "a correction names no line"}, is: steps{minedIn("RU")}, early: steps{copyOf("Example Laboratory"), corrected}},
 	{news: "downgraded", want: "warning downgraded", says: "fill", early: steps{copyOf("Example Laboratory"), downgraded}},
-	{news: "amended after a report", want: "warning upgraded, note amended", needsSummary: true,
+	{news: "amended after a report", want: "warning upgraded, note amended",
 		early: steps{copyOf("Example Laboratory"), heavier, amended}},
 	{news: "rest of the lot amended", want: "warning lot-amended", signedOnly: true, impossible: noPast,
 		is: steps{parcel}, early: steps{halved}, late: steps{restAmended}},
-	{news: "stop in its past", want: "stop other-stop", needsSummary: true, early: steps{hadElsewhere("other-stop")}},
-	{news: "warning in its past", want: "warning other-warning", needsSummary: true, early: steps{hadElsewhere("other-warning")}},
+	{news: "stop in its past", want: "stop other-stop", early: steps{hadElsewhere("other-stop")}},
+	{news: "warning in its past", want: "warning other-warning", early: steps{hadElsewhere("other-warning")}},
 	{news: "damaged", want: "warning damaged", impossible: reasons{ancestor: "damage ends with the item"},
 		late: steps{reported(custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)}},
 	{news: "no advisory file", want: "warning not-checked", unadvised: true},
@@ -123,7 +121,7 @@ var rows = []*row{
 	{news: "came back", want: "note identity-stated", early: steps{cameBack}},
 	{news: "sale voided", want: "note sale-voided", early: steps{saleVoided}},
 	{news: "downgraded at once", want: "note downgraded", says: "fill", early: steps{downgraded}},
-	{news: "amended from Russia", want: "note amended", against: "russia-once-stated", needsSummary: true,
+	{news: "amended from Russia", want: "note amended", against: "russia-once-stated",
 		is: steps{minedIn("RU")}, early: steps{minedIn("BW"), amended}},
 	{news: "high loss", want: "note cut-loss", impossible: noPast, early: steps{cutToATenth}},
 	{news: "diamond from Belgium", want: "note no-known-output", is: steps{minedIn("BE")}},
@@ -136,7 +134,7 @@ var rows = []*row{
 		is: steps{parcel, minedIn("BW", "CA")}, early: steps{unknownOrigin, merged, declared("BW")}},
 	{news: "pearls", never: "mined in (Japan|JP)", is: steps{pearl, unknownOrigin}, early: steps{declared("JP")},
 		impossible: reasons{ancestor: "the rules refuse to cut pearls"}},
-	{news: "farmed pearls", never: "mined in (Japan|JP)", needsSummary: true, is: steps{pearl, minedIn("JP"), farmed},
+	{news: "farmed pearls", never: "mined in (Japan|JP)", is: steps{pearl, minedIn("JP"), farmed},
 		impossible: reasons{ancestor: "the rules refuse to cut pearls"}},
 	{news: "Sri Lankan rough", is: steps{sapphire, rough, minedIn("LK"), customsOrigin("LK")}},
 	{news: "heated, as its report says", says: "heat", is: steps{sapphire, minedIn("LK"), treated("H")}, early: steps{found("H")}},

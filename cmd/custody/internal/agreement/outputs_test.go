@@ -3,6 +3,8 @@ package agreement
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -62,7 +64,8 @@ func outputsAgree(t *testing.T, w *world) {
 		})
 	}
 	view("owner and customer", w.owner, stock,
-		declarations, calmDeclaration, forms, lists, gaps, screening, proofs, webShop, pages, shipments, sales, certificates, checkPages)
+		declarations, calmDeclaration, forms, lists, gaps, screening, proofs, webShop, pages, shipments, sales, certificates,
+		summaryFiles, checkPages)
 	view("maker", w.vendor, stones, assemblies, func(t *testing.T, b *company, _ []*goods) { proofs(t, b, unadvised) })
 	view("prospect", w.prospect, offered, offers)
 	view("memo holder", w.holder, lent, memos)
@@ -431,31 +434,34 @@ func certificates(t *testing.T, b *company, all []*goods) {
 	})
 }
 
-// checkPages follows printed links. The verdict is never green for bad news, nor red otherwise.
+func (b *company) link(g *goods) string {
+	return decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link
+}
+
+// summaryFiles reads the file that a customer downloads from a link.
+func summaryFiles(t *testing.T, b *company, all []*goods) {
+	each(t, filter(all, func(g *goods) bool { return g.quick }), func(g *goods, _ string) {
+		response := must(http.Get(b.link(g) + ".summary"))
+		defer response.Body.Close()
+		file := b.file(".summary", string(must(io.ReadAll(response.Body))))
+		check(t, "verify summary JSON", describes, inJSON(b.json("verify", file)), g)
+		check(t, "verify summary", describes, inText(b.types("verify", file)), g)
+		check(t, "screen summary JSON", describes, inJSON(b.json("screen", file, policy)), g)
+	})
+}
+
+// checkPages follows printed links. The page is calm exactly if there is no bad news.
 func checkPages(t *testing.T, b *company, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
 		suitetest.NeedLong(t)
-		if b.confidential {
-			t.Skip("the check page does not show signed summaries yet")
-		}
 		browser := browsertest.New(t)
-		for _, g := range filter(all, func(g *goods) bool { return g.quick && !g.signedOnly }) {
-			browser.Open(decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link)
-			if g.needsSummary {
-				browser.Shows("associations' summary")
-				continue
-			}
-			browser.Shows("Status")
-			verdict := browsertest.Eval[string](browser, `() => {
-				const band = document.querySelector('.verdict');
-				return band.classList[1] + ': ' + band.querySelector('h1').innerText;
-			}`)
+		for _, g := range filter(all, func(g *goods) bool { return g.quick }) {
+			browser.Open(b.link(g))
+			browser.Shows("on this summary")
 			page := browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`)
-			check(t, "check page", unchecked|describes, inHTML(page, "body"), g)
-			bad := len(g.adverse()) > 0 && !g.private
-			alarming := strings.HasPrefix(verdict, "no") || strings.Contains(verdict, "warning")
-			if bad && strings.HasPrefix(verdict, "yes") || !bad && alarming {
-				t.Errorf("check page verdict: %s: %s", g, verdict)
+			check(t, "check page", describes, inHTML(page, "body"), g)
+			if bad := len(g.adverse()) > 0 && !g.private; bad != strings.Contains(page, `class="concern `) {
+				t.Errorf("check page verdict: %s: has an alert: %t", g, !bad)
 			}
 		}
 	})

@@ -8,5 +8,5 @@ import (
 
 // commands are those that the tests of this package run.
 func commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{Audit(a), Bundle(a), Policy(a), TwoRecoveries(a), Verify(a)}
+	return []*cobra.Command{Audit(a), Bundle(a), Policy(a), TwoRecoveries(a), Screen(a), Verify(a)}
 }

@@ -54,7 +54,7 @@ advice. The exit code is 0 whatever the verdict is: it is in the output.`,
 	flags.Add(cmd)
 	cmd.Flags().BoolVar(&flags.stock, "stock", false, "screen all that you own or hold, and your suppliers and address book")
 	cmd.Flags().BoolVar(&flags.incoming, "incoming", false, "screen all that is offered to you")
-	cmd.Flags().StringVar(&flags.bundle, "bundle", "", "bundle `file` to take the items from")
+	cmd.Flags().StringVar(&flags.bundle, "bundle", "", "bundle or summary `file` to take the items from")
 	cli.Parsed(cmd, &flags.asOf, screen.ParseDay, "as-of", "`day` to screen for, such as 2024-09-01; default: the rule file's, else the time of the record")
 	cmd.Flags().BoolVar(&flags.moves, "moves", false, "give a verdict for every movement too")
 	return cmd
@@ -87,6 +87,10 @@ func (f *screenFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 			telling.List(watchlist.BuiltInRules(), "or"))
 	case f.stock || f.incoming:
 		return f.screenAll(a, with)
+	case f.bundle != "" && isSummaryFile(f.bundle):
+		return f.screenSummaries(a, cmd, f.bundle, with)
+	case f.bundle == "" && hasSummaryName(args[0]):
+		return f.screenSummaries(a, cmd, args[0], with)
 	case f.bundle == "":
 		return f.screenItem(a, args[0], with)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -21,8 +22,8 @@ func Verify(a *cli.App) *cobra.Command {
 	var documentPaths []string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Verify a declaration, a bundle, evidence, a disclosed value or a proof of an event, without any node",
-		Long: `Verify a bundle, an evidence file, a disclosed private value, or a .tlog-proof of an
+		Short: "Verify a declaration, a summary, a bundle, evidence, a disclosed value or a proof of an event, without any node",
+		Long: `Verify a signed summary, a bundle, an evidence file, a disclosed private value, or a .tlog-proof of an
 event, without any node. The content of the file says which it is. It is checked against a policy file
 ('custody policy' prints one), or against the genesis of the ledger.
 
@@ -32,7 +33,7 @@ that the entries from an association fit a declaration that has only summaries.
 
 A bundle's advisories are read from NAME.advisories beside it. Warnings about the goods come
 first, and do not change the exit code. --document tells whether a file is one of the documents
-of a bundle or declaration, and whether that still counts; if not, the command fails.
+of a summary, bundle or declaration, and whether that still counts; if not, the command fails.
 
 The keys of the associations may have changed since. A bundle shows that by itself. For
 the other files give --bundle too: any bundle of the ledger that is newer than the last
@@ -64,8 +65,9 @@ the members that this computer knows.`,
 			if err != nil {
 				return err
 			}
-			if len(documents) > 0 && declared == nil && !bytes.HasPrefix(file, []byte("custody-bundle/")) {
-				return cli.Usage(cmd, "--document is for a bundle or a declaration, and %s is neither", args[0])
+			ofGoods := signed.IsFile(file) || bytes.HasPrefix(file, []byte("custody-bundle/"))
+			if len(documents) > 0 && declared == nil && !ofGoods {
+				return cli.Usage(cmd, "--document is for a bundle or a declaration, or a summary, and %s is none of them", args[0])
 			}
 			trust, err := proof.NewTrust(&a.Account, policyPath)
 			if err == nil && bundlePath != "" {
@@ -78,13 +80,15 @@ the members that this computer knows.`,
 				declared.history = history
 				return cmp.Or(a.Show(declared.verify(trust, out, documents)), documents.verdict())
 			}
-			if !bytes.HasPrefix(file, []byte("custody-bundle/")) { // all other proofs are text
+			if !ofGoods { // all other proofs are text
 				file = keyfile.DecodeText(file)
 			}
 			var r cli.Result
 			switch {
 			case bytes.HasPrefix(file, []byte("custody-bundle/")):
 				r, err = verifyBundle(args[0], file, trust, documents)
+			case signed.IsFile(file):
+				r, err = verifySummaries(file, trust, documents)
 			case bytes.HasPrefix(file, []byte("{")):
 				if shown, ok, readErr := shipping.ParseDisclosure(file); ok {
 					if err = readErr; err == nil {
@@ -97,11 +101,11 @@ the members that this computer knows.`,
 				if eventPath == "" {
 					return fmt.Errorf("a proof is about an event that it does not hold: say --event FILE")
 				}
-				signed, entry, readErr := readEvent(eventPath)
+				event, entry, readErr := readEvent(eventPath)
 				if readErr != nil {
 					return readErr
 				}
-				r, err = verifyProof(file, signed, entry, trust)
+				r, err = verifyProof(file, event, entry, trust)
 			default:
 				return cli.NotProven(args[0], fmt.Errorf("it is neither a bundle, nor evidence, nor a proof: it begins with %.20q", file[:min(len(file), 20)]))
 			}

@@ -67,6 +67,8 @@ type attention struct {
 	Text string `json:"text"`
 }
 
+const attentionHeading = "ATTENTION: the record is genuine, but there are concerns about the goods."
+
 // attentionMax bounds the warnings at the top; each item has its own further down. Stops have no bound.
 const attentionMax = 10
 
@@ -252,7 +254,7 @@ func (r *bundleResult) writeAttention(w io.Writer) {
 	if len(adverse) == 0 {
 		return
 	}
-	fmt.Fprintln(w, "ATTENTION: the record is genuine, but there are concerns about the goods.")
+	fmt.Fprintln(w, attentionHeading)
 	shown := min(len(adverse), len(adverse.AtLeast(summary.Stop))+attentionMax)
 	for _, c := range adverse[:shown] {
 		fmt.Fprintf(w, "  item %.8s: %s\n", c.Item, c.Ranked())
