@@ -47,8 +47,8 @@ func (r *Recomputer) send(input contract.RecomputeInput) {
 	}
 }
 
-// Append passes on the next verified entries. Finish reports any error.
-func (r *Recomputer) Append(block rules.Block) {
+// Feed passes on the next verified entries. Finish reports any error.
+func (r *Recomputer) Feed(block rules.Block) {
 	var input contract.RecomputeInput
 	for _, e := range block.Entries {
 		input.Entries = append(input.Entries, e.Bytes)

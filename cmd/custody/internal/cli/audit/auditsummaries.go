@@ -38,7 +38,7 @@ func startSummaryCheck(ctx context.Context, paths []string, auditor *audit.Audit
 		return nil, err
 	}
 	auditor.Apply = func(block rules.Block) {
-		computer.Append(block)
+		computer.Feed(block)
 		auditor.State.Apply(block)
 	}
 	return &summaryCheck{given, computer}, nil
