@@ -368,7 +368,7 @@ func (m *shopMonth) setOutside() {
 	c.Shows("0.061 dwt lighter")
 	c.Click("Yes", "Today")
 	c.Hides("Example Setter")
-	wantText(m.t, c.says("lineage", "R-2"), "piece, 2.95", "0.25 ct", "mined in BW", "M-1")
+	wantText(m.t, c.says("show", "R-2"), "2.95", "mined in Botswana", "M-1")
 }
 
 func (m *shopMonth) sell() {

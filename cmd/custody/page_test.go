@@ -230,7 +230,7 @@ func (d *shopDay) trade() {
 	defer d.Scripts(true)
 	d.Click("Oval", "Sell to a dealer")
 	d.Fill("Dealer", "Corner Shop")
-	d.Click("Sign and send", "Back to today", "Round", "Send on memo")
+	d.Click("Sign and send", "Yes", "Back to today", "Round", "Send on memo")
 	d.Fill("Dealer", "Corner Shop")
 	d.Fill("Due back", time.Now().AddDate(0, 0, 5).Format(time.DateOnly))
 	d.Click("Sign and send")
@@ -333,7 +333,7 @@ func (d *shopDay) salesRecords() {
 func (d *shopDay) undo() {
 	d.Click("GIA 2300000017", "Buy back", "Sign", "Sell to a dealer")
 	d.Fill("Dealer", "North")
-	d.Click("Sign and send")
+	d.Click("Sign and send", "Yes")
 	d.north.looksFor(d.Browser, "as a sale")
 	d.corner.types("withdraw", "2300000017")
 	d.corner.types("memo", "2300000017", "--to", "North", "--until", "3d")

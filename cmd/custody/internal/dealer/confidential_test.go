@@ -62,6 +62,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 		ctx := t.Context()
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		lot := m.Melee(wholesaler, false)
+		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "BW"})
 		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "1ct/50")), "gold 18k 4g")
 		kept := sellLine(wholesaler, shop, PartOf(lot, "0.4ct/20"))
 		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
@@ -69,7 +70,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 
 		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "NA"})
 		Must(0, shop.SyncCopy(ctx))
-		WantWarnings(t, Must(shop.Retail.PlanSale(ctx, kept, Order)), dealer.GoodsInDoubt)
+		WantText(t, dealer.WarningCodes(Must(shop.Retail.PlanSale(ctx, kept, Order))), string(dealer.GoodsInDoubt))
 		for _, item := range []ledger.ItemID{ring.Item, kept.Item} {
 			c := Must(certify(t, shop, item))
 			WantText(t, book.JSONText(c), `"code":"lot-amended"`, `"checked":"signatures"`)
@@ -198,7 +199,7 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 		got.Write(Must(file, err))
 	}
 	WantText(t, got, "2.00 ct", "Example Wholesaler")
-	secrets := []string{"10.00 ct", "5.00 ct", "3.00 ct"}
+	secrets := []string{"10.00 ct", "5.00 ct", "250 "}
 	for _, s := range []*Shop{mine, cutter, rival} {
 		party := s.Book.Party
 		secrets = append(secrets, Must(s.Book.Business()).Name, party.String(), string(party[:]), book.JSONText(party))

@@ -7,9 +7,10 @@ import (
 // What a share link reveals, and what ends one.
 const (
 	LinkReveals = `Whoever has the link or QR code can download the record of the piece up to your sale. It has
-no prices and no customer's name, but it has the party id of every business that had the piece
-or its parts, and the issuer and number of every filed document, invoices included.
-A dealer who knows those ids can tell who supplied you.`
+no prices and no customer's name, but on an open ledger it has the party id of every business
+that had the piece or its parts, and the issuer and number of every filed document, invoices
+included. A dealer who knows those ids can tell who supplied you. Of goods that you got under
+confidential trade, a link shows earlier owners only by role and country.`
 
 	LinksOfSalesRemain = "Links and QR codes of pieces already sold to customers keep working. " +
 		"All others end, such as those on stock labels."
