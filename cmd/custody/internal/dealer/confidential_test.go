@@ -66,7 +66,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "1ct/50")), "gold 18k 4g")
 		kept := sellLine(wholesaler, shop, PartOf(lot, "0.4ct/20"))
 		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
-		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns), 0)
+		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns.Adverse()), 0)
 
 		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "NA"})
 		Must(0, shop.SyncCopy(ctx))
