@@ -50,7 +50,7 @@ func signDeclaration(t *task) error {
 	}
 	kept.add(&declarationPage{d, page.Request})
 	t.Text = "The declaration is signed. Save its files anew: those that you saved before are unsigned."
-	t.Back = site.BackLink{Address: "declare/" + d.Fingerprint, Text: "To the signed declaration"}
+	t.Declaration = d.Fingerprint
 	return nil
 }
 

@@ -35,6 +35,7 @@ type outcome struct {
 	Invitation *computerInvitation
 
 	Shipment    string // the id of the one that the job was about
+	Declaration string // the fingerprint of the one that it signed
 	ToSuppliers bool   // that page is the likely next step
 	ToScreening bool
 	ToBackup    bool
