@@ -40,6 +40,9 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 		Route: goods.Route(), Treatments: telling.Treatments(goods),
 	}
 	for n, part := range goods.Parts {
+		if text := onceStated(part); text != "" && !slices.Contains(result.Notices, text) {
+			result.Notices = append(result.Notices, text)
+		}
 		origins := part.Origins
 		if len(origins) == 0 { // a line of which nothing is said
 			origins = []summary.Origin{{Micrograms: part.Matter.Mass, Source: rules.Source{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}}}
@@ -62,6 +65,27 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 		}
 	}
 	return result
+}
+
+// onceStated names the countries that a part's origin has lost, even if no rule is about such goods.
+func onceStated(part summary.Part) string {
+	var present, names []string
+	for _, o := range part.Origins {
+		present = append(present, strings.Fields(o.Countries)...)
+	}
+	for _, o := range part.Origins {
+		for _, c := range o.Earlier.Countries {
+			if !slices.Contains(present, c) {
+				names = append(names, telling.Country(c))
+			}
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	slices.Sort(names)
+	return "Also stated at some time for the " + cmp.Or(summary.MaterialOf(part.Matter), "goods") +
+		", or for what went into it: " + telling.List(slices.Compact(names), "and") + "."
 }
 
 func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) ComponentResult {
