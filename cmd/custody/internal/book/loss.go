@@ -268,8 +268,8 @@ func (t *Tx) MoveItem(from, to ledger.ItemID, entry uint64) {
 		FROM items o, items n WHERE o.item = ? AND n.item = ?`,
 		[]any{&p.Stock, &p.Price, &p.Name, &p.Customer, &p.Details, &p.Layout}, func() bool { return false }, old, replacement)
 	t.exec(`INSERT OR IGNORE INTO notes SELECT kind, ?2 || substr(subject, length(?1) + 1), value, changed_at FROM notes
-		WHERE instr(subject, ?1) = 1 AND kind NOT IN ('stock', ?3, ?4, ?5, ?6)`,
-		old, replacement, string(splitFrom), string(renumbered), string(ReceivedAs), string(SealedOpening))
+		WHERE instr(subject, ?1) = 1 AND kind NOT IN ('stock', ?3, ?4, ?5, ?6, ?7)`,
+		old, replacement, string(splitFrom), string(renumbered), string(ReceivedAs), string(SealedOpening), string(madeFrom))
 	t.SetPrivate(to, p)
 	t.exec(`INSERT OR IGNORE INTO pictures SELECT ?2, changed_at, data FROM pictures WHERE item = ?1`, old, replacement)
 	t.MoveTrade(purchaseID(from), purchaseID(to), to, max(entry, 1))

@@ -1,7 +1,9 @@
 package book
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 
@@ -10,6 +12,9 @@ import (
 
 // splitFrom is a note by item: the id of the item that it was a part of, the entry that parted them and Split.Sent.
 const splitFrom Kind = "split from"
+
+// madeFrom is like splitFrom for a line that came out of a piece, and for a melt of one item.
+const madeFrom Kind = "made from"
 
 // Rest is a note by item: it is what stayed in the packet when a part was taken out.
 const Rest Kind = "rest"
@@ -40,8 +45,23 @@ func (b *Book) IsSplitOff(item ledger.ItemID) (bool, error) {
 }
 
 // Splits returns all that the book has copied.
-func (b *Book) Splits() (Splits, error) {
-	notes, err := b.Notes(splitFrom)
+func (b *Book) Splits() (Splits, error) { return b.splits(splitFrom) }
+
+// AddMadeFrom copies from the ledger that an item was made of one other item alone.
+func (t *Tx) AddMadeFrom(item, from ledger.ItemID, entry uint64) {
+	t.SetNote(madeFrom, item.String(), fmt.Sprintf("%s %d", from, entry))
+}
+
+// Descents returns Splits and what AddMadeFrom noted. Such items share a purchase, but are not of one lot.
+func (b *Book) Descents() (Splits, error) {
+	all, madeErr := b.splits(madeFrom)
+	splits, err := b.Splits()
+	maps.Copy(all, splits)
+	return all, cmp.Or(madeErr, err)
+}
+
+func (b *Book) splits(kind Kind) (Splits, error) {
+	notes, err := b.Notes(kind)
 	all := Splits{}
 	for subject, value := range notes {
 		fromText, rest, _ := strings.Cut(value, " ")

@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// keepSplits notes the items that an entry parted from another: by a split, or by the receipt of less than all.
+// keepSplits notes the items that an entry parted from another: by a split, at the bench, or by the receipt of less than all.
 func keepSplits(t *book.Tx, entry client.Entry) {
 	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
 		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)),
@@ -25,6 +25,12 @@ func keepSplits(t *book.Tx, entry client.Entry) {
 		if body.Process == custodyv1.Process_PROCESS_SPLIT && len(body.Inputs) == 1 {
 			for i := range body.Outputs {
 				add(body.Inputs[0], i, 0)
+			}
+		}
+		meltsOne := body.Process == custodyv1.Process_PROCESS_MELT && len(body.Inputs) == 1 && len(body.Additions) == 0
+		for i, o := range body.Outputs {
+			if meltsOne || o.BillLine != 0 && len(body.Inputs) > 0 {
+				t.AddMadeFrom(ledger.NewItemID(entry.Event.ID, uint32(i)), wire.ItemID(body.Inputs[0].GetItem()), entry.Index)
 			}
 		}
 	case *custodyv1.Accept:
@@ -64,10 +70,10 @@ func (s *Service) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.S
 	}
 }
 
-// InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it was split off.
+// InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it came out of.
 // Such a trade keeps the Item that was bought, and its price is for all of that.
 func (s *Service) InheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledger.ItemID]book.Trade, error) {
-	splits, err := s.Book.Splits()
+	splits, err := s.Book.Descents()
 	inherited := map[ledger.ItemID]book.Trade{}
 	for item := range splits {
 		if _, has := own[item]; has {
@@ -94,7 +100,7 @@ func latestByItem(trades []book.Trade) map[ledger.ItemID]book.Trade {
 
 // InheritedPurchase returns the purchase of the goods that an item was split off; nil if there is none, or the item has its own.
 func (s *Service) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
-	splits, splitsErr := s.Book.Splits()
+	splits, splitsErr := s.Book.Descents()
 	own, err := s.Book.TradesOf(item, book.Purchases)
 	if err := cmp.Or(splitsErr, err); err != nil || len(own) > 0 {
 		return nil, err

@@ -5,11 +5,14 @@ import (
 	"math"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -44,6 +47,14 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	if err != nil {
 		return nil, 0, err
 	}
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, 0, err
+	}
+	parted := map[ledger.ItemID][]book.Split{}
+	for _, split := range splits {
+		parted[split.From] = append(parted[split.From], split)
+	}
 	all, err := s.core.AllPurchases()
 	slices.SortStableFunc(all, func(a, b *book.Trade) int { return a.At.Compare(b.At) })
 	n := s.core.Namer()
@@ -70,11 +81,39 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		lines := s.core.ReadableLines(items)
 		for _, t := range batch {
 			if line := lines[t.Item]; line == nil || line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
-				records = append(records, newPurchase(credits.Apply(named(*t)), line))
+				records = append(records, newPurchase(credits.Apply(named(*t)), asBought(line, *t, parted[t.Item])))
 			}
 		}
 	}
 	return records, len(rest), err
+}
+
+// asBought returns a line with the quantity that it had before parts of it were sent away or cut off.
+func asBought(line *dealer.Line, t book.Trade, parts []book.Split) *dealer.Line {
+	if line == nil || len(parts) == 0 {
+		return line
+	}
+	var sent uint64
+	for _, part := range parts {
+		if part.Entry > t.Entry {
+			sent += part.Sent
+		}
+	}
+	whole := *line
+	whole.Micrograms += sent
+	first := line.View.GetRegistration()
+	mass := line.View.GetMatter().GetMicrograms() + sent
+	shrunk := sent > 0 || first.GetCount() > line.Goods.GetCount() && !t.WithMember()
+	switch {
+	case shrunk && first != nil && first.Mass.GetMicrograms() == mass:
+		goods := proto.CloneOf(first)
+		goods.Description = line.Goods.GetDescription()
+		goods.Nature = line.Goods.GetNature()
+		whole.Stone = dealer.Unregistered(goods).Stone
+	case sent > 0:
+		whole.Stone = telling.TagWeight(mass, line.Goods.GetMaterial()) + " when bought; left: " + line.Stone
+	}
+	return &whole
 }
 
 func newPurchase(t book.Trade, line *dealer.Line) PurchaseRecord {

@@ -126,8 +126,7 @@ func (b *bench) run(count uint32, first string, picks ...string) (*dealer.Plan, 
 func TestReplaceStoneOfALine(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	b.enter("R", "form=piece", shank, melee)
-	b.refuses(fault.Missing)(b.replace("R", workshop.Kept, "MEL"))
-	b.do(b.replace("R", workshop.Kept, "MEL=1"))
+	b.do(b.replace("R", workshop.Kept, "MEL"))
 	b.has("R", "1 4000 recycled", "20 80 CA", "1 2 BW")
 	b.has("R.1", "1 4 CA")
 	b.isCalculated("R.1")

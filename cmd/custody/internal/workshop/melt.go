@@ -70,6 +70,11 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*dealer.Plan, err
 	if len(b.lost) > 0 {
 		j.notes = append(j.notes, "Lost: "+format.RoundWeights(strings.Join(b.lost, "; "))+".")
 	}
+	if r.Label.Stock == "" {
+		if r.Label.Stock, err = j.nextNumber(j.plan.Line.Stock); err != nil {
+			return nil, err
+		}
+	}
 	bar := made(j.record(b.body), 0, picked[0], r.Label)
 	return j.finish(ctx, "Melt", "Melted", titles(picked, r.Add...)+" into "+bar.line.Title(), bar)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/proto"
@@ -225,6 +226,9 @@ func (s *Service) CostShare(l *dealer.Line) (string, error) {
 		purchase = &purchases[len(purchases)-1]
 	}
 	if purchase == nil || !purchase.Price.Is(money.Total) {
+		return "", nil
+	}
+	if !slices.Contains(splits.From(purchase.Item), l.ID) { // weight does not divide a cost between stones and metal
 		return "", nil
 	}
 	bought, err := s.core.Item(purchase.Item)

@@ -66,7 +66,14 @@ func joined(l *dealer.Line, views []*custodyv1.ItemView) *custodyv1.Output {
 			metals[c.Metal] += c.Micrograms
 		}
 	}
+	byWeight := l.View.Matter.Material == metal && basis == 0 // cuts of one bar are not so many bars
+	if byWeight {
+		count = 0
+	}
 	out := outputLike(l, micrograms, custodyv1.MassBasis_MASS_BASIS_CALCULATED, count)
+	if byWeight {
+		out.Form = custodyv1.Form_FORM_BULK
+	}
 	if out.Count > 0 {
 		out.CountBasis = cmp.Or(basis, custodyv1.CountBasis_COUNT_BASIS_COUNTED)
 	}

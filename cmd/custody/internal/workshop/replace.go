@@ -60,6 +60,11 @@ func (s *Service) PlanReplacement(ctx context.Context, t dealer.Target, r Replac
 	if err != nil {
 		return nil, err
 	}
+	if len(r.Picks) == 1 && r.Picks[0].Take == nil && r.Count != AllStones { // as many go in as come out
+		if lot, _ := s.core.Item(r.Picks[0].Item); lot != nil && lot.Goods.GetCount() > 1 {
+			r.Picks = []Pick{{lot.ID, &custodyv1.Portion{Count: r.Count}}}
+		}
+	}
 	in, err := j.gather(ctx, r.Supplies, weighed)
 	if err != nil {
 		return nil, err
