@@ -95,6 +95,30 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Si
 		return err
 	}
 	i.Plan, err = importer.Compare(i.List, s.core.Book, signer.Secret)
+	if err != nil {
+		return err
+	}
+	return s.warnOfVoided(i)
+}
+
+// warnOfVoided sets i.Voided, and adds it to the preview.
+func (s *Service) warnOfVoided(i *Import) error {
+	i.Voided = nil
+	voided, err := s.core.Book.VoidedNumbers()
+	if len(voided) == 0 || i.Plan.New == 0 {
+		return err
+	}
+	p := i.List.Preview
+	for row := range i.List.Rows() {
+		text := voided.Warning(row.Stock)
+		if text == "" {
+			continue
+		}
+		i.Voided = append(i.Voided, text)
+		if !slices.ContainsFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Text == text }) {
+			p.Warnings = append(p.Warnings, &stocklist.Warning{Text: text, Count: 1})
+		}
+	}
 	return err
 }
 

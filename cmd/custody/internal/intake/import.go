@@ -55,6 +55,8 @@ type Import struct {
 	Dropped    []string // recalled answers that do not cover this list, as "key = value"
 	HasMemory  bool     // the book has answers that the request lacks
 	BookOnly   bool     // the node does not show the stock
+	// Voided warns of rows with the stock number of goods that were voided despite a concern.
+	Voided []string
 
 	book *book.Book // nil if there is none yet
 	interview

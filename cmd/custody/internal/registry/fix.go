@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -27,6 +26,7 @@ const (
 	NewID           fault.Code = "new-id"
 	DocumentsLapse  fault.Code = "documents-lapse"
 	LastingWarning  fault.Code = "lasting-warning"
+	WarningsStay    fault.Code = "warnings-stay"
 	GradesPublished fault.Code = "grades-published"
 	LotNotFixed     fault.Code = "lot-not-fixed"
 	TellBuyer       fault.Code = "tell-buyer"
@@ -53,25 +53,25 @@ func (s *Service) PlanFix(ctx context.Context, t dealer.Target, f Fix) (*dealer.
 	if err != nil {
 		return nil, err
 	}
-	plans, err := s.fixItem(ctx, r, f, lot)
+	r.plans, err = s.fixItem(ctx, r, f, lot)
 	if err != nil {
 		return nil, err
 	}
 	others, warnings, err := s.fixLot(ctx, r, f, lot)
-	b, err := dealer.Several(append(plans, others...), err)
+	fixed := append([]*record{r}, others...)
+	var plans []*dealer.Plan
+	for _, r := range fixed {
+		plans = append(plans, r.plans...)
+	}
+	b, err := dealer.Several(plans, err)
 	if err != nil {
 		return nil, err
 	}
-	b.Warnings = append(append(b.Warnings, warnings...), dealer.ForGood)
+	b.Warnings = append(append(joinWarnings(b.Warnings, fixed), warnings...), dealer.ForGood)
 	b.Action = &dealer.Action{
 		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
 	}
-	for _, p := range b.Plans {
-		if _, isVoid := p.Body().(*custodyv1.ItemVoid); !isVoid {
-			b.Action.Question = words.Join("\n", b.Action.Question, p.Question)
-			b.Action.Text = words.Join("\n", b.Action.Text, p.Text)
-		}
-	}
+	b.Action.Question, b.Action.Text = describeFixes(fixed)
 	return b, nil
 }
 
@@ -113,7 +113,7 @@ func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) ([]*d
 	if err := s.prepare(ctx, x); err != nil {
 		return nil, err
 	}
-	if steps := s.mildSteps(r, present, x.signed); steps != nil {
+	if steps := s.mildSteps(r, present, x.signed); steps != nil && (invalid != nil || !s.prefersAmendment(ctx, x, steps)) {
 		return s.fixMildly(ctx, x, steps, lot)
 	}
 	if err := cmp.Or(s.checkRestatable(r), invalid); err != nil {
@@ -127,11 +127,27 @@ func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) ([]*d
 		return nil, err
 	}
 	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Goods: x.signed})
-	amendment := provenance.Amendment{Before: provenance.RecordOf(r.public), After: provenance.RecordOf(x.signed)}
-	x.warnOfDocuments(amendment.Keeps)
+	x.warnOfDocuments(x.amendment().Keeps)
 	x.warnOfAmendment(lot)
 	x.warnIfPublished()
 	return []*dealer.Plan{r.Plan}, nil
+}
+
+func (x *itemFix) amendment() *provenance.Amendment {
+	return &provenance.Amendment{Before: provenance.RecordOf(x.public), After: provenance.RecordOf(x.signed)}
+}
+
+// prefersAmendment reports whether an amendment can replace a downgrade at no cost. A downgrade would warn even those
+// who buy the goods as what they are.
+func (s *Service) prefersAmendment(ctx context.Context, x *itemFix, steps []proto.Message) bool {
+	downgrades := slices.ContainsFunc(steps, func(step proto.Message) bool {
+		_, ok := step.(*custodyv1.Downgrade)
+		return ok
+	})
+	v := x.Line.View
+	return downgrades && v.Amendable && len(v.Within) == 0 && dealer.Blocked(v, dealer.Altering) == "" &&
+		s.checkRestatable(x.record) == nil && len(x.changes.Upgrades()) == 0 && len(x.lapsing(x.amendment().Keeps)) == 0 &&
+		s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
 }
 
 func checkWanted(goods *custodyv1.ItemRegister) error {

@@ -77,7 +77,7 @@ func TestFixPicksTheMildestEvents(t *testing.T) {
 	s := m.Open(m.Dealer())
 	for changes, want := range map[string]string{
 		"colour=red;origin=Mozambique/Tanzania":     "Correct",
-		"nature=laboratory-grown;shape=oval":        "Downgrade Correct",
+		"nature=laboratory-grown;shape=oval":        "Amend",
 		"origin=Tanzania":                           "Amend",
 		"treatments=":                               "Amend",
 		"1.weight=3 g;2.count=4;2.nature=natural":   "Specify",

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
@@ -46,7 +48,7 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 }
 
 // fixLot plans the same fix for the other unsold items, and names the goods that keep the wrong values.
-func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*dealer.Plan, warnings []dealer.Warning, err error) {
+func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []dealer.Warning, err error) {
 	f.Values = f.Values.Against(stocklist.ValuesOf(r.goods))
 	maps.DeleteFunc(f.Values, func(name, _ string) bool { // these are of one item
 		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(stocklist.NumberNames, name)
@@ -65,7 +67,8 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (plans
 			return nil, nil, err
 		case fault.CodeOf(err) == NothingToFix, err == nil && more == nil:
 		case err == nil && f.Lot:
-			plans = append(plans, more...)
+			other.plans = more
+			fixed = append(fixed, other)
 		default:
 			text := l.Label + " is of the same lot, and is not fixed"
 			if err != nil {
@@ -74,16 +77,61 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (plans
 			warnings = append(warnings, dealer.Warning{Code: LotNotFixed, Routine: true, Message: text + "."})
 		}
 	}
+	buyers, err := s.tellBuyers(ctx, r, f, lot)
+	return fixed, append(warnings, buyers...), err
+}
+
+// tellBuyers names the buyers whose goods lack the right values, and says whether their records can be corrected.
+func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (warnings []dealer.Warning, _ error) {
+	wanted, err := r.edit(r.goods, f.Values)
+	if err != nil || len(lot.Sold) == 0 {
+		return nil, err
+	}
+	right := stocklist.ValuesOf(wanted)
+	mayDowngrade := s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
 	for _, sale := range lot.Sold {
 		what := s.core.ItemName(sale.Item)
-		if sale.Part > 0 {
+		advice := ""
+		switch sold, _ := s.core.Item(sale.Item); {
+		case sale.Part > 0:
 			what = "a part of " + what
+		case sold == nil || sold.Goods == nil || sale.Item == r.Item:
+		case hasValues(sold.Goods, right, f.Values):
+			continue
+		case mayDowngrade && s.core.IsCustomers(sold.View) && isDowngrade(sold.Goods, f.Values):
+			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 		}
 		warnings = append(warnings, dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ",
 			"Tell "+cmp.Or(words.OneLine(sale.Name), "the customer"), "who bought "+what+" of this lot on "+s.core.Locale().Day(sale.At),
-			words.After("invoice ", words.OneLine(sale.Invoice))) + "."})
+			words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice})
 	}
-	return plans, warnings, nil
+	return warnings, nil
+}
+
+// hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value
+// proves nothing, since a copy lacks the grades of lines and the places of the lot.
+func hasValues(goods *custodyv1.ItemRegister, right, changed stocklist.Values) bool {
+	own := stocklist.ValuesOf(goods)
+	for name := range changed {
+		if own[name] == "" || own[name] != right[name] {
+			return false
+		}
+	}
+	return true
+}
+
+// isDowngrade reports whether downgrades alone make the changes.
+func isDowngrade(goods *custodyv1.ItemRegister, changes stocklist.Values) bool {
+	goods = proto.CloneOf(goods)
+	if goods.Mass.GetMicrograms() == 0 {
+		goods.Mass = nil
+	}
+	g, presentErr := stocklist.Edit(goods, nil, false)
+	wanted, err := stocklist.Edit(goods, changes, false)
+	if presentErr != nil || err != nil || len(g.Bill) != len(wanted.Bill) {
+		return false
+	}
+	return len(downgrades(nil, g, wanted)) > 0 && sameGoods(g, wanted)
 }
 
 // fixSibling refuses goods that have other values than the wrong ones, since they may have been sorted or fixed before.

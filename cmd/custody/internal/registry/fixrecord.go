@@ -27,6 +27,11 @@ type record struct {
 	goods, public *custodyv1.ItemRegister
 	inherited     *custodyv1.ItemRegister // only the places of the goods that it was split off
 	sealed        bool
+
+	// These are set once its fix is planned.
+	plans          []*dealer.Plan
+	change, result string
+	harmless       bool // buyers get no warning
 }
 
 // Values returns the present values of an item, for a Fix.

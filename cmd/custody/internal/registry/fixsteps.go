@@ -19,20 +19,14 @@ func (s *Service) mildSteps(r *record, present, wanted *custodyv1.ItemRegister) 
 	}
 	v := r.Line.View
 	isOwn := s.core.Owns(v) && len(v.Within) == 0
-	if g.Form != custodyv1.Form_FORM_PIECE {
-		line := stocklist.AsLine(g)
-		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: r.Ref()}, line, stocklist.AsLine(wanted))
-		stocklist.SetLine(g, line)
-	} else if isOwn {
+	if g.Form == custodyv1.Form_FORM_PIECE && isOwn {
 		if body := fillIn(g, wanted); proto.Size(body) > 0 {
 			body.Item = r.Ref()
 			steps = append(steps, body)
 		}
 	}
-	for i, line := range g.Bill {
-		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: r.Ref(), BillLine: uint32(i + 1)}, line, wanted.Bill[i])
-	}
-	if isOwn && s.core.Holds(v) && s.core.IsMe(v.RegisteredBy) && (v.Registration != nil || v.Output != nil) {
+	steps = append(steps, downgrades(r.Ref(), g, wanted)...)
+	if isOwn && s.mayCorrect(v) {
 		if body := correction(g, wanted, r.inherited); proto.Size(body) > 0 {
 			body.Item = r.Ref()
 			body.Reason = custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA
@@ -43,6 +37,10 @@ func (s *Service) mildSteps(r *record, present, wanted *custodyv1.ItemRegister) 
 		return nil
 	}
 	return steps
+}
+
+func (s *Service) mayCorrect(v *custodyv1.ItemView) bool {
+	return s.core.Holds(v) && s.core.IsMe(v.RegisteredBy) && (v.Registration != nil || v.Output != nil)
 }
 
 func fillIn(g, wanted *custodyv1.ItemRegister) *custodyv1.Specify {
@@ -93,6 +91,18 @@ func fillInLine(l, wanted *custodyv1.BillLine) *custodyv1.LineDetails {
 }
 
 const unknownOrigin = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+
+func downgrades(item *custodyv1.ItemRef, g, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
+	if g.Form != custodyv1.Form_FORM_PIECE {
+		line := stocklist.AsLine(g)
+		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item)}, line, stocklist.AsLine(wanted))
+		stocklist.SetLine(g, line)
+	}
+	for i, line := range g.Bill {
+		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item), BillLine: uint32(i + 1)}, line, wanted.Bill[i])
+	}
+	return steps
+}
 
 func appendDowngrade(steps []proto.Message, body *custodyv1.Downgrade, l, wanted *custodyv1.BillLine) []proto.Message {
 	if l.Nature == custodyv1.Nature_NATURE_NATURAL && wanted.Nature > l.Nature {

@@ -122,7 +122,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
 	}
-	if err := s.checkEarlier(ctx, p, r); err != nil {
+	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
 		return nil, err
 	}
 	*p.Change() = dealer.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods)}
@@ -154,22 +154,6 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 		return "naming a refiner"
 	}
 	return dealer.UnknownValuesText
-}
-
-// PlanVoid plans taking a registration back; without a reason it was a mistake.
-func (s *Service) PlanVoid(ctx context.Context, t dealer.Target, reason custodyv1.VoidReason) (*dealer.Plan, error) {
-	p, err := s.core.StartPlan(ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	p.Warn(dealer.ForGood)
-	p.Say("Take back the registration of", "Took back the registration of")
-	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: cmp.Or(reason, custodyv1.VoidReason_VOID_REASON_MISTAKE)})
-	s.core.Expect(ctx, p, ledger.AlreadyOffered, dealer.Gone, dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed)
-	if p.Fetched() != nil && p.Line.View.Output != nil && s.core.IsMe(p.Line.View.RegisteredBy) {
-		s.core.Expect(ctx, p, ledger.AlreadyOffered, dealer.InStock)
-	}
-	return p, nil
 }
 
 // Purchase is what the book keeps of goods that were bought outside the ledger.

@@ -1,75 +1,152 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // CheckVoid returns an error if voiding goods could hide something, since a new registration starts without a past.
-// The code is dealer.GoodsInDoubt for a stop, a warning or a flag of the business's own screening, and
+// The code is dealer.GoodsInDoubt for a stop, a warning, a flag, or a country or name that screening rules list, and
 // dealer.GoodsNotChecked if there may be one. The line needs today's concerns: call CheckGoods first, or PlansFromCopy
 // after a sync.
 func (s *Service) CheckVoid(l *dealer.Line) error {
-	for _, c := range l.Concerns.Filter(dealer.IsChecked) {
-		if c.Rank >= summary.Warning || dealer.IsFlag(c) {
-			return fault.New(dealer.GoodsInDoubt, "", "the record stays, because canceling it would hide this: %s", format.Ranked(c))
-		}
-	}
-	if l.Concerns.Has(summary.NotChecked) {
-		return fault.New(dealer.GoodsNotChecked, "", "the goods could not be checked for warnings; try again later")
-	}
-	rules, err := s.core.Watchlists.Rules()
-	if err != nil {
-		return err
-	}
-	policy, err := rules.Parse()
-	if err != nil {
-		return fault.New(dealer.GoodsNotChecked, "", "the goods could not be screened; correct your screening rules: %v", err)
-	}
-	return s.checkEarlierOrigins(l, policy)
+	hidden, err := s.hiddenByVoid(l, l.Concerns)
+	return cmp.Or(err, errHides(hidden))
 }
 
-// checkEarlierOrigins covers what was withdrawn or corrected. That raises no flag, but keeps a screening from being clear.
-func (s *Service) checkEarlierOrigins(l *dealer.Line, policy *screen.Policy) error {
-	if l.Summary == nil {
-		return fault.New(dealer.GoodsNotChecked, "", "the history of the goods could not be checked; try again later")
+func errHides(hidden string) error {
+	if hidden == "" {
+		return nil
 	}
-	var countries, names []string
-	for _, part := range l.Summary.Parts {
-		for _, o := range part.Origins {
-			countries = append(countries, o.Earlier.Countries...)
-			names = slices.Concat(names, o.Earlier.Producers, o.Earlier.Refiners, o.Earlier.RefinerIDs)
+	return fault.New(dealer.GoodsInDoubt, "", "the record stays, because canceling it would hide this: %s", hidden)
+}
+
+// hiddenByVoid describes the worst that a new record of the goods would lack, or returns "".
+func (s *Service) hiddenByVoid(l *dealer.Line, concerns summary.Concerns) (string, error) {
+	for _, c := range concerns.Filter(dealer.IsChecked) {
+		if c.Code == summary.SupplierListed { // the text is stored, and would keep a name that was deleted
+			c.Detail = ""
+		}
+		if c.Rank >= summary.Warning || dealer.IsFlag(c) {
+			return format.Ranked(c), nil
 		}
 	}
-	hides := func(what string) error {
-		return fault.New(dealer.GoodsInDoubt, "",
-			"the record stays, because canceling it would hide from your screening that %s was once stated", what)
+	if concerns.Has(summary.NotChecked) || l.Summary == nil {
+		return "", fault.New(dealer.GoodsNotChecked, "", "the goods could not be checked for warnings; try again later")
 	}
+	listed, err := s.listedMention(l.Summary.Summary)
+	if listed == "" {
+		return "", err
+	}
+	return "its record has named " + listed + ", which screening rules list", err
+}
+
+// mentions is all that a record has ever named.
+type mentions struct {
+	countries, names []string
+	// These were withdrawn or corrected, which raises no flag, but keeps a screening from being clear.
+	earlierCountries, earlierNames []string
+}
+
+func (m *mentions) add(o summary.Origin) {
+	earlier := slices.Concat(o.Earlier.Producers, o.Earlier.Refiners, o.Earlier.RefinerIDs)
+	m.earlierCountries = append(m.earlierCountries, o.Earlier.Countries...)
+	m.earlierNames = append(m.earlierNames, earlier...)
+	m.countries = slices.Concat(m.countries, strings.Fields(o.Countries), o.Earlier.Countries)
+	m.names = slices.Concat(m.names, without([]string{o.Producer, o.Refiner}, []string{""}), earlier)
+	for _, former := range o.Former {
+		m.add(former.Origin)
+	}
+}
+
+// listedBy returns a country or a name that a rule file lists, whatever the size and setting of the goods.
+func (m *mentions) listedBy(policy *screen.Policy) string {
+	byName := *policy
+	byName.Rules = nil
 	for _, rule := range policy.Rules {
-		for _, c := range countries {
-			if slices.Contains(slices.Concat(rule.MinedIn, rule.ProcessedIn, rule.CustomsOrigin), c) ||
-				len(rule.MinedOutside) > 0 && !slices.Contains(rule.MinedOutside, c) {
-				return hides(telling.Country(c))
+		if len(rule.Producers)+len(rule.Owners) > 0 {
+			byName.Rules = append(byName.Rules, screen.Rule{Producers: rule.Producers, Owners: rule.Owners})
+		}
+		for _, c := range slices.Concat(rule.MinedIn, rule.ProcessedIn, rule.CustomsOrigin, rule.ExportedFrom) {
+			if slices.Contains(m.countries, c) {
+				return telling.Country(c)
 			}
 		}
-		if len(names) > 0 && len(rule.Producers)+len(rule.Owners) > 0 { // a rule also matches similar names and subsidiaries
-			return hides(names[0])
+		if outside := without(m.earlierCountries, rule.MinedOutside); len(rule.MinedOutside) > 0 && len(outside) > 0 {
+			return telling.Country(outside[0])
 		}
 	}
-	for _, name := range names {
+	for _, name := range m.names {
+		facts := &screen.Facts{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Producer: name, Refiner: name, Stone: screen.Range{Low: 1, High: 1}}
+		if verdict, _ := screen.NewScreener(&byName).Judge(facts); verdict == screen.Flagged {
+			return name
+		}
+	}
+	return ""
+}
+
+var builtInPolicies = sync.OnceValues(func() (all []*screen.Policy, _ error) {
+	for _, name := range watchlist.BuiltInRules() {
+		policy, err := watchlist.Rules{Name: name}.Parse()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, policy)
+	}
+	return all, nil
+})
+
+// listedMention returns a country or a name in the record that the business's rules or lists have, or "".
+// If it has chosen no rules, all built-in ones count.
+func (s *Service) listedMention(goods *summary.Summary) (string, error) {
+	route := goods.Route()
+	m := mentions{countries: slices.Concat(route.ProcessedIn, route.CustomsOrigin, route.ExportedFrom, route.Replaced)}
+	for _, part := range goods.Parts {
+		for _, o := range part.Origins {
+			m.add(o)
+		}
+	}
+	chosen, err := s.core.Watchlists.Rules()
+	if err != nil {
+		return "", err
+	}
+	own, err := chosen.Parse()
+	if err != nil {
+		return "", fault.New(dealer.GoodsNotChecked, "", "the goods could not be screened; correct your screening rules: %v", err)
+	}
+	policies := []*screen.Policy{own}
+	if len(own.Rules) == 0 {
+		if policies, err = builtInPolicies(); err != nil {
+			return "", err
+		}
+	}
+	for _, policy := range policies {
+		if listed := m.listedBy(policy); listed != "" {
+			return listed, nil
+		}
+	}
+	// A rule also matches similar names and subsidiaries.
+	hasNames := slices.ContainsFunc(own.Rules, func(r screen.Rule) bool { return len(r.Producers)+len(r.Owners) > 0 })
+	isOpen := func(m screen.Match) bool { return m.Verdict != screen.Clear }
+	for _, name := range m.earlierNames {
 		lists, err := s.core.Watchlists.Watchlist()
 		if err != nil {
-			return err
+			return "", err
 		}
-		if lists != nil && slices.ContainsFunc(lists.Check(name), func(m screen.Match) bool { return m.Verdict != screen.Clear }) {
-			return hides(name)
+		if hasNames || lists != nil && slices.ContainsFunc(lists.Check(name), isOpen) {
+			return name, nil
 		}
 	}
-	return nil
+	return "", nil
 }

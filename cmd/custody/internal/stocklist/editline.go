@@ -303,7 +303,10 @@ func setSourceName(l *custodyv1.BillLine, name, text string) (err error) {
 		return map[string]*string{"mine": &c.Mine, "producer": &c.Producer, "refiner": &c.Refiner, "refiner-id": &c.RefinerId}[name]
 	}
 	main := sourcesOf(l.Origin, mainMetalOf(l))
+	typed := strings.TrimSpace(text)
 	switch text = telling.NameIn(text); {
+	case text == "" && typed != "":
+		return fmt.Errorf("%.40q is not a name; give the name, or leave it empty if it is unknown", typed)
 	case text != "" && len(main) > 1:
 		return errors.New("these goods have several origins, and one name would stand for all; leave it empty")
 	case text != "" && name == "refiner-id":

@@ -18,12 +18,18 @@ import (
 // RecentMax is the usual length of the list of actions.
 const RecentMax = 30
 
+// BenchWork names the way back from the tasks that are no actions.
+const BenchWork = "Other bench work is put right with more bench work: replace the stone or size the piece again, " +
+	"or make a piece of the parts that were taken apart. A cut or a melt is final; its metal stays in your stock."
+
 // Action is an action as lists show it.
 type Action struct {
 	book.Action
 	Text   string `json:"text"`
 	Items  int    `json:"items"`
 	Undone bool   `json:"undone"`
+	// Partly means that an undo was interrupted, or left lines.
+	Partly bool `json:"partly_undone,omitzero"`
 
 	steps  []book.Step
 	logged bool // otherwise it is derived from what the book has now
@@ -56,8 +62,13 @@ func (s *Service) load(head book.Action) (*Action, error) {
 	steps, stepsErr := s.core.Book.Steps(head.ID)
 	mark, err := s.core.Book.Note(book.Undone, head.ID)
 	a := &Action{Action: head, Undone: mark != "", steps: steps, logged: true}
-	return a, cmp.Or(stepsErr, err, s.describe(a))
+	begun, begunErr := s.core.Book.Note(book.Undone, a.begunMark())
+	err = cmp.Or(stepsErr, err, begunErr, s.describe(a))
+	a.Partly = begun != "" && !a.Undone
+	return a, err
 }
+
+func (a *Action) begunMark() string { return a.ID + " begun" }
 
 var kindNames = map[book.ActionKind]string{
 	book.ImportAction: "Import", book.AnswerAction: "Supplier's answer", book.SaleAction: "Sale",

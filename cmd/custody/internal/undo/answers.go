@@ -145,7 +145,7 @@ func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 	p.SetBody(&custodyv1.AttestWithdraw{
 		Item: l.Item[:], Attestation: l.step.Event[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
 	})
-	l.will("withdraw the answer as a mistake; screening and printouts still mention its countries", p)
+	l.will("withdraw the answer as a mistake; screening and the item's details keep its countries", p)
 	return nil
 }
 

@@ -42,6 +42,12 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		if err != nil {
 			return err
 		}
+		if len(open) > 0 && r.Action.logged {
+			r.Action.Partly = true
+			if err := s.core.Book.SetNote(book.Undone, r.Action.begunMark(), "yes"); err != nil {
+				return err
+			}
+		}
 		if err := s.record(ctx, open); err != nil {
 			return err
 		}
@@ -59,6 +65,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		}
 	}
 	r.Action.Undone = r.Count(Stays) == 0
+	r.Action.Partly = r.Action.Partly && !r.Action.Undone
 	return s.core.Sync(ctx)
 }
 

@@ -3,7 +3,9 @@ package undo
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -96,7 +98,16 @@ func (r *Reversal) Summary() string {
 	names := map[Outcome]string{ToUndo: "to undo", Undone: "undone", UndoneBefore: "undone before", Stays: "cannot be undone"}
 	var parts []string
 	for _, outcome := range []Outcome{ToUndo, Undone, UndoneBefore, Stays} {
-		if count := r.Count(outcome); count > 0 {
+		count := r.Count(outcome)
+		pieces := 0
+		for _, l := range r.Lines {
+			if l.Outcome == outcome && l.Was == book.Assembled {
+				pieces++
+			}
+		}
+		if pieces > 0 { // the other lines put their parts back
+			parts = append(parts, telling.Count(pieces, "piece")+" "+names[outcome])
+		} else if count > 0 {
 			parts = append(parts, telling.Count(count, "line")+" "+names[outcome])
 		}
 	}
@@ -124,10 +135,36 @@ func (r *Reversal) group(textOf func(*Line) (string, bool)) (texts []string) {
 		}
 	}
 	for i, text := range texts {
-		named := words.Join(", ", slices.Compact(stocks[text])...)
+		named := words.Join(", ", ranges(stocks[text])...)
 		texts[i] = words.OneLine(words.Join(": ", named, telling.Capital(strings.TrimSuffix(text, "."))+"."))
 	}
 	return texts
+}
+
+// ranges sorts stock numbers, and joins three or more in a row.
+func ranges(stocks []string) (all []string) {
+	prefix := func(stock string) string { return strings.TrimRight(stock, "0123456789") }
+	slices.SortFunc(stocks, func(a, b string) int {
+		return cmp.Or(cmp.Compare(prefix(a), prefix(b)), len(a)-len(b), cmp.Compare(a, b))
+	})
+	follows := func(a, b string) bool {
+		digits := a[len(prefix(a)):]
+		n, err := strconv.ParseUint(digits, 10, 63)
+		return err == nil && b == fmt.Sprintf("%s%0*d", prefix(a), len(digits), n+1)
+	}
+	for stocks = slices.Compact(stocks); len(stocks) > 0; {
+		n := 1
+		for n < len(stocks) && follows(stocks[n-1], stocks[n]) {
+			n++
+		}
+		if n < 3 {
+			all = append(all, stocks[:n]...)
+		} else {
+			all = append(all, stocks[0]+" to "+stocks[n-1])
+		}
+		stocks = stocks[n:]
+	}
+	return all
 }
 
 // Err returns an error if lines stay.

@@ -60,7 +60,7 @@ func (s shop) reverse(id string) *undo.Reversal {
 
 func (s shop) size() uint64 { return Must(s.Client.TreeHead(s.ctx, 0, client.Linearizable)).Size }
 
-func (s shop) imports(rows string) {
+func (s shop) imports(rows string) *intake.Import {
 	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In,Price,Supplier\n"+rows), nil))
 	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
 	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
@@ -69,6 +69,7 @@ func (s shop) imports(rows string) {
 	Must(0, s.Intake.PlanImport(s.ctx, i, intake.ImportOptions{}))
 	i.Plan.Updates = []importer.Update{importer.Reprice}
 	Must(s.Intake.CommitImport(s.ctx, i, intake.ImportOptions{}))
+	return i
 }
 
 func (s shop) orders(file string) {

@@ -52,6 +52,9 @@ func (i *listImport) register(ctx context.Context) error {
 	if i.BookOnly {
 		i.say("The node does not show your stock, so the list is compared with your private book alone.")
 	}
+	for _, text := range i.Voided {
+		i.say(text + ".")
+	}
 	i.showPlan()
 	if err := i.decide(ctx, s); err != nil {
 		return err

@@ -40,6 +40,7 @@ type originResult struct {
 	Basis         string   `json:"basis,omitempty"`
 	ProducerBasis string   `json:"producer_basis,omitempty"`
 	ReportedAt    uint64   `json:"reported_at_ms,omitempty"`
+	ReportedMonth uint64   `json:"reported_month_ms,omitempty"`
 	Disputed      bool     `json:"disputed,omitempty"`
 }
 
@@ -66,7 +67,10 @@ func newOriginResult(o summary.Origin, checked bool) originResult {
 	r := originResult{
 		Kind: words.Of(o.Kind), Metal: words.Of(o.Metal), Alloying: o.Alloying, Micrograms: o.Micrograms,
 		Countries: strings.Fields(o.Countries), Mine: o.Mine, Producer: o.Producer, Refiners: o.Refiners(),
-		ReportedAt: o.ReportedAt, Disputed: o.Disputed,
+		ReportedAt: o.ReportedAt, ReportedMonth: o.ReportedMonth, Disputed: o.Disputed,
+	}
+	if o.ReportedAt != 0 {
+		r.ReportedMonth = summary.MonthOf(o.ReportedAt)
 	}
 	if o.Harvested {
 		r.Kind = strings.Replace(r.Kind, "mined", "harvested", 1)

@@ -50,7 +50,7 @@ it again.`,
 				return a.Show(actionList{all}, err)
 			}
 			all, err := s.Undo.Recent(int(f.limit))
-			return a.Show(actionList{all}, err)
+			return a.Show(recentActions{actionList{all}}, err)
 		}),
 	}
 	flags := cmd.Flags()
@@ -116,10 +116,19 @@ func (r actionList) Text(w io.Writer) {
 		text := action.Text
 		if action.Undone {
 			text += " (undone)"
+		} else if action.Partly {
+			text += " (partly undone)"
 		}
 		fmt.Fprintln(w, words.Join("  ", action.ID, action.Day(), text))
 	}
 	fmt.Fprintln(w, "To reverse one: custody undo ID")
+}
+
+type recentActions struct{ actionList }
+
+func (r recentActions) Text(w io.Writer) {
+	r.actionList.Text(w)
+	fmt.Fprintln(w, undo.BenchWork)
 }
 
 type reversal struct{ *undo.Reversal }

@@ -13,16 +13,21 @@ import (
 func Void(a *cli.App) *cobra.Command {
 	reason := custodyv1.VoidReason_VOID_REASON_MISTAKE
 	action := cli.Action{Scripted: func(*dealer.Result) string { return "The registration of item %s is taken back." }}
+	var strict bool
 	cmd := &cobra.Command{
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+				if strict {
+					return s.Registry.PlanStrictVoid(cmd.Context(), t, reason)
+				}
 				return s.Registry.PlanVoid(cmd.Context(), t, reason)
 			})
 		},
 	}
 	cli.Choice(cmd, &reason, "reason", "why")
+	cmd.Flags().BoolVar(&strict, "strict", false, "sign nothing if that would hide a stop, a warning or a listed country")
 	action.Add(cmd)
 	return action.AddFlags(a, cmd)
 }

@@ -69,7 +69,8 @@ var benchTaskForms = []*form{
 		Note: "Stones come out first, and stay in your stock. Fineness and origin follow from what goes in.",
 		Fields: []site.Field{
 			ownAmount, picker("parts", "Other metal or pieces in the melt", pickScrap), addedMetal,
-			{Name: "mass", Label: "Weight after melting", Example: "12.4g", Required: true}, number, ownName,
+			{Name: "mass", Label: "Weight after melting", Example: "12.4g", Required: true}, number,
+			{Name: "name", Label: ownName.Label, Example: "scrap bar", Wide: true},
 		}},
 	{Name: "add-metal", Title: "Add metal", Button: "Sign and add", plan: planMetal, Note: "For grain, wire, sheet or a spool. " + keptForGood,
 		Fields: []site.Field{

@@ -61,9 +61,15 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
+	fixable, err := v.Dealer.Registry.Fixable(v.R.Context(), dealer.Target{Item: f.Line.ID}, addedPartsMax)
+	if err != nil {
+		return err
+	}
+	f.Note = cmp.Or(fixable.Limit, f.Note)
 	f.URLEncoded = true
-	f.Fields = append(fixFields(f.Line.Goods), site.Field{Name: "shown", Type: "carried", Long: true})
-	if len(lot.Unsold) > 0 {
+	offered := onlyFields(fixFields(f.Line.Goods), fixable.Has)
+	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
+	if len(lot.Unsold) > 0 && len(offered) > 0 {
 		var labels []string
 		for _, l := range lot.Unsold {
 			labels = append(labels, l.Label)
@@ -75,17 +81,37 @@ func fitFix(v *visit, f *filled) error {
 	if v.R.Method != http.MethodGet {
 		return nil
 	}
-	if f.Values, err = v.Dealer.Registry.Values(v.R.Context(), dealer.Target{Item: f.Line.ID}); err != nil {
-		return err
-	}
+	f.Values = fixable.Values
 	shown := url.Values{}
 	for name, value := range f.Values {
-		if value != "" {
+		if value != "" && fixable.Has(name) {
 			shown.Set(name, words.OneLine(value))
 		}
 	}
 	f.Values["shown"] = shown.Encode()
 	return nil
+}
+
+// onlyFields returns the wanted fields, without the folds and headings that are left empty.
+func onlyFields(all []site.Field, wanted func(name string) bool) (kept []site.Field) {
+	var heading, fold []site.Field // not shown yet
+	for _, field := range all {
+		switch {
+		case field.Type == "heading":
+			heading = []site.Field{field}
+		case field.Type == "fold":
+			fold = []site.Field{field}
+		case field.Type == "end-fold" && fold != nil:
+			fold = nil
+		case field.Type == "end-fold", wanted(field.Name):
+			kept = append(slices.Concat(kept, heading, fold), field)
+			heading = nil
+			fold = nil
+		case strings.HasSuffix(field.Name, "drop"): // the last field of a part
+			heading = nil
+		}
+	}
+	return kept
 }
 
 func fixFields(g *custodyv1.ItemRegister) []site.Field {
@@ -114,7 +140,9 @@ func matterFields(line int, material custodyv1.Material) []site.Field {
 	if telling.IsStone(material) {
 		usual = []string{"material", "weight", "count", "nature", "shape", "colour", "clarity", "treatments", "origin"}
 	}
-	rare := slices.DeleteFunc(slices.Clone(stocklist.MatterNames), func(name string) bool { return slices.Contains(usual, name) })
+	rare := slices.DeleteFunc(slices.Clone(stocklist.MatterNames), func(name string) bool {
+		return slices.Contains(usual, name) || !telling.IsStone(material) && slices.Contains(stocklist.GradeNames, name)
+	})
 	return append(fieldsOf(line, usual...), folded("More details", fieldsOf(line, rare...))...)
 }
 

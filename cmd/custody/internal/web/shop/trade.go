@@ -94,7 +94,7 @@ func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.Registry.PlanVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
+	return t.Dealer.Registry.PlanStrictVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
 }
 
 func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -42,7 +42,9 @@ func (v *visit) showActions() error {
 	if err != nil {
 		return err
 	}
-	return v.Render("undo", "Undo", map[string]any{"Actions": site.FirstOf(actions, int(limit)), "Next": 4 * limit})
+	return v.Render("undo", "Undo", map[string]any{
+		"Actions": site.FirstOf(actions, int(limit)), "Next": 4 * limit, "BenchWork": undo.BenchWork,
+	})
 }
 
 func voidSale(t *task) error {
@@ -71,6 +73,11 @@ func (t *task) reverse(id string) error {
 		}
 	}
 	err = t.Dealer.Undo.Commit(t.Ctx, r, true)
+	for _, l := range r.Lines {
+		if l.Was == book.Sold && l.Outcome == undo.Undone {
+			t.server.Jobs.CancelAsking("edit-sale", l.Item.String())
+		}
+	}
 	t.Text = r.Action.Text + ". " + r.Summary()
 	t.Notices = append(t.Notices, remarksOn(r)...)
 	t.ToSuppliers = r.Action.Kind == book.AnswerAction

@@ -79,6 +79,15 @@ func (js *Jobs) cancelReplaced(j *Job) {
 	}
 }
 
+// CancelAsking ends the jobs of a form that wait for an answer about something that is gone.
+func (js *Jobs) CancelAsking(form, about string) {
+	for _, j := range js.Asking() {
+		if j.Name == form && j.About == about {
+			j.cancel()
+		}
+	}
+}
+
 // Working returns the jobs that have not ended, and wait for no answer.
 func (js *Jobs) Working() []*Job {
 	return js.Where(func(j *Job) bool {
