@@ -98,6 +98,9 @@ func (m *mentions) listedBy(policy *screen.Policy) string {
 
 var builtInPolicies = sync.OnceValues(func() (all []*screen.Policy, _ error) {
 	for _, name := range watchlist.BuiltInRules() {
+		if name == "country-list" { // a made-up example
+			continue
+		}
 		policy, err := watchlist.Rules{Name: name}.Parse()
 		if err != nil {
 			return nil, err
