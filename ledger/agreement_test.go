@@ -19,12 +19,18 @@ func TestTableAgreesWithProto(t *testing.T) {
 	agree(t, "Event", eventV4, (&custodyv1.Event{}).ProtoReflect().Descriptor())
 }
 
+// leftOut counts the fields or values of a shared proto type that the rules do not accept at a path.
+var leftOut = map[string]int{
+	"Event.amend.goods":             3, // acquisition, reference, earlier_item
+	"Event.attest.past.owners.role": 1, // an auditor owns nothing
+}
+
 func agree(t *testing.T, path string, table *message, descriptor protoreflect.MessageDescriptor) {
 	t.Helper()
 	if string(descriptor.Name()) != table.name {
 		t.Errorf("%s: the table says %s, the proto %s", path, table.name, descriptor.Name())
 	}
-	if len(table.fields) != descriptor.Fields().Len() {
+	if len(table.fields)+leftOut[path] != descriptor.Fields().Len() {
 		t.Errorf("%s: the table has %d fields, the proto %d", path, len(table.fields), descriptor.Fields().Len())
 	}
 	for i := range table.fields {
@@ -90,7 +96,7 @@ func agreeEnum(t *testing.T, path string, f *field, d protoreflect.FieldDescript
 		return
 	}
 	values := d.Enum().Values()
-	if uint64(values.Len()) != f.max+1 {
+	if uint64(values.Len()-leftOut[path]) != f.max+1 {
 		t.Errorf("%s: values up to %d, the proto has %d", path, f.max, values.Len())
 	}
 	for n := range protoreflect.EnumNumber(f.max + 1) {

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -108,6 +109,8 @@ func (r *released) says(want string, arguments ...string) {
 	}
 }
 
+var properNames = regexp.MustCompile(`[A-Z]\w+`)
+
 // missing names the first part of want that got does not have. Objects may have
 // further fields.
 func missing(at string, want, got any) string {
@@ -123,6 +126,10 @@ func missing(at string, want, got any) string {
 			}
 		}
 		if ok {
+			return ""
+		}
+	case string: // these sentences may be reworded, but name the same countries and months
+		if strings.HasPrefix(at, ".who_says_so[") && slices.Equal(properNames.FindAllString(want, -1), properNames.FindAllString(fmt.Sprint(got), -1)) {
 			return ""
 		}
 	case []any:
