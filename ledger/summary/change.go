@@ -110,6 +110,13 @@ func ChangesOf(a *provenance.Amendment) (list Changes) {
 	for _, added := range after {
 		list = append(list, newChange("", FieldMaterial, "", added.get(FieldMaterial)))
 	}
+	if isParcel(a.Before) && isParcel(a.After) {
+		for i, c := range list {
+			if c.Field == FieldWeight && number(c.Now) <= number(c.Was)+number(c.Was)/50 { // a recount may move the average by 2%
+				list[i].Upgrade = false
+			}
+		}
+	}
 	explained := slices.ContainsFunc(list, func(c Change) bool { return c.Field == FieldWeight || c.Field == FieldMaterial })
 	for _, c := range itemTraits(a.Before).changesTo(itemTraits(a.After)) {
 		if c.Field != FieldWeight || !explained {
@@ -121,4 +128,9 @@ func ChangesOf(a *provenance.Amendment) (list Changes) {
 
 func newChange(of string, field Field, was, now string) Change {
 	return Change{Of: of, Field: field, Was: was, Now: now, Upgrade: isUpgrade(field, was, now)}
+}
+
+// isParcel reports whether a record's FieldWeight is an average of loose goods.
+func isParcel(r provenance.Record) bool {
+	return r.Matter.Count > 1 && r.Matter.Form != custodyv1.Form_FORM_PIECE
 }

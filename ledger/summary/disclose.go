@@ -99,11 +99,11 @@ func (a *assessment) conceal(c *Concern) {
 		c.At = noonOf(c.At)
 	}
 	c.Changes = c.Changes.filter(isShared)
-	if e := a.item.Graph().Event(c.Cause.Event); !own && e != nil && e.Amendment() != nil {
-		isOne := func(r provenance.Record) bool {
-			return r.Matter.Count <= 1 && r.Matter.Form != custodyv1.Form_FORM_PIECE
+	if e := a.item.Graph().Event(c.Cause.Event); e != nil && e.Amendment() != nil {
+		hidesWeight := func(r provenance.Record) bool {
+			return isParcel(r) || !own && r.Matter.Form != custodyv1.Form_FORM_PIECE
 		}
-		if isOne(e.Amendment().Before) || isOne(e.Amendment().After) { // the weight of a piece is that of the lot
+		if hidesWeight(e.Amendment().Before) || hidesWeight(e.Amendment().After) { // it is the lot's average or total
 			c.Changes = c.Changes.filter(func(change Change) bool { return change.Field != FieldWeight })
 		}
 	}

@@ -215,3 +215,26 @@ func TestCountryOfGrowthIsReported(t *testing.T) {
 		t.Errorf("preview %+v, origin %+v", effect, o)
 	}
 }
+
+func TestRecountedParcel(t *testing.T) {
+	const form = custodyv1.Form_FORM_COUNTED_PARCEL
+	parcel := func(carats uint64, count uint32) *custodyv1.ItemRegister {
+		goods := pt.Diamond(natural, pt.Mined(carats*pt.Carat, "CA"))
+		goods.Form = form
+		goods.Count = count
+		goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
+		return goods
+	}
+	w := newWorld(t)
+	for count, upgrades := range map[uint32]int{358: 0, 352: 0, 351: 1} {
+		if got := summary.Compare(parcel(432, 360), parcel(430, count)).Upgrades(); len(got) != upgrades {
+			t.Errorf("%d stones: upgrades %+v, want %d", count, got, upgrades)
+		}
+		id := w.Make(w.shop, parcel(432, 360))[0]
+		w.Do(w.shop, w.Amendment(id, parcel(430, count)))
+		got := summary.Disclose(w.Graph().Item(id)).Concerns
+		if len(got) != 1 || got[0].Code != summary.Amended || len(got[0].Changes) > 0 {
+			t.Errorf("%d stones: disclosed %+v, want an amendment without values", count, got)
+		}
+	}
+}
