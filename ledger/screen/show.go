@@ -200,15 +200,24 @@ func (r *Report) Text(w io.Writer) {
 		verdict += ". " + r.Caveat
 	}
 	fmt.Fprintf(w, "%s: %s\n", r.Item, verdict)
+	printed := map[string]bool{}
 	for _, c := range r.Adverse() {
-		fmt.Fprintf(w, "  %-7s %s\n", c.Rank.String()+":", c.Text)
+		if !printed[c.Text] {
+			fmt.Fprintf(w, "  %-7s %s\n", c.Rank.String()+":", c.Text)
+		}
+		printed[c.Text] = true
 	}
 	fmt.Fprintf(w, "  rules:  %s\n  as of:  %s\n", r.Policy, asOf)
 	for _, list := range r.Lists {
 		fmt.Fprintf(w, "  list:   %s\n", list)
 	}
+	var origins []string
 	for _, c := range r.Components {
 		c.text(w, "  ")
+		origins = append(origins, c.OriginText())
+	}
+	if note := telling.SellerNoteFor(origins...); note != "" {
+		fmt.Fprintf(w, "  %s\n", note)
 	}
 	for _, fact := range r.Disclosures() {
 		fmt.Fprintf(w, "  %s\n", fact)

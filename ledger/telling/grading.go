@@ -44,6 +44,8 @@ func GradingOf(stone summary.Part) string {
 		return "Grades and number " + WhoSaysOf(g.Grades) + "."
 	case graded:
 		return "Grades " + WhoSaysOf(g.Grades) + "."
+	case len(NumbersOf(stone.Numbers)) > 1 && g.Number.Basis > provenance.BasisSeller: // g.Number is about one report
+		return "Numbers " + List(NumbersOf(stone.Numbers), "and") + ", one of them " + WhoSaysOf(g.Number) + "."
 	case numbered:
 		return "Number " + List(NumbersOf(stone.Numbers), "and") + " " + WhoSaysOf(g.Number) + "."
 	}

@@ -2,6 +2,8 @@ package telling
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -13,6 +15,14 @@ const Seller = "the seller"
 
 // SellerNote explains Seller to a customer, who would take it for the shop.
 const SellerNote = "“The seller” is the business that first recorded the goods or filed the document. It may be an earlier supplier."
+
+// SellerNoteFor returns SellerNote if one of the texts mentions Seller, and otherwise "".
+func SellerNoteFor(texts ...string) string {
+	if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, Seller) }) {
+		return SellerNote
+	}
+	return ""
+}
 
 // documentsMax bounds the copies that one clause names.
 const documentsMax = 3

@@ -171,6 +171,9 @@ func objections(concerns summary.Concerns) (list []string) {
 // warnings returns Warnings with their concerns. A later change has no code.
 func (c *Certificate) warnings() (list []telling.Concern) {
 	for i, text := range c.Warnings {
+		if slices.Contains(c.Warnings[:i], text) { // several parts have the same concern
+			continue
+		}
 		concern := summary.Concern{Rank: summary.Warning}
 		if i < len(c.Concerns) && c.Concerns[i].Rank >= summary.Warning {
 			concern = c.Concerns[i].Concern

@@ -115,6 +115,9 @@ func (d *Document) weight(micrograms uint64) string {
 func (d *Document) line(p part) Line {
 	m := p.Matter
 	l := Line{Item: p.about.Subject, Treatments: telling.TreatmentWords(p.Treatments()), Route: telling.Route(p.Route)}
+	if l.Route != "" && p.Derived && (d.Kind == USLoose || d.Kind == USJewelry || d.Kind == EUOrigin) {
+		l.Route += " (in no order, and including what the goods were made of, such as the rough)"
+	}
 	l.Numbers = strings.Join(telling.NumbersOf(p.Numbers), ", ")
 	var metals []custodyv1.Metal
 	for _, c := range m.Composition {

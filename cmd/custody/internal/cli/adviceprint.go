@@ -10,10 +10,11 @@ import (
 )
 
 var printAdvice = advice{
-	papers.NoSite:        "; say which one answers your links with --site",
-	dealer.NoLetterhead:  "; set them with 'custody business --name NAME --address ADDRESS'",
-	papers.UnusablePhoto: "; give a JPEG or PNG with 'custody label --photo'",
-	papers.LabelCount:    "; name the items, or choose them with --search",
+	papers.NoSite:         "; say which one answers your links with --site",
+	dealer.NoLetterhead:   "; set them with 'custody business --name NAME --address ADDRESS'",
+	papers.UnusablePhoto:  "; give a JPEG or PNG with 'custody label --photo'",
+	papers.LabelCount:     "; name the items, or choose them with --search",
+	papers.HistoryReveals: " 'custody bundle ITEM --summary -o FILE' saves it.",
 
 	dealer.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
 	declaration.Ended:       "; leave it out, or declare what was made of it",

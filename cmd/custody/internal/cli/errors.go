@@ -99,6 +99,8 @@ func reportOf(err error, writes bool) errorReport {
 	if typed, ok := errors.AsType[*fault.Error](err); ok {
 		if step := nextStep(typed.Code, typed.Values); strings.IndexAny(step, ":;") == 0 {
 			f.Message += step
+		} else if typed.Code == proof.NoSummary && unreachable != nil && !errors.Is(err, client.ErrNoSummaries) {
+			f.Hint = "The goods are not checked. " + f.Hint
 		} else {
 			f.Hint = cmp.Or(step, f.Hint)
 		}
@@ -181,7 +183,7 @@ func (a *App) report(err error) {
 		}{f})
 		return
 	}
-	if f.Code == proof.OwnersProve && a.naming == byID { // the ids that such a command keeps are in its links
+	if (f.Code == proof.OwnersProve || f.Exit == ExitUnreachable) && a.naming == byID { // the ids that such a command keeps are in its links
 		a.naming = ""
 	}
 	var text strings.Builder

@@ -17,3 +17,10 @@ func (a *App) AddNews(ctx context.Context, p *papers.Printout) {
 		a.Warn(fmt.Errorf("recalls, thefts and repairs after a sale could not be checked: %w", err))
 	}
 }
+
+// WarnOfHistory prints papers.HistoryWarnings for a history that was fetched from a node.
+func (a *App) WarnOfHistory() {
+	if c, err := a.Client(); err == nil {
+		a.Advise(papers.HistoryWarnings(a.Context(), c))
+	}
+}

@@ -57,6 +57,9 @@ type ItemReport struct {
 	ReadAt    *ReadAt   `json:"read_at,omitempty"`
 	Stated    *StatedAt `json:"stated,omitempty"`
 
+	// FromLot is set if the item was accepted as a part of a lot.
+	FromLot *FromLot `json:"from_lot,omitempty"`
+
 	// Checked is "signatures" or "entries"; absent if neither was verified.
 	Checked string `json:"checked,omitempty"`
 	// UpstreamChecked is absent if the record was not read.
@@ -79,6 +82,12 @@ const (
 	madeOfOthers = "made of other items"
 	confidential = "confidential"
 )
+
+// FromLot describes the lot that an item was a part of.
+type FromLot struct {
+	Seller       string `json:"seller,omitempty"` // from the private book
+	Confidential bool   `json:"confidential,omitempty"`
+}
 
 type outsideID struct {
 	Kind   string `json:"kind"`
@@ -222,9 +231,11 @@ func (r *ItemReport) Text(w io.Writer) {
 	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_DESTROYED):
 		fmt.Fprintf(w, "  destroyed\n")
 	}
+	var adverse []string
 	for _, c := range r.concerns.Adverse() {
-		fmt.Fprintf(w, "  %-14s %s\n", c.Rank, telling.Clause(c))
+		adverse = words.AppendOnce(adverse, fmt.Sprintf("  %-14s %s\n", c.Rank, telling.Clause(c)))
 	}
+	fmt.Fprint(w, strings.Join(adverse, ""))
 	goods := RoundWeights(cmp.Or(r.goodsText, string(r.Goods))) + r.natureMark
 	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", goods, RoundWeights(string(r.Origin)))
 	for _, id := range r.OutsideIDs {
@@ -248,6 +259,9 @@ func (r *ItemReport) Text(w io.Writer) {
 	for _, text := range r.WhoSays {
 		fmt.Fprintf(w, "  who says so    %s\n", text)
 	}
+	if note := telling.SellerNoteFor(r.WhoSays...); note != "" {
+		fmt.Fprintf(w, "  %-14s %s\n", "", note)
+	}
 	if route := telling.Route(r.Route); route != "" {
 		fmt.Fprintf(w, "  route          %s\n", route)
 	}
@@ -264,9 +278,13 @@ func (r *ItemReport) Text(w io.Writer) {
 	if r.Begins == madeOfOthers {
 		begins, by = "made", "made"
 	}
-	if r.Begins == confidential {
+	if r.Begins == confidential || r.FromLot != nil && r.FromLot.Confidential {
 		fmt.Fprintln(w, "  earlier trade  confidential; your association can see it")
-	} else {
+	}
+	if r.FromLot != nil {
+		fmt.Fprintf(w, "  record begins  part of a lot%s; accepted%s, %s, entry %d\n", words.After(" bought from ", r.FromLot.Seller),
+			words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
+	} else if r.Begins != confidential {
 		fmt.Fprintf(w, "  %-14s %s; %s%s, %s, entry %d\n", begins, r.Begins, by, words.After(" by ", r.RegisteredBy), telling.Moment(r.RegisteredAt), r.Registered)
 	}
 	if r.Within != "" {

@@ -12,6 +12,9 @@ that had the piece or its parts, and the issuer and number of every filed docume
 included. A dealer who knows those ids can tell who supplied you. Of goods that you got under
 confidential trade, a link shows earlier owners only by role and country.`
 
+	ConfidentialLinkReveals = "Whoever has the link or QR code sees the piece's summary, with owners by role and country. " +
+		"If you had the goods before trade became confidential, they also get the history, which identifies your suppliers."
+
 	LinksOfSalesRemain = "Links and QR codes of pieces already sold to customers keep working. " +
 		"All others end, such as those on stock labels."
 

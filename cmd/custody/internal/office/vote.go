@@ -122,8 +122,14 @@ func (s *VoteState) planActions(proposer string, actions rules.Actions, body pro
 		return nil, RefusalOf(rejection)
 	}
 	lines := append(changes(actions, proposer), consequences(next)...)
+	if s.HasOneVoter() {
+		lines.Add("No other association votes, so your signature adopts this at once.")
+	}
 	return &VotePlan{Lead: "This proposes, in the name of your association:", Lines: lines, Body: body}, nil
 }
+
+// HasOneVoter reports whether a single association decides every vote.
+func (s *VoteState) HasOneVoter() bool { return len(s.InForce.Nodes) == 1 }
 
 // PlanApproval plans to approve a proposal.
 func (s *VoteState) PlanApproval(id ledger.EventID) *VotePlan {

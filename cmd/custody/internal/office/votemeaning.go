@@ -63,13 +63,19 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 		s.Add("The quorum is %d.", a.Quorum)
 	}
 	if a.Rules.Version > 0 {
-		s.Add("Rules version %d may be activated without another vote. Releases before %s then stop.", a.Rules.Version, a.Rules.Name)
+		older := "before " + a.Rules.Name
+		if a.Rules.Name == "development" { // a build without a release name
+			older = "that lack it"
+		}
+		s.Add("Rules version %d may be activated without another vote. Releases %s then stop.", a.Rules.Version, older)
 		for _, change := range rulesChanges[a.Rules.Version] {
 			s.Add("%s", change)
 		}
 	}
 	if a.Confidential {
 		s.Add("Trade becomes confidential, for good: buyers no longer see a seller's suppliers or other customers.")
+		s.Add("Buyers still see each earlier owner's role and country, also after a return, and the countries where goods were on memo. " +
+			"That identifies a business if few members share them.")
 		s.Add("Dealers lose the history and the full proof of goods that they buy from then on. " +
 			"They get a summary that the associations sign, and cannot screen earlier owners by name.")
 		s.Add("Every dealer and node needs this release (%s) or a later one. Nodes must not have open_reads.", version.Release())

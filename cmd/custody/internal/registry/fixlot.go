@@ -102,7 +102,7 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 		}
 		warnings = append(warnings, dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ",
-			"Tell "+cmp.Or(words.OneLine(sale.Name), "the customer"), "who bought "+what+" of this lot on "+s.core.Locale().Day(sale.At),
+			"Tell "+cmp.Or(words.OneLine(sale.Name), "the customer"), "who bought "+what+" on "+s.core.Locale().Day(sale.At),
 			words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice})
 	}
 	return warnings, nil

@@ -178,6 +178,9 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		}
 		earlier.replaceWith(line)
 		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
+		if sh.Credit {
+			line.Line.Label = l.returnedName()
+		}
 		p.completesSale = p.completesSale || mode == custodyv1.Mode_MODE_MEMO_TO_SALE
 		if err := s.core.WarnFromCopy(ctx, line); err != nil {
 			return err

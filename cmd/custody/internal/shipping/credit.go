@@ -209,7 +209,7 @@ func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (
 	}
 	sale.Credits = slices.Concat(sale.Credits, taken.credits[l.reverses])
 	taken.credits[l.reverses] = append(taken.credits[l.reverses], book.Credit{Amount: l.Price})
-	name := cmp.Or(l.SenderStock, l.Label)
+	name := l.returnedName()
 	rest, _ := sale.Net().Cents()
 	if cents, ok := l.Price.CentsIn(sale.Price.Currency()); !l.Price.IsZero() && (!ok || cents > rest) {
 		p.Warnings = append(p.Warnings, dealer.Warning{Code: CreditDiffers, Message: fmt.Sprintf(
@@ -274,4 +274,12 @@ func (s *Service) ShipmentOfOffer(offer ledger.EventID) (string, error) {
 		return "", err
 	}
 	return o.Shipment, nil
+}
+
+// returnedName marks the sender's number of returned goods, which the receiver may use for other goods.
+func (l *ShipmentLine) returnedName() string {
+	if l.SenderStock == "" || l.SenderStock == l.Label {
+		return l.Label
+	}
+	return "their " + l.SenderStock
 }

@@ -43,6 +43,6 @@ export function ownersCard(materials) {
       chains.flatMap((chain, n) => [chains.length > 1 && el('small', `Source ${n + 1} of ${chains.length}`), chainView(chain)]),
       unique(parts.flatMap(part => part.gaps)).map(code => el('small', gaps[code] ?? gaps['']))), { open: i === 0 });
   });
-  const limit = 'Up to the sale or offer that this record was made for, if any. Later owners and repairs are not shown.';
+  const limit = 'Up to the sale or offer that this record was made for, if any, which may include its buyer. Owners and repairs after that are not shown.';
   return el('section.card.owners', el('header', el('h2', 'Who has owned it'), el('p.soft', limit)), folds);
 }

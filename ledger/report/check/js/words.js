@@ -67,6 +67,7 @@ function gradingText(stone) {
   const graded = gradesKey(stone.description) !== gradesKey({}), numbered = numbersOf(stone).length;
   if (regraded) return phrase(`Grades ${whoSays(grades)}, who changed them; they are not a laboratory's.`, numbered && `Number ${whoSays(number)}.`);
   if (graded && numbered && grades.basis !== number.basis) return `Grades ${whoSays(grades)}. Number ${whoSays(number)}.`;
+  if (!graded && numbered > 1 && number.basis >= COPY) return `Numbers ${listed(numbersOf(stone))}, one of them ${whoSays(number)}.`;
   return graded || numbered ? `${graded && numbered ? 'Grades and number' : graded ? 'Grades' : `Number ${listed(numbersOf(stone))}`} ${whoSays(graded ? grades : number)}.` : '';
 }
 

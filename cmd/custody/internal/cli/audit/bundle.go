@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -118,6 +120,13 @@ verify --bundle'.`,
 				return err
 			}
 			r := &bundleWritten{File: out, Bytes: len(file), Size: report.Checkpoint.Size, Beyond: beyond}
+			if !governance {
+				warnings := papers.HistoryWarnings(cmd.Context(), c)
+				a.Advise(warnings)
+				for _, w := range warnings {
+					r.Warnings = append(r.Warnings, w.Coded())
+				}
+			}
 			if lists == nil && !governance {
 				a.Warn(errors.New("the nodes gave no advisories, so a reader cannot tell whether a document was withdrawn since"))
 			}
@@ -155,6 +164,8 @@ type bundleWritten struct {
 	Size       uint64   `json:"size"`
 	LedgerTime uint64   `json:"ledger_time_ms,omitempty"`
 	Beyond     int      `json:"upstream_items_left_out,omitempty"`
+
+	Warnings []dealer.CodedWarning `json:"warnings,omitempty"`
 }
 
 func (r *bundleWritten) Text(w io.Writer) {

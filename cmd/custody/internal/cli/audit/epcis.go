@@ -97,6 +97,7 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 		p := papers.NewPrintout(nil, g)
 		if flags.bundle == "" {
 			a.AddNews(cmd.Context(), p)
+			a.WarnOfHistory()
 		}
 		document, size = epcis.OfSummarized(g, p.Summaries(), g.Subjects...), g.Size
 	}

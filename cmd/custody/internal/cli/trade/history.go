@@ -55,9 +55,13 @@ no entry from before the offer to you. The last line says what is missing.`,
 			}
 			h.end(part, reported)
 			now, nowErr := c.GetItem(cmd.Context(), item, client.Linearizable)
-			if now.GetItem().GetConfidential() {
+			lot := lotOf(cmd.Context(), c, now.GetItem())
+			if now.GetItem().GetConfidential() || lot != nil && lot.Confidential {
 				h.Code = proof.Confidential
 				h.Verified = "every signature holds. Other businesses' trade is confidential and left out; for the full history, ask your association"
+			}
+			if lot != nil && lot.Confidential {
+				h.Verified += ". The goods were part of a lot, and the offer is in that lot's history"
 			}
 			for i, body := range bodies {
 				h.Entries[i].Text = format.EventTextOf(body, now.GetItem().GetMatter())

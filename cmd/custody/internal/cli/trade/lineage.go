@@ -27,6 +27,9 @@ what it was made of; it is taken from a bundle that is verified first.`,
 			if err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("bundle") {
+				a.WarnOfHistory()
+			}
 			p, _ := printoutOf(a, cmd, nil, g)
 			if svg != "" {
 				if err := keyfile.StreamNew(svg, 0o644, p.Lineage(g.Subjects[0]).SVG); err != nil {

@@ -36,6 +36,9 @@ each substance stands by itself, and the headline is the weakest component.`,
 			if len(args) == 0 {
 				proof.DropMaterials(g)
 			}
+			if !cmd.Flags().Changed("bundle") {
+				a.WarnOfHistory()
+			}
 			p, _ := printoutOf(a, cmd, file, g)
 			for _, note := range a.Omitted.Notes() {
 				p.Since = append(p.Since, report.Flag{Code: report.FlagOmitted, Text: note})

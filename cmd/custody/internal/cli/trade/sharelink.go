@@ -1,9 +1,11 @@
 package trade
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // ShareLink is 'custody share-link'.
@@ -70,7 +73,17 @@ func (f *linkFlags) open(a *cli.App) (*business.Service, papers.LinkTerms, error
 	}
 	s, err := a.OwnShop()
 	if err == nil {
-		fmt.Fprintln(a.Err, strings.ReplaceAll(format.LinkReveals, "\n", " "))
+		fmt.Fprintln(a.Err, linkReveals(a.Context(), s.Client))
 	}
 	return s, papers.LinkTerms{Until: until, Site: f.site}, err
+}
+
+// linkReveals falls back to the text for both kinds of ledger if no node answers soon.
+func linkReveals(ctx context.Context, c *client.Client) string {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if from, _ := c.Confidential(ctx); from != 0 {
+		return format.ConfidentialLinkReveals
+	}
+	return strings.ReplaceAll(format.LinkReveals, "\n", " ")
 }

@@ -103,7 +103,9 @@ func (r shipmentView) Text(w io.Writer) {
 		title += ", due back by " + telling.Day(uint64(r.Until.UnixMilli()))
 	}
 	fmt.Fprintln(w, title)
+	var origins []string
 	for i, l := range r.Lines {
+		origins = append(origins, l.Origin...)
 		label, goods := l.Label, words.Join(", ", l.Name, l.Goods, l.Report)
 		if r.Incoming && l.SenderStock != "" && l.SenderStock != label {
 			label += " (their " + l.SenderStock + ")"
@@ -117,6 +119,9 @@ func (r shipmentView) Text(w io.Writer) {
 	}
 	if len(r.Total) > 0 {
 		fmt.Fprintln(w, "Total:", totalText(r.Shipment))
+	}
+	if note := telling.SellerNoteFor(origins...); note != "" {
+		fmt.Fprintln(w, note)
 	}
 	if r.Incoming && !r.HasManifest && len(r.Warnings) == 0 {
 		fmt.Fprintln(w, "No prices or documents came with it.")

@@ -163,6 +163,10 @@ func linesNamed(sh *shipping.Shipment, texts []string, all ...shipping.LineState
 			names := []string{l.Label, l.SenderStock, l.Report, l.Item.String(), l.Received.String()}
 			return text == "" || !slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, text) })
 		})
+		isOther := func(l *shipping.ShipmentLine) bool { return !strings.EqualFold(l.Label, text) }
+		if own := slices.DeleteFunc(slices.Clone(found), isOther); len(own) > 0 { // both businesses may use the same numbers
+			found = own
+		}
 		digits, isLine := strings.CutPrefix(text, "line:")
 		switch number, _ := strconv.Atoi(digits); {
 		case isLine && number >= 1 && number <= len(sh.Lines):

@@ -61,7 +61,7 @@ func (s computer) run(ctx context.Context, out io.Writer, args ...string) (code 
 	a := &cli.App{In: strings.NewReader(""), Out: out, Err: &errs, Account: account.Account{Now: time.Now, Random: rand.Reader, Env: func(name string) string {
 		return map[string]string{account.HomeVariable: s.folder}[name]
 	}}}
-	code = a.Run(ctx, append(s.global, args...), Watch(a), Reconcile(a), Report(a), Lineage(a), Paper(a), Status(a))
+	code = a.Run(ctx, append(s.global, args...), Watch(a), Reconcile(a), Report(a), Lineage(a), Paper(a), Status(a), Show(a), History(a))
 	return code, errs.String()
 }
 

@@ -137,8 +137,30 @@ func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.Item
 	if line.Summary != nil && line.Summary.Basis != "" {
 		listed.AddEvidence(line.Summary.Summary, line.Record)
 	}
+	if listed.FromLot = lotOf(ctx, s.Client, view); listed.FromLot != nil && len(trades) == 1 {
+		if first := trades[0]; first.Purchase && listed.RegisteredBy == listed.Owner {
+			listed.FromLot.Seller = words.OneLine(first.Name)
+		}
+	}
 	return &shownItem{listed, duplicates, reported, cost, trades, inherited},
 		cmp.Or(pictureErr, err, inheritedErr, costErr)
+}
+
+// lotOf returns nil unless the reader can see that an acceptance created the item.
+func lotOf(ctx context.Context, c *client.Client, view *custodyv1.ItemView) *format.FromLot {
+	if view.GetRegisteredIndex() == 0 || view.Registration != nil || view.Output != nil {
+		return nil
+	}
+	for entry, err := range c.History(ctx, ledger.ItemID(view.Item), client.Linearizable) {
+		if err != nil || entry.Index > view.RegisteredIndex {
+			break
+		}
+		if _, accepts := entry.Event.Body.(*custodyv1.Accept); accepts && entry.Index == view.RegisteredIndex {
+			from, _ := c.Confidential(ctx)
+			return &format.FromLot{Confidential: from != 0 && entry.Index >= from}
+		}
+	}
+	return nil
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.

@@ -143,6 +143,9 @@ func (t *task) vote(done string, planOf func(*office.VoteState) (*office.VotePla
 		return err
 	}
 	t.Text = done
+	if plan.Proposal == nil && state.HasOneVoter() {
+		t.Text = "Your proposal is recorded and adopted, since no other association votes."
+	}
 	return nil
 }
 

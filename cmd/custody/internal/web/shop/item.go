@@ -51,6 +51,9 @@ type itemPage struct {
 	MayVoid                      bool // the rules still allow taking the registration back
 }
 
+// WhoIsSeller returns the footnote of Origin, if it needs one.
+func (p itemPage) WhoIsSeller() string { return telling.SellerNoteFor(p.Origin) }
+
 func (v *visit) line(text string) (*dealer.Line, error) {
 	id, err := ledger.ParseItemID(text)
 	if err != nil {

@@ -92,6 +92,7 @@ func printReport(t *task) error {
 		return err
 	}
 	t.Bundle = p.Bundle()
+	t.notify(papers.HistoryWarnings(t.Ctx, t.Dealer.Client))
 	if t.Advisories, err = p.Advisories(); err != nil {
 		return err
 	}
