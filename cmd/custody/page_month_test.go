@@ -389,11 +389,8 @@ func (m *shopMonth) sell() {
 	if sales := c.says("sales", "--csv"); strings.Count(sales, "A Customer") != 1 {
 		m.t.Errorf("want one sale:\n%s", sales)
 	}
-	m.scanCertificate("Verified", "A loss of metal recorded by")
-	parts := browsertest.Eval[string](c.Browser, `() => document.querySelector('.tree').textContent`)
-	if wantText(m.t, parts, "12 ", "Botswana"); strings.Contains(parts, "200 ") {
-		m.t.Errorf("the ring is made of the whole parcel: %s", parts)
-	}
+	m.scanCertificate("This record is genuine", "12 natural diamonds", "Botswana", "4.30")
+	c.Hides("200 ")
 }
 
 // scanCertificate opens the customer's page of the ring.
@@ -444,7 +441,7 @@ func (m *shopMonth) loseAndFind() {
 	m.north.hasInStock("stock number", "T-1", 0)
 	c.opens("R-1")
 	c.Click("Report found", "Sign")
-	m.scanCertificate("Not reported")
+	m.scanCertificate("No theft")
 }
 
 func (m *shopMonth) resell() {
