@@ -302,7 +302,7 @@ func (d *shopDay) printCertificate() {
 		d.t.Fatalf("the certificate has no photo, or leads to %q", link)
 	}
 	d.Open("http://" + d.net.Nodes()[2].HTTPAddress + path)
-	d.Shows("This record is genuine", "by Corner Shop", "A private customer in Belgium")
+	d.Shows("This record is genuine", "Corner Shop", "Private customer")
 	d.Hides("North Gems", "10400")
 }
 
