@@ -34,7 +34,7 @@ func TestSoldPiece(t *testing.T) {
 	d.types("sell", "S-1", "--yes")
 
 	var link string
-	for _, test := range []struct{ compromised, want string }{{"true", "This link shows nothing"}, {"false", "Verified"}} {
+	for _, test := range []struct{ compromised, want string }{{"true", "This link shows nothing"}, {"false", "This record is genuine"}} {
 		file := test.compromised + ".key"
 		id := field("key_id", "key new --work-factor 4 "+file)
 		d.types("key", "add", file, "--scopes=all", "--work-factor=4")
@@ -73,5 +73,5 @@ func TestSoldPiece(t *testing.T) {
 	}
 	d.types("countersign", draft, "--yes", "--key=guild.key", "--genesis", n.GenesisPath())
 	b.Open(link)
-	b.Shows("Verified")
+	b.Shows("This record is genuine")
 }

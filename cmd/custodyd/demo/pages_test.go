@@ -72,6 +72,6 @@ func clickThrough(t *testing.T, said string) {
 	b.Shows("Who had it", "Ring Makers")
 	b.Inspect("demo-ring")
 	b.Click("Certificate", "Make it", "Open", "Open the record")
-	b.Shows("Verified", "Ring, ")
+	b.Shows("This record is genuine", "Ring, ")
 	b.Inspect("demo-link")
 }
