@@ -32,7 +32,8 @@ func (c Component) Slips(isSlip func(*Event) bool) Mentions {
 				firm.join(f.pastNews())
 			}
 		}
-		corrected := slices.ContainsFunc(at.warnings, func(w Warning) bool { return w.Document == nil && isSlip(w.Event) })
+		// A widened origin does not call the earlier one wrong, so that one stays.
+		corrected := slices.ContainsFunc(at.warnings, func(w Warning) bool { return w.Code == WarningDowngraded && isSlip(w.Event) })
 		for _, below := range at.from {
 			open = append(open, visit{cmp.Or(below.same, below), at.replaced || corrected})
 		}

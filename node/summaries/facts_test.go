@@ -38,7 +38,7 @@ func TestSlipsAreScreenedButNotTold(t *testing.T) {
 		"answer":                    {answered("CA"), false, screen.Undetermined},
 		"answer and another source": {answered("RU", "CA"), true, screen.Flagged},
 		"amendment":                 {w.halve(amended)[0], false, screen.Flagged},
-		"correction":                {corrected, false, screen.Flagged},
+		"correction":                {corrected, true, screen.Flagged},
 		"after a document":          {documented, true, screen.Flagged},
 	} {
 		s := w.summarize(w.now(c.item))

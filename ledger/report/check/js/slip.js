@@ -57,7 +57,7 @@ export function toldCountries(component) {
     !paper.body.treatments && !soldWith(stagesOf(part), paper);
   const unreplaced = new Set([component.past]);
   for (const { warnings, from } of unreplaced) {
-    if (warnings.some(({ paper, event }) => !paper && isSlip(/** @type {any} */ (event)))) continue;
+    if (warnings.some(({ code, event }) => code === 'downgraded' && isSlip(/** @type {any} */ (event)))) continue;
     for (const earlier of from) unreplaced.add(earlier);
   }
   const { countries, warnings } = component.history();
