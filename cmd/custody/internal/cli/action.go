@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -199,7 +200,9 @@ func warningText(w dealer.Warning) string {
 
 // warnOf prints a warning that does not stop the command. A dry run has it in its output instead.
 func (a *App) warnOf(w dealer.Warning) {
-	if !a.DryRun {
+	// Every first offer has this one, and a script may read its JSON together with standard error.
+	inResult := w.Code == shipping.OfferReveals && a.Output == "json"
+	if !a.DryRun && !inResult {
 		a.Warn(errors.New(warningText(w)))
 	}
 }

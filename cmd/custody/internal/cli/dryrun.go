@@ -75,7 +75,7 @@ func previewWarnings(warnings []dealer.Warning) []previewWarning {
 // Text writes the plan and its warnings.
 func (r Preview) Text(w io.Writer) {
 	for _, line := range r.lines {
-		fmt.Fprintln(w, "Planned:", strings.TrimSuffix(line, "?")+".")
+		fmt.Fprintln(w, "Planned:", strings.TrimRight(line, "?.")+".")
 	}
 	for _, warning := range r.Plan.Warnings {
 		if warning.Code != dealer.Irreversible {
