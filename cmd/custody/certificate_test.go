@@ -43,7 +43,8 @@ func TestSoldPiece(t *testing.T) {
 		b.Open(link)
 		b.Shows(test.want)
 	}
-	b.Shows("A copy of an invoice that the seller filed")
+	b.Click("For appraisers, insurers and customs", "Step by step, from the checked entries")
+	b.Shows("Invoice: a filed copy, not checked with its issuer")
 	b.Hides("Wholesaler", "INV5501")
 	b.Inspect("check-invoice")
 
@@ -54,7 +55,7 @@ func TestSoldPiece(t *testing.T) {
 	b.Click("Sign")
 	b.Shows("is reported lost")
 	b.Open(link + "?uncached")
-	b.Shows("Reported lost")
+	b.Shows("Stop: reported lost")
 	b.Open(d.Address + "item/" + item)
 	b.Shows("Stop: reported lost")
 	b.Click("Report found", "Sign")

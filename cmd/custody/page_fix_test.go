@@ -5,7 +5,7 @@ func (d *slipDay) sellsOneOfAWrongLot() {
 	d.shop.says(`sell L-1 --part 1 --to "Customer C" --yes`)
 	d.shop.isRefused("whole lot", "void L-1 --yes")
 	wantText(d.t, d.shop.says("correct L-1 --values"), "1.material=gold 750")
-	wantText(d.t, d.shop.says("correct L-1 --set 1.material=14k --dry-run"), "now 585", "Customer C")
+	wantText(d.t, d.shop.says("correct L-1 --set 1.material=14k --dry-run"), "now 14 k", "Customer C")
 	d.shop.isRefused("metal", "correct L-1 --set metal=gold")
 }
 
@@ -28,9 +28,9 @@ func (d *slipDay) hasTheRightMetal() {
 func (d *slipDay) acceptsAWrongInvoice() {
 	d.north = newPageDealer(d.t, d.net, 0, "North Gems")
 	for _, stock := range []string{"N-1", "N-2"} {
-		d.north.says("register --carat 1 --nature natural --acquired produced --price 4950USD --stock " + stock)
+		d.north.says("register --carat 1 --nature natural --acquired produced --price 4950USD --stock %s", stock)
 	}
-	d.north.says("shipment send N-1 N-2 --to " + d.shop.author.Party().String())
+	d.north.says("shipment send N-1 N-2 --to %s", d.shop.author.Party())
 	d.shop.says("inbox")
 	d.Open(d.shop.Address + "shipments")
 	d.Click("Look and answer", "Accept the ticked lines")

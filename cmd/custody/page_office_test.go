@@ -355,6 +355,8 @@ func (d *officeDay) lookAround() {
 	d.see("lock", "Lock the key")
 	d.Open(d.second.Address + "do/rules")
 	d.Inspect("office-rules")
+	d.Open(d.second.Address + "do/confidential")
+	d.Inspect("office-confidential")
 	d.Open(d.second.Address + "do/sponsor")
 	d.Inspect("office-sponsor")
 	for _, path := range []string{"stock", "do/register"} {

@@ -164,7 +164,7 @@ func (w *wrongWays) page(stock string) (text string, green bool) {
 	w.t.Helper()
 	link := regexp.MustCompile(`/C/[0-9A-Z]+`).FindString(w.buyer.says("share-link stock:%s", stock))
 	w.browser.Open("http://" + w.net.Nodes()[2].HTTPAddress + link)
-	return w.browser.Text(), browsertest.Eval[bool](w.browser, `() => !!document.querySelector('.verdict:not(.no, .open)')`)
+	return w.browser.Text(), browsertest.Eval[bool](w.browser, `() => !!document.querySelector('.summary:not(:has(.concern))')`)
 }
 
 func (w *wrongWays) isClear(stock, rules string) bool {
@@ -448,7 +448,7 @@ func (w *wrongWays) rivalSmears() {
 	w.rival.registers("V-2", botswanaStone+" --lab GIA --report 1100000001")
 	w.rival.files("V-2", "report 1100", "--kind grading-report --issuer GIA --number 1100000001 --claims identity")
 	w.rival.says("incident V-2 stolen")
-	if page, _ := w.page("V-1"); browsertest.Eval[bool](w.browser, `() => !!document.querySelector('.verdict.no')`) {
+	if page, _ := w.page("V-1"); browsertest.Eval[bool](w.browser, `() => !!document.querySelector('.verdict.no, .concern.stop')`) {
 		w.t.Errorf("a rival has turned the page red:\n%s", page)
 	}
 }
