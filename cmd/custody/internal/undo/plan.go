@@ -172,7 +172,7 @@ func (r *planner) checkEnd(l *dealer.Line) error {
 	err := r.registry.CheckVoid(copied)
 	if fault.CodeOf(err) == dealer.GoodsInDoubt {
 		if len(l.View.GetMatter().GetChildren()) > 0 {
-			return fmt.Errorf("%w. Take the piece apart instead ('custody transform take-apart'), which keeps its history", err)
+			return fmt.Errorf("%w. Take the piece apart instead, which keeps its history", err)
 		}
 		return fmt.Errorf("%w. Settle that first, or correct the item, which keeps its history", err)
 	}
