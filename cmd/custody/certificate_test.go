@@ -43,7 +43,7 @@ func TestSoldPiece(t *testing.T) {
 		b.Open(link)
 		b.Shows(test.want)
 	}
-	b.Click("For appraisers, insurers and customs", "Step by step, from the checked entries")
+	browsertest.Eval[bool](b, `() => [...document.querySelectorAll('details')].every(fold => fold.open = true)`)
 	b.Shows("Invoice: a filed copy, not checked with its issuer")
 	b.Hides("Wholesaler", "INV5501")
 	b.Inspect("check-invoice")

@@ -24,6 +24,7 @@ var notScreens = []string{
 	"/photo/{item}", "/file/{sum}", "/shipment/{id}/file", "/shipment/{id}/declare", "/ask/{job}/{kind}", "/computers/{job}",
 	"/summary/{item}", "/job/{job}/proof", "/job/{job}/file", "/news", "/shipping-line", "/parts",
 	"/purchase/{offer}", "/start/resume", "/start/state", "/start/answer",
+	"/declare/{id}", // the result of /declare again, once signed; TestPageSignsADeclaration opens it
 }
 
 // TestEveryScreen checks each screen with axe-core and by keyboard. It fails for a route or form that it has not seen.
