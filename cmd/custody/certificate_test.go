@@ -44,7 +44,7 @@ func TestSoldPiece(t *testing.T) {
 		b.Shows(test.want)
 	}
 	browsertest.Eval[bool](b, `() => [...document.querySelectorAll('details')].every(fold => fold.open = true)`)
-	b.Shows("Invoice: a filed copy, not checked with its issuer")
+	b.Shows("An invoice: a filed copy, not checked with its issuer")
 	b.Hides("Wholesaler", "INV5501")
 	b.Inspect("check-invoice")
 

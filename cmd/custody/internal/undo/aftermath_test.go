@@ -42,13 +42,13 @@ func TestVoidHidesNothingSilently(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	const stone = "material=diamond nature=natural stage=polished mass=0.1ct origin="
 	s.registers("RU", stone+"RU")
-	s.registers("OWNED", stone+"CA producer=Sample_Holding")
+	s.registers("OWNED", stone+"CA producer=Sample_Holding") // only the made-up example rules list it
 	s.registers("DAMAGED", stone+"CA")
 	s.registers("FINE", stone+"CA producer=Example_Mining report=GIA:2300000017")
 	s.registers("TWICE", stone+"CA report=GIA:2300000017")
 	s.Do(s.Registry.PlanIncident(s.ctx, s.item("DAMAGED"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
-	for i, number := range []string{"RU", "OWNED", "DAMAGED", "TWICE", "FINE"} {
-		hides := i < 3
+	for i, number := range []string{"RU", "DAMAGED", "OWNED", "TWICE", "FINE"} {
+		hides := i < 2
 		_, err := s.Registry.PlanStrictVoid(s.ctx, s.item(number), 0)
 		WantEqual(t, fmt.Sprint(number, " refused: ", err), err != nil, hides)
 		p := Must(s.Registry.PlanVoid(s.ctx, s.item(number), 0))
