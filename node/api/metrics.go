@@ -40,7 +40,7 @@ func newMetrics(to prometheus.Registerer) (*metrics, error) {
 			Help: "Summaries that readers and share links asked for, by outcome: signed or failed.",
 		}, []string{"outcome"}),
 		summaryWork: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "custody_api_summary_work_seconds_total",
+			Name: "custody_api_summaries_work_seconds_total",
 			Help: "Time spent computing the signed ones.",
 		}),
 	}
