@@ -340,7 +340,7 @@ const (
 //
 // SummaryPeerService is on the peer port.
 type SummaryPeerServiceClient interface {
-	// SignSummaries computes the summaries and signs each, if together they have the caller's digest.
+	// SignSummaries computes the summaries and signs each, unless they differ from a given digest.
 	SignSummaries(ctx context.Context, in *SignSummariesRequest, opts ...grpc.CallOption) (*SignSummariesResponse, error)
 	// SignEndorsement computes an endorsement and signs it, if it has the caller's digest.
 	SignEndorsement(ctx context.Context, in *SignEndorsementRequest, opts ...grpc.CallOption) (*SignEndorsementResponse, error)
@@ -380,7 +380,7 @@ func (c *summaryPeerServiceClient) SignEndorsement(ctx context.Context, in *Sign
 //
 // SummaryPeerService is on the peer port.
 type SummaryPeerServiceServer interface {
-	// SignSummaries computes the summaries and signs each, if together they have the caller's digest.
+	// SignSummaries computes the summaries and signs each, unless they differ from a given digest.
 	SignSummaries(context.Context, *SignSummariesRequest) (*SignSummariesResponse, error)
 	// SignEndorsement computes an endorsement and signs it, if it has the caller's digest.
 	SignEndorsement(context.Context, *SignEndorsementRequest) (*SignEndorsementResponse, error)
