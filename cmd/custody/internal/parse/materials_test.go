@@ -2,10 +2,12 @@ package parse
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 func TestMetals(t *testing.T) {
@@ -155,6 +157,7 @@ func TestFineness(t *testing.T) {
 // FuzzMaterials checks that no text makes a plating solid or a part without a material.
 func FuzzMaterials(f *testing.F) {
 	f.Add("18K gold plated 925 ring, 12 lab diamonds 1/2 ctw; Burma ruby-1.02 (heated)")
+	f.Add("the 2 ct Ceylon or Burmese oval sapphire is mined in the Congo (Kashmir); paste ruby, 18 in")
 	f.Add("PT900/850 tone plated with 1/20 .5g")
 	f.Fuzz(func(t *testing.T, text string) {
 		alloys := MergeMetals(Metals(text))
@@ -165,12 +168,13 @@ func FuzzMaterials(f *testing.F) {
 				}
 			}
 		}
-		for _, s := range Stones(text) {
-			if s.Material == 0 {
+		for _, s := range append(Stones(text), TypedStones(text)...) {
+			if s.Material == 0 || slices.ContainsFunc(s.Countries, func(code string) bool { return !ledger.IsCountry(code) }) {
 				t.Fatalf("%q gives %+v", text, s)
 			}
 		}
 		Annotation(text)
+		SaysNotNatural(text)
 		for _, sentence := range Sentences(text) {
 			if st := ReadStatement(sentence); strings.Contains(sentence, "?") && st.Parts != nil {
 				t.Fatalf("the question %q asserts %+v", sentence, st.Parts)

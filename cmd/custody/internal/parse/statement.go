@@ -17,6 +17,8 @@ type Statement struct {
 	Parts  []Part
 	// Note has a treatment or origin that is said without a stone.
 	Note Part
+	// NoteIsOfStone means that Note.Places stand among a stone's traits: "Burma / red / heated".
+	NoteIsOfStone bool
 
 	Unknown  []string // words that no table has
 	Suspect  []string // those of them that are likely to be a material
@@ -72,7 +74,8 @@ func Sentences(text string) (all []string) {
 func ReadStatement(text string) *Statement {
 	st := &Statement{}
 	text = spellFilled(text)
-	s := termsOf(tokenize(residueGrade.ReplaceAllString(text, "heated")))
+	tokens := tokenize(residueGrade.ReplaceAllString(text, "heated"))
+	s := termsOf(tokens)
 	s.joinMarks()
 	if len(text) > descriptionBytesMax {
 		st.Unnamed = []string{"…"}
@@ -85,6 +88,11 @@ func ReadStatement(text string) *Statement {
 		st.Metals = scanMetalTokens(s.metalTokens()).found
 	}
 	s.readParts(st)
+	if st.Parts != nil || st.Hedged == nil && !s.has(hedgeTerm, voidTerm) && !strings.Contains(text, "?") {
+		note, isOfStone := readOrigins(tokens, st.Parts, false)
+		st.Note.Countries, st.Note.Places, st.Note.Cultivation = note.Countries, note.Places, note.Cultivation
+		st.NoteIsOfStone = isOfStone
+	}
 	st.Stoneless = stoneless.MatchString(text)
 	st.Namesake = (st.Hedged != nil || st.Parts != nil) && namesake.MatchString(text)
 	return st
@@ -154,6 +162,7 @@ func (s sentence) noteGrowth(st *Statement, text string) {
 		switch {
 		case t.is(stoneTerm):
 			p, _ = stoneAt(t.tokens)
+			p.Doubtful = p.isPaste() && p.Name != "glass"
 		case t.is(unknownTerm):
 			p.Doubtful = isMisspelledGrowth(t.first())
 		case !t.is(natureTerm):
@@ -343,8 +352,6 @@ func (s sentence) stoneTokens() (tokens []token, weights []string) {
 			keep = s.head(i).is(stoneTerm) || s.at(i-1).is(stoneTerm, jointTerm) && next.is("", jointTerm) ||
 				s.at(i-1).is(stoneTerm) && t.text() != "natural" && t.text() != "created" ||
 				next.first() == "in" && s.at(i+2).is(placeTerm)
-		case placeTerm:
-			keep = s.head(i).is(stoneTerm) || isTerse || s.at(i-2).is(stoneTerm, natureTerm) && s.at(i-1).is(plainTerm)
 		case platingTerm:
 			keep = !s.at(i-1).is(metalTerm) && (s.head(i).is(stoneTerm) || isTerse)
 		case jointTerm:
@@ -353,8 +360,6 @@ func (s sentence) stoneTokens() (tokens []token, weights []string) {
 			if keep = false; t.text() == "set with" {
 				tokens = append(tokens, t.tokens[1])
 			}
-		case plainTerm, orTerm, unknownTerm:
-			keep = slices.Contains([]string{"from", "in", "or", "farmed"}, t.text())
 		case treatmentTerm: // but not "keep away from heat"
 			keep = strings.HasSuffix(t.text(), "ed") || t.first() == "hpht" || s.head(i).is(stoneTerm) ||
 				s.at(i-1).is("", stoneTerm, jointTerm, treatmentTerm) && next.is("", jointTerm, treatmentTerm)
@@ -372,7 +377,7 @@ func (s sentence) stoneTokens() (tokens []token, weights []string) {
 
 // readParts keeps amounts only if each weight has its stone, and no weight may be the total of several kinds.
 func (s sentence) readParts(st *Statement) {
-	if !s.has(stoneTerm, caratTerm, treatmentTerm, placeTerm) {
+	if !s.has(stoneTerm, caratTerm, treatmentTerm) {
 		return
 	}
 	tokens, weights := s.stoneTokens()

@@ -36,10 +36,15 @@ type Part struct {
 	Treated    bool // in a way that the text does not name
 	Count      uint32
 	Micrograms uint64
-	Countries  []string
 	Treatments []string
+	// Countries are the origin that the text plainly states.
+	Countries []string
+	// Places are named beside it, and may be its origin, a model's name or where the piece was made. They are in lower case.
+	Places []string
 	// Cultivation is set if Countries are where it was farmed or grown.
 	Cultivation custodyv1.OriginKind
+
+	from, to int // the tokens of its name, until readOrigins is done
 }
 
 // SameKind reports whether both may be the same stones: a pearl may be an akoya pearl.
@@ -50,8 +55,18 @@ func (s Part) SameKind(other Part) bool {
 
 // Stones finds the stones, pearls and other materials in a text such as "Ruby-5.02 Diamond - 1.07" or
 // "12 lab-grown diamonds 0.60 ct; sapphire, Sri Lanka, heated".
-func Stones(text string) []Part {
-	found := stonesIn(tokenize(text))
+func Stones(text string) []Part { return readStones(text, false) }
+
+// TypedStones is like Stones for a list of materials that a person typed or this program wrote. There any country that
+// follows a stone is its origin.
+func TypedStones(text string) []Part { return readStones(text, true) }
+
+func readStones(text string, typed bool) []Part {
+	tokens := tokenize(text)
+	found := stonesIn(tokens)
+	if found != nil {
+		readOrigins(tokens, found, typed)
+	}
 	grown := slices.ContainsFunc(found, func(s Part) bool {
 		return s.Nature > natural && s.Nature != custodyv1.Nature_NATURE_CULTURED && s.Name == ""
 	})
@@ -83,7 +98,11 @@ var residueGrade = regexp.MustCompile(`\bH ?\([a-d]\)`)
 
 // Annotation reads a text that describes a stone without naming it, such as "Sri Lanka / Blue / Heat".
 func Annotation(text string) Part {
-	return annotationIn(tokenize(residueGrade.ReplaceAllString(text, "heated")))
+	tokens := tokenize(residueGrade.ReplaceAllString(text, "heated"))
+	note := annotationIn(tokens)
+	origin, _ := readOrigins(tokens, nil, true)
+	note.Countries, note.Cultivation = origin.Countries, origin.Cultivation
+	return note
 }
 
 func annotationIn(tokens []token) (s Part) {
@@ -153,6 +172,8 @@ func stoneAt(tokens []token) (s Part, length int) {
 		return s, -length
 	case meaning == "zirconia":
 		s = Part{Material: custodyv1.Material_MATERIAL_GEM, Species: "other", Name: "cubic zirconia", Nature: imitation}
+	case meaning == "composite turquoise":
+		s = Part{Material: custodyv1.Material_MATERIAL_GEM, Species: "turquoise", Nature: custodyv1.Nature_NATURE_COMPOSITE}
 	case meaning == "other" && part == meaning:
 		s = Part{Material: custodyv1.Material_MATERIAL_OTHER, Name: name}
 	case meaning == "other" && Mentions(name).Nature == labGrown:
@@ -174,6 +195,17 @@ func stoneAt(tokens []token) (s Part, length int) {
 // broadNames may follow a variety: "rhodolite garnet".
 var broadNames = []string{"garnet", "tourmaline", "quartz", "beryl", "corundum", "chalcedony", "feldspar", "saltwater", "chrysoberyl"}
 
+// isPaste reports whether the part is glass that stands in for a stone.
+func (s Part) isPaste() bool {
+	return slices.Contains([]string{"paste", "glass", "rhinestone", "rhinestones"}, s.Name)
+}
+
+// mayImitate reports whether the part, named directly beside a stone, may be what that stone really is.
+func (s Part) mayImitate(stone Part) bool {
+	isCrystal := strings.HasPrefix(s.Name, "crystal") && !slices.Contains([]string{"quartz", "opal"}, vocabulary.SpeciesGroup(stone.Species))
+	return isCrystal || slices.Contains([]string{"resin", "plastic", "acrylic", "lucite"}, s.Name)
+}
+
 // absorb merges a name that directly follows the stone's own, and reports whether both name one stone.
 func (s *Part) absorb(next Part) bool {
 	pair := s.Species + " " + next.Species
@@ -185,7 +217,12 @@ func (s *Part) absorb(next Part) bool {
 	case next.Material == custodyv1.Material_MATERIAL_GEM && next.Species == "": // "diamond birthstone"
 	case s.Nature > natural && s.Name != "" && next.Material == custodyv1.Material_MATERIAL_DIAMOND: // "CZ diamond"
 	case s.Material == custodyv1.Material_MATERIAL_OTHER && next.Material == custodyv1.Material_MATERIAL_PEARL: // "glass pearl"
-		*s = Part{Material: next.Material, Nature: imitation}
+		*s = Part{Material: next.Material, Nature: imitation, from: s.from}
+	case s.isPaste() && next.Material != custodyv1.Material_MATERIAL_OTHER: // "paste diamond"
+		*s = next
+		s.Nature = imitation
+	case next.isPaste() && s.Material != custodyv1.Material_MATERIAL_OTHER: // "diamond paste"
+		s.Nature = imitation
 	case next.Name == "enamel" && s.Material == custodyv1.Material_MATERIAL_GEM: // "turquoise enamel"
 		*s = next
 	case vocabulary.SpeciesGroup(pair) != "" && (slices.Contains(broadNames, next.Species) || pair == "padparadscha sapphire"):
@@ -206,10 +243,19 @@ func stonesOf(clause []token) (found []Part) {
 			i += max(-length, 1)
 			continue
 		}
-		if i > from || len(found) == 0 || !found[len(found)-1].absorb(s) {
+		s.from = clause[i].index
+		absorbed := false
+		if i == from && len(found) > 0 {
+			last := &found[len(found)-1]
+			last.Doubtful = last.Doubtful || s.mayImitate(*last)
+			s.Doubtful = last.mayImitate(s)
+			absorbed = last.absorb(s)
+		}
+		if !absorbed {
 			found, gaps = append(found, s), append(gaps, clause[from:i])
 		}
 		i += length
+		found[len(found)-1].to = clause[i-1].index + 1
 		from = i
 	}
 	if found == nil {
@@ -220,16 +266,12 @@ func stonesOf(clause []token) (found []Part) {
 	for i := range found {
 		s, before, after := &found[i], gaps[i], gaps[i+1]
 		s.qualify(before)
-		s.Countries = countryBefore(before)
 		s.Count = cmp.Or(countBefore(before), countIn(after))
 		if s.Micrograms = weightIn(after, true); weightsFirst {
 			s.Micrograms = weightIn(before, false)
 		}
 		if i == len(found)-1 {
 			s.qualify(after)
-			if at := slices.IndexFunc(after, func(t token) bool { return t.text == "from" || t.text == "mined" || cultivations[t.text] != 0 }); at >= 0 {
-				s.annotate(after[at:])
-			}
 		}
 	}
 	return found
@@ -282,47 +324,6 @@ func (s *Part) annotate(clause []token) {
 	s.qualify(clause)
 	s.Micrograms = cmp.Or(s.Micrograms, weightIn(clause, len(clause) == 1))
 	s.Count = cmp.Or(s.Count, countIn(clause))
-	if kind := cultivations[tokenAt(clause, 0).text]; kind != 0 && tokenAt(clause, 1).text == "in" {
-		s.Cultivation = kind
-		clause = clause[2:]
-	}
-	for len(clause) > 0 && slices.Contains([]string{"from", "mined", "in", "origin"}, clause[0].text) {
-		clause = clause[1:]
-	}
-	for name := range strings.SplitSeq(joinTokens(clause), " or ") {
-		for _, code := range countryNamed(name) {
-			if !slices.Contains(s.Countries, code) {
-				s.Countries = append(s.Countries, code)
-			}
-		}
-	}
-	slices.Sort(s.Countries)
-}
-
-// countryNamed knows English names and mining regions, but no codes: prose is full of short words.
-func countryNamed(name string) []string {
-	if len(name) <= 3 {
-		return nil
-	}
-	if codes := cmp.Or(places().byKey[Key(name)], english()[name]); codes != noWord {
-		return strings.Fields(codes)
-	}
-	return nil
-}
-
-// countryBefore finds "Ceylon" before "blue sapphire".
-func countryBefore(tokens []token) []string {
-	for end := len(tokens); end > 0; end-- {
-		for n := min(end, 3); n > 0; n-- {
-			if codes := countryNamed(joinTokens(tokens[end-n : end])); len(codes) > 0 && tokenAt(tokens, end-n-1).text != "in" {
-				return codes
-			}
-		}
-		if word := tokens[end-1].text; colours().byKey[word] == "" && kinds().byKey[word] != "natural" {
-			break
-		}
-	}
-	return nil
 }
 
 // weightIn returns the only weight in carats among tokens. With bare, a decimal number that
@@ -330,7 +331,7 @@ func countryBefore(tokens []token) []string {
 func weightIn(tokens []token, bare bool) (micrograms uint64) {
 	for i, t := range tokens {
 		next := tokenAt(tokens, i+1)
-		if t.text == "each" || t.text == "ea" || (t.text == "x" || t.text == "×") && Unit(tokenAt(tokens, i+2).text) == "ct" {
+		if slices.Contains([]string{"each", "ea", "equivalent", "dew"}, t.text) || (t.text == "x" || t.text == "×") && Unit(tokenAt(tokens, i+2).text) == "ct" {
 			return 0
 		}
 		isBare := bare && i == 0 && strings.ContainsAny(t.text, ".,") && !next.isNumber && next.text != "x" && next.text != "×" &&
@@ -392,7 +393,3 @@ var treatmentWords = map[string]string{
 
 // TreatmentWords returns an AGTA code in words that Stones reads.
 func TreatmentWords(code string) string { return cmp.Or(treatmentWords[code], "treatment "+code) }
-
-var cultivations = map[string]custodyv1.OriginKind{
-	"farmed": custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN, "grown": custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN,
-}

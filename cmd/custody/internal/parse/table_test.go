@@ -23,6 +23,16 @@ func TestTablesLoad(t *testing.T) {
 			}
 			continue
 		}
+		if entry.Name() == "sources.txt" {
+			for stone, places := range sources() {
+				for _, place := range places {
+					if !ledger.IsCountry(place) && placeNames()[place] == nil {
+						t.Errorf("%s: %s is no place", stone, place)
+					}
+				}
+			}
+			continue
+		}
 		if len(load(strings.TrimSuffix(entry.Name(), ".txt"))().meanings) == 0 {
 			t.Errorf("%s is empty", entry.Name())
 		}

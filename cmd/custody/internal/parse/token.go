@@ -13,6 +13,7 @@ type token struct {
 	isNumber bool
 	isWord   bool
 	joined   bool // no space stands before it
+	index    int  // among the tokens of its text
 }
 
 // descriptionBytesMax is how much of a description is read.
@@ -31,7 +32,7 @@ func tokenize(text string) (tokens []token) {
 		return i >= 0 && i < len(runes) && (unicode.IsLetter(runes[i]) || unicode.IsMark(runes[i]))
 	}
 	for at := 0; at < len(runes); {
-		t := token{joined: at > 0 && !unicode.IsSpace(runes[at-1])}
+		t := token{index: len(tokens), joined: at > 0 && !unicode.IsSpace(runes[at-1])}
 		end := at + 1
 		switch {
 		case isDigit(at), runes[at] == '.' && isDigit(end) && !isLetter(at-1):

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Topics is a set of subjects that a header or cell touches on. A topic is a reason to ask, never a fact to sign.
@@ -182,4 +184,21 @@ func Owned(text string) (own, ok bool) {
 		return false, false
 	}
 	return found[0] == "own", true
+}
+
+var (
+	imitationWords = regexp.MustCompile(`(?i)\b(lab(oratory)?[ -]?(created|made)|simulated|faux|fake|czs?|cubic zircon\w*|paste|rhinestones?|` +
+		`glass|doublets?|triplets?|composite|reconstituted)\b`)
+	shopWords = regexp.MustCompile(`(?i)\b(labor|glass (case|cabinet|shelf|counter|display))\b`)
+)
+
+// SaysNotNatural reports whether a remark has a word of growth or imitation. A code that may mean something else, as
+// "lab" does, counts only beside a stone.
+func SaysNotNatural(text string) bool {
+	if !strings.ContainsFunc(text, unicode.IsLetter) || Link(text) {
+		return false
+	}
+	text = shopWords.ReplaceAllString(text, ",")
+	return TopicsOf(text).Has(Growth) || imitationWords.MatchString(text) ||
+		slices.ContainsFunc(Stones(text), func(s Part) bool { return s.Nature > natural && s.Nature != custodyv1.Nature_NATURE_CULTURED })
 }

@@ -20,6 +20,7 @@ type bill struct {
 	metals []*metalLine
 	stones []*stoneLine
 	claims []claim
+	heeded []*column // passed over, but with a word that flags the row
 
 	gross, fine uint64
 	anyMetal    uint64 // weight of all metal, if its column names none
@@ -69,8 +70,10 @@ func (b *bill) gather() {
 		b.warn("the rows below it without a number of their own are read as further parts", "")
 	}
 	b.readRemarks()
+	b.readPassedOver()
 	b.settleMetals()
 	b.checkClaims()
+	b.checkPlaces()
 }
 
 // readMetals reads the columns that are there to name metals.

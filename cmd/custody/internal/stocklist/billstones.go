@@ -17,6 +17,9 @@ type stoneLine struct {
 	slot     string
 	byName   bool // a cell that is there to name stones names it
 	proposed bool // its kind, or something else of it, comes from a description
+	// originProposed says that its countries come from a name or description.
+	originProposed bool
+	rivals         []string // the origins of texts that disagree
 	// amountsFrom is set while texts may give its weight and count.
 	amountsFrom *parse.Statement
 
@@ -36,6 +39,9 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 	for _, c := range b.byRole["materials"] {
 		if text := b.text(c); text != "" && (!b.isExported() || c.key == "bill") {
 			_, parts := b.asserted(c)
+			if b.isExported() {
+				parts = parse.TypedStones(text)
+			}
 			for _, part := range parts {
 				b.stones = append(b.stones, &stoneLine{Part: part, byName: true})
 			}

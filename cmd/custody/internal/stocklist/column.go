@@ -26,6 +26,7 @@ func (t *table) decideColumns() {
 		default:
 			c.candidate, c.why = candidate{field: fieldNamed(stated)}, "as you said"
 		}
+		c.saysAvailable, c.saysUnavailable = availableHeader.MatchString(c.key), unavailableHeader.MatchString(c.key)
 		if c.field != nil {
 			t.byField[c.field.name] = append(t.byField[c.field.name], c)
 		}

@@ -99,7 +99,7 @@ func (b *bill) confirm() {
 	b.id = b.rowID()
 	group := ""
 	if b.isProposed() {
-		group = proposalPrefix + b.materials()
+		group = b.groupKey()
 	}
 	if b.answer = b.ownAnswer(group); IsTyped(b.answer) {
 		if err := b.edit(b.answer); err != nil {
@@ -113,8 +113,20 @@ func (b *bill) confirm() {
 	}
 }
 
+// groupKey returns the key that the row's group is answered under. Earlier releases left origins out of it, and their
+// answers still hold.
+func (b *bill) groupKey() string {
+	l := b.list
+	key, old := proposalPrefix+strings.ToLower(b.materials(true)), proposalPrefix+b.materials(false)
+	if l.answers[key] == "" && (l.Saved.Stated[old] != "" || l.Saved.Groups[old] != "" && l.Saved.Imported[[2]string{b.Stock, b.Name}]) {
+		return old
+	}
+	return key
+}
+
 func (b *bill) confirmGroup(key string) {
 	l := b.list
+	shown := b.materials(true)
 	answer := l.use(key)
 	if l.Saved.Imported[[2]string{b.Stock, b.Name}] {
 		if before := l.Saved.Groups[key]; before != "" && l.Saved.Stated[key] == "" {
@@ -127,13 +139,13 @@ func (b *bill) confirmGroup(key string) {
 		answer = Confirmed
 	case !IsTyped(answer):
 		b.choose(answer)
-	case b.replaceMaterials(answer):
+	case b.replaceMaterials(answer, key != proposalPrefix+b.materials(false)):
 		b.answer = b.materialsText()
 	default:
 		answer = ""
 		b.answer = ""
 	}
-	b.proposal = &Proposal{Key: key, Materials: strings.TrimPrefix(key, proposalPrefix), Answer: answer}
+	b.proposal = &Proposal{Key: key, Materials: shown, Answer: answer}
 }
 
 // choose applies an answer that names no materials.
@@ -151,6 +163,9 @@ func (b *bill) choose(answer string) {
 		b.incomplete = true
 		b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool { return m.proposed })
 		b.stones = slices.DeleteFunc(b.stones, func(s *stoneLine) bool { return s.proposed && s.slot == "" && !s.byName })
+		for _, s := range b.stones {
+			s.dropProposedOrigin()
+		}
 	}
 }
 

@@ -67,7 +67,7 @@ func TestUnreadColumnsAreAskedAbout(t *testing.T) {
 		if l, err := read(list); err != nil || rowsOf(l) != "" {
 			t.Errorf("%s: read without a question (%v)", column, err)
 		}
-		expectation{column, "A1 1.00 G", ""}.check(t, list, ColumnKey(header)+"=note")
+		expectation{column, "A1 1.00 G", ""}.check(t, list, ColumnKey(header)+"=note", "note:"+text+"=natural")
 	}
 }
 

@@ -141,7 +141,7 @@ func setMaterial(l *custodyv1.BillLine, text string) error {
 			return errMaterial
 		}
 		s := stones[0]
-		if s.Doubtful && s.Nature == 0 || s.Rough || s.Treated || len(s.Treatments)+len(s.Countries) > 0 {
+		if s.Doubtful && s.Nature == 0 || s.Rough || s.Treated || len(s.Treatments)+len(s.Countries)+len(s.Places) > 0 {
 			return errMaterial
 		}
 		typed.Material = s.Material

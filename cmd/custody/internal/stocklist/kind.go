@@ -56,6 +56,7 @@ func (r *reading) readKind() {
 		}
 	}
 	r.checkMentions(said)
+	r.checkPassedOver()
 }
 
 func (r *reading) checkPearl() {

@@ -40,6 +40,7 @@ const (
 	MayBeColor     DoubtCode = "may-be-color"
 	UnclearNature  DoubtCode = "unclear-nature"
 	UnclearAmount  DoubtCode = "unclear-amount"
+	UnclearOrigin  DoubtCode = "unclear-origin"
 	NoMetalIsNamed DoubtCode = "no-metal"
 )
 
@@ -51,6 +52,7 @@ var doubtTexts = map[DoubtCode]string{
 	MayBeColor:     "may be a color or plating",
 	UnclearNature:  "may not be natural",
 	UnclearAmount:  "a weight or count is unclear",
+	UnclearOrigin:  "a place that is not recorded as the origin",
 	NoMetalIsNamed: "no metal is known",
 }
 
@@ -94,7 +96,7 @@ func (b *bill) noteSource() {
 		isSource := func(k claim) bool {
 			return k.column == c && (k.rank < inAside || k.Metals != nil || k.Parts != nil || k.Growth != nil)
 		}
-		if text := b.text(c); text != "" && (c.plays("name", "fineness") || c.plays(partMeanings...) || b.anyClaim(isSource)) {
+		if text := b.text(c); text != "" && (c.plays("name", "fineness") || slices.Contains(b.heeded, c) || c.plays(partMeanings...) || b.anyClaim(isSource)) {
 			b.Materials.Source = append(b.Materials.Source, SourceCell{c.name(), words.OneLine(plainText(text))})
 		}
 	}
@@ -131,14 +133,15 @@ func (s *stoneLine) text() string {
 	for _, code := range s.Treatments {
 		parts = append(parts, parse.TreatmentWords(code))
 	}
-	if s.Countries != nil {
-		verb := "from "
-		if s.Cultivation != 0 {
-			verb = strings.TrimSuffix(words.Of(s.Cultivation), "-in") + " in "
-		}
-		parts = append(parts, verb+countryNames(s.Countries))
+	return words.Join(", ", append(slices.Compact(parts), s.originText())...)
+}
+
+// originText returns "from Canada" or "farmed in Japan" for an origin that a text gave, or "".
+func (s *stoneLine) originText() string {
+	if s.Cultivation != 0 {
+		return strings.TrimSuffix(words.Of(s.Cultivation), "-in") + " in " + countryNames(s.Countries)
 	}
-	return strings.Join(slices.Compact(parts), ", ")
+	return words.After("from ", countryNames(s.Countries))
 }
 
 // materialsText returns the bill as setMaterials reads it. Weights and counts are as listed.
@@ -215,7 +218,10 @@ func typedMaterials(text string) ([]parse.Alloy, []parse.Part, error) {
 		return nil, nil, fmt.Errorf(`one known metal or stone, "other gem" or "other material" in place of %s`, quoted(strings.Join(left, ", ")))
 	}
 	alloys := parse.MergeMetals(parse.Metals(text))
-	parts := parse.Stones(text)
+	parts := parse.TypedStones(text)
+	if at := slices.IndexFunc(parts, func(p parse.Part) bool { return p.Places != nil }); at >= 0 {
+		return nil, nil, fmt.Errorf(`a country after its stone, as in "ruby from Kenya", in place of %s`, quoted(parts[at].Places[0]))
+	}
 	if alloys == nil && parts == nil {
 		return nil, nil, fmt.Errorf(`a metal, a stone, "other gem" or "other material" in place of %s`, quoted(text))
 	}

@@ -54,6 +54,33 @@ func (r *reading) readOwner() {
 	if slices.ContainsFunc(r.columns, r.showsSale) {
 		r.skip = "sold"
 	}
+	if r.skip == "" && !r.isExported() && slices.ContainsFunc(r.columns, r.showsUnavailable) {
+		r.skip = "not available"
+	}
+}
+
+// These match the keys of headers.
+var (
+	availableHeader = regexp.MustCompile(`^(is|item|product|variant|currently)?(avail(able|ability)?(forsale|now|qty|quantity)?|instock|onhand|` +
+		`stock(status|available)|verfugbar|lieferbar|auflager|vorratig|beschikbaar|opvoorraad|disponible|disponibile|enstock)(yn)?$`)
+	unavailableHeader = regexp.MustCompile(`^(is)?(unavailable|notavailable|outofstock|soldout)(yn)?$`)
+)
+
+// showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.
+func (r *reading) showsUnavailable(c *column) bool {
+	text, _ := r.raw(c)
+	if text == "" || r.isPassedOver(c) {
+		return false
+	}
+	yes, isFlag := parse.YesNo(text)
+	saysGone := parse.Sold(text) || parse.Key(text) == "notavailable"
+	switch {
+	case c.saysAvailable:
+		return isFlag && !yes || saysGone
+	case c.saysUnavailable:
+		return yes || saysGone
+	}
+	return saysGone && c.means("status")
 }
 
 // showsSale reports whether the row has an entry under a header such as "Date Sold".

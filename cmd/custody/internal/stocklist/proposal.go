@@ -71,13 +71,17 @@ func partName(p parse.Part) string {
 }
 
 // materials names what the piece is made of, without weights, in the same way for like pieces.
-func (b *bill) materials() string {
+func (b *bill) materials(withOrigins bool) string {
 	var metals, stones []string
 	for _, m := range b.metals {
 		metals = append(metals, alloyName(m.Alloy))
 	}
 	for _, s := range b.stones {
-		stones = append(stones, partName(s.Part))
+		name := partName(s.Part)
+		if withOrigins && s.originColumn == nil {
+			name = words.Join(" ", name, s.originText())
+		}
+		stones = append(stones, name)
 	}
 	if b.loose {
 		return "loose " + stones[0]
@@ -103,8 +107,9 @@ func (b *bill) isProposed() bool {
 }
 
 // replaceMaterials makes the bill what the dealer typed, and keeps what is known of the materials that stay.
-func (b *bill) replaceMaterials(text string) bool {
-	alloys, parts := parse.MergeMetals(parse.Metals(text)), parse.Stones(text)
+// If the origins were shown, one that the dealer left out goes.
+func (b *bill) replaceMaterials(text string, originsShown bool) bool {
+	alloys, parts := parse.MergeMetals(parse.Metals(text)), parse.TypedStones(text)
 	if alloys == nil && parts == nil {
 		return false
 	}
@@ -125,6 +130,9 @@ func (b *bill) replaceMaterials(text string) bool {
 		kept := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool { return !s.SameKind(part) || slices.Contains(b.stones, s) })
 		for _, s := range kept {
 			s.Nature = cmp.Or(part.Nature, s.Nature)
+			if part.Countries != nil || originsShown {
+				s.Countries, s.Cultivation = part.Countries, part.Cultivation
+			}
 		}
 		if len(kept) == 0 {
 			kept = []*stoneLine{{Part: part}}
@@ -139,10 +147,10 @@ func (p *Preview) propose(r *reading) {
 	if p.proposals == nil {
 		p.proposals = map[string]*Proposal{}
 	}
-	group := p.proposals[r.proposal.Key]
+	group := p.proposals[r.proposal.Materials]
 	if group == nil {
 		group = r.proposal
-		p.proposals[group.Key] = group
+		p.proposals[group.Materials] = group
 		p.Proposals = append(p.Proposals, group)
 	}
 	if group.Answer != "" && r.proposal.Answer == "" { // the answer held only for rows that were imported before

@@ -41,11 +41,7 @@ func (b *bill) propose() {
 	b.dropPartialAmounts()
 	for _, k := range b.claims {
 		if k.rank > inColumn && k.rank < inAside {
-			note := k.Note
-			if note.Countries != nil && note.Treatments == nil && b.prose.statements(k.column, b.text(k.column))[0] != k.Statement {
-				note.Countries = nil // a country on a line of its own may be where the piece was made
-			}
-			b.annotate(note)
+			b.annotate(k)
 		}
 	}
 }
@@ -210,9 +206,10 @@ func (b *bill) proposeStones(k claim, isListed bool) {
 		case lines == nil && part.Material != otherMaterial && (isListed || k.column.plays("kind") && len(b.stones) > 0):
 			b.doubt(Competing, partName(part))
 		case lines == nil:
-			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, byName: k.rank == inListing, amountsFrom: k.Statement})
+			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, byName: k.rank == inListing, amountsFrom: k.Statement,
+				originProposed: true})
 		case isFurther && lines[0].amountsFrom == k.Statement:
-			if b.stones = append(b.stones, &stoneLine{Part: part, proposed: true}); !hasAmount(part) {
+			if b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, originProposed: true}); !hasAmount(part) {
 				b.doubt(UnclearAmount, partName(part))
 			}
 		default:
@@ -252,12 +249,9 @@ func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
 		s.Nature = cmp.Or(s.Nature, part.Nature)
 	}
 	s.Doubtful = s.Doubtful || part.Doubtful
-	if s.Countries == nil {
-		s.Countries = part.Countries
-		s.Cultivation = part.Cultivation
-	}
+	s.proposeOrigin(part)
 	s.addTreatments(part)
-	s.proposed = s.proposed || s.Species != before.Species || s.Nature == natural && before.Nature == 0 || len(s.Countries) != len(before.Countries)
+	s.proposed = s.proposed || s.Species != before.Species || s.Nature == natural && before.Nature == 0
 }
 
 // refineAmounts fills in the weight and count that no column gives. Texts that disagree cancel each other.
@@ -282,16 +276,56 @@ func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 }
 
 // annotate gives a note such as "Burma / heated" to the stone that it is about.
-func (b *bill) annotate(note parse.Part) {
-	if note.Countries == nil && note.Treatments == nil && !note.Treated {
-		return
-	}
-	if s := b.subjectOf(note); s != nil {
-		if s.Countries == nil {
-			s.Countries = note.Countries
-			s.Cultivation = note.Cultivation
-		}
+func (b *bill) annotate(k claim) {
+	note := k.Note
+	s := b.subjectOf(note)
+	if s != nil && (note.Treatments != nil || note.Treated) {
 		s.addTreatments(note)
 		s.proposed = true
+	}
+	stones := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.Material == otherMaterial })
+	switch {
+	case note.Countries != nil && len(stones) == 1:
+		stones[0].proposeOrigin(note)
+	case note.Countries != nil && len(stones) > 1:
+		b.mark(UnclearOrigin, countryNames(note.Countries))
+	case note.Places == nil:
+	case s != nil && k.NoteIsOfStone && s.ComesFrom(note.Places):
+		s.proposeOrigin(parse.Part{Countries: parse.CountriesOf(note.Places)})
+	case k.NoteIsOfStone && len(stones) > 0, b.hasStone(func(s *stoneLine) bool { return s.ComesFrom(note.Places) }):
+		b.mark(UnclearOrigin, note.Places...)
+	}
+}
+
+// proposeOrigin adds what one more text says of the origin. Texts that disagree cancel each other.
+func (s *stoneLine) proposeOrigin(part parse.Part) {
+	s.Places = slices.Concat(s.Places, part.Places)
+	switch {
+	case part.Countries == nil || slices.Equal(s.Countries, part.Countries):
+	case s.Countries == nil && s.rivals == nil:
+		s.Countries, s.Cultivation = part.Countries, part.Cultivation
+		s.proposed, s.originProposed = true, true
+	default:
+		s.rivals = append(s.rivals, countryNames(s.Countries), countryNames(part.Countries))
+		s.dropProposedOrigin()
+	}
+}
+
+func (s *stoneLine) dropProposedOrigin() {
+	if s.originProposed {
+		s.Countries, s.Cultivation = nil, 0
+	}
+}
+
+// checkPlaces marks a row whose texts name a place beside a stone, and leave open whether it is the origin.
+func (b *bill) checkPlaces() {
+	for _, s := range b.stones {
+		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumn != nil
+		if s.Places != nil && !isRecorded && s.Nature <= natural {
+			b.mark(UnclearOrigin, s.Places...)
+		}
+		if s.rivals != nil {
+			b.mark(Competing, slices.DeleteFunc(s.rivals, func(name string) bool { return name == "" })...)
+		}
 	}
 }

@@ -76,6 +76,8 @@ type column struct {
 	role         role
 	isUnreadPart bool // it has no role, but its header speaks of stones, metal or weight
 
+	saysAvailable, saysUnavailable bool // what "yes" means under its header
+
 	hasJewelry  bool // it has categories, and some are jewelry
 	filled      int
 	samples     []string
@@ -98,6 +100,7 @@ type column struct {
 	metals     memo[[]parse.Alloy]
 	stones     memo[[]parse.Part]
 	remarks    memo[remark]
+	notNatural memo[bool]
 }
 
 // name returns the header, or the position of a column that has none.

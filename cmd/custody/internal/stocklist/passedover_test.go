@@ -1,0 +1,98 @@
+package stocklist
+
+import (
+	"slices"
+	"testing"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func hasNaturalStone(row *Row) bool {
+	return slices.ContainsFunc(row.Register.Bill, func(l *custodyv1.BillLine) bool { return l.Nature == natural })
+}
+
+// All rows here are made up.
+func TestPassedOverColumnFlagsItsRow(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		note            string
+		natural, plated bool
+		sure            bool
+	}{
+		{note: "lab grown"}, {note: "CZ center"}, {note: "simulated"}, {note: "moissanite"}, {note: "lab diamond"},
+		{note: "gold plated", natural: true, plated: true},
+		{note: "rhodium plated", natural: true},
+		{note: "Japan", natural: true, sure: true},
+		{note: "at lab; labor 40; glass case 2", natural: true, sure: true},
+	} {
+		for _, meaning := range []string{"note", LeftOut} {
+			_, rows := readRows(t, "SKU,Name,Metal,Stone,Notes\nA-1,Ring,14K,Diamond,"+c.note, "confirm=all", "column:notes="+meaning)
+			if len(rows) != 1 {
+				t.Fatalf("%q as %s: got %d rows", c.note, meaning, len(rows))
+			}
+			row := rows[0]
+			if hasNaturalStone(row) != c.natural || (row.Plating != "") != c.plated || row.Materials.Sure() != c.sure {
+				t.Errorf("%q as %s: got %+v", c.note, meaning, row.Materials)
+			}
+		}
+	}
+}
+
+func TestPassedOverColumnAsksAboutLooseStones(t *testing.T) {
+	t.Parallel()
+	const list = "Stock,Carat,Color,Notes\nD-1,1.01,G,lab grown\nD-2,1.02,G,at lab\n"
+	l, rows := readRows(t, list, "column:notes=note")
+	if q := l.Preview.Questions; len(rows) != 1 || len(q) != 1 || q[0].Key != "note:lab grown" {
+		t.Fatalf("got %d rows, and the questions %+v", len(rows), q)
+	}
+	_, rows = readRows(t, list, "column:notes=note", "note:lab grown=laboratory-grown")
+	if len(rows) != 2 || rows[0].Register.Nature != labGrown || rows[1].Register.Nature != natural {
+		t.Errorf("got %v", rows)
+	}
+}
+
+func TestImitationsAreNoNaturalStones(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{
+		"Sterling silver diamond paste clip", "Sterling silver paste ruby clip", "Sterling silver emerald glass ring",
+		"Sterling silver diamond clip with paste stones", "Sterling silver ruby crystal ring", "Sterling silver Mohave turquoise ring",
+		"Sterling silver Mojave purple turquoise ring", "Sterling silver copper turquoise ring", "14K gold diamond substitute ring",
+		"14K gold moissanite ring, 2 ct diamond equivalent", "14K gold moissanite ring, equivalent to a 2 ct diamond",
+		"Name,Materials\nRing,\"14K gold, moissanite 2 ct diamond equivalent\"",
+	} {
+		_, rows := readRows(t, name, "confirm=all")
+		isWeighed := func(l *custodyv1.BillLine) bool { return l.Mass != nil }
+		if len(rows) != 1 || hasNaturalStone(rows[0]) || slices.ContainsFunc(rows[0].Register.Bill, isWeighed) {
+			t.Errorf("%q: got %v", name, rows)
+		}
+	}
+	_, rows := readRows(t, "14K gold moissanite ring, 2 ct diamond equivalent", "confirm=all")
+	if slices.ContainsFunc(rows[0].Register.Bill, func(l *custodyv1.BillLine) bool { return l.Material == diamond }) {
+		t.Errorf("got a diamond: %q", rows[0].Materials.Text)
+	}
+}
+
+func TestUnavailableGoodsAreNoStock(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ header, here, gone, answer string }{
+		{header: "Available", here: "true", gone: "false"},
+		{header: "Available", here: "TRUE", gone: "FALSE", answer: "column:available=status"},
+		{header: "In Stock", here: "Yes", gone: "No"},
+		{header: "In stock?", here: "1", gone: "0"},
+		{header: "is_available", here: "", gone: "N"},
+		{header: "Availability", here: "in stock", gone: "not available"},
+		{header: "Status", here: "N/A", gone: "Unavailable"},
+		{header: "Out of stock", here: "no", gone: "yes"},
+	} {
+		for _, goods := range [][2]string{{"Name", "14K gold band"}, {"Carat,Color", "1.01,G"}} {
+			list := "SKU," + goods[0] + "," + c.header + "\nA-1," + goods[1] + "," + c.here + "\nA-2," + goods[1] + "," + c.gone + "\n"
+			answers := slices.DeleteFunc([]string{"confirm=all", c.answer}, func(a string) bool { return a == "" })
+			if l, rows := readRows(t, list, answers...); len(rows) != 1 || rows[0].Stock != "A-1" || len(l.Preview.Bad) > 0 {
+				t.Errorf("%q: got %d rows, %v", list, len(rows), l.Preview.Bad)
+			}
+		}
+	}
+	if _, rows := readRows(t, "SKU,Name,Available\nA-1,14K band,false\n", "confirm=all", "column:available=note"); len(rows) != 1 {
+		t.Errorf("as a note: got %d rows", len(rows))
+	}
+}
