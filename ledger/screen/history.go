@@ -25,7 +25,7 @@ func (j *judged) statements(f *Facts, listed nameList) (list []statement) {
 		}
 	}
 	omitted := func(what string) {
-		list = append(list, statement{answer: maybe, text: "the summary does not " + what + askAssociation, needsEntries: true})
+		list = append(list, statement{answer: maybe, text: "the summary does not " + what + screenFullRecord, needsEntries: true})
 	}
 	earlier := func(got answer, what string) {
 		before := len(list)

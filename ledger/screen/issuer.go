@@ -14,7 +14,7 @@ func (r *Rule) unconfirmed(f *Facts) string {
 		return ""
 	}
 	if f.Word.Basis != provenance.BasisIssuer || f.Level == 0 {
-		return "no accredited issuer has confirmed the origin"
+		return "no accredited issuer vouches for the origin"
 	}
 	named := 0
 	for _, issuer := range f.Word.Issuers {

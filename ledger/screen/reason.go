@@ -38,7 +38,7 @@ type Reason struct {
 }
 
 func needsEntries(why string) Reason {
-	return Reason{Verdict: Undetermined, Texts: []string{why + askAssociation}, NeedsEntries: true}
+	return Reason{Verdict: Undetermined, Texts: []string{why + screenFullRecord}, NeedsEntries: true}
 }
 
 // addStep ignores the zero step, which facts from a summary have.
@@ -126,7 +126,7 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 		r.NeedsEntries = r.NeedsEntries || stated.needsEntries
 	}
 	if j.exempt == maybe {
-		say("an exemption may apply, but the summary does not give exact days%s", askAssociation)
+		say("an exemption may apply, but the summary does not give exact days%s", screenFullRecord)
 		r.NeedsEntries = true
 	}
 	j.asideTexts(f, &r)

@@ -291,7 +291,7 @@ func (c ReportComponent) text(w io.Writer, indent string) {
 			fmt.Fprintf(w, "%s      source: %s\n", indent, reason.Source)
 		}
 		if reason.Unconfirmed != "" {
-			fmt.Fprintf(w, "%s      unconfirmed: %s\n", indent, reason.Unconfirmed)
+			fmt.Fprintf(w, "%s      to check: %s\n", indent, reason.Unconfirmed)
 		}
 		for _, s := range reason.Path {
 			fmt.Fprintf(w, "%s      entry %d: %s %s\n", indent, s.Entry, s.Item, s.What)

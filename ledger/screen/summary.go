@@ -15,8 +15,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// askAssociation ends a reason that only the entries can settle.
-const askAssociation = "; ask your association to screen the full record"
+// screenFullRecord ends a reason that only the entries can settle.
+const screenFullRecord = "; have the full record screened"
 
 // Summary screens goods by their summary alone, which is as of the time at. asOf is as for Item, and the suppliers
 // are from the reader's own book. Where a rule needs a party, an exact day or something that the summary omits, the

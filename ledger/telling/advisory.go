@@ -10,7 +10,7 @@ import (
 const UpstreamUnchecked = "Not checked: whether a document on these goods, or on what they were made of, was withdrawn later."
 
 // ClaimedFirst is said of goods whose number a later record claims too.
-const ClaimedFirst = "Another record has the same number; the associations do not list that against this piece."
+const ClaimedFirst = "Another record has the same number; that is not listed against this piece."
 
 // AskAssociation ends a red advisory. It is advice for a member; what a customer reads has other advice.
 const AskAssociation = " Ask your association."

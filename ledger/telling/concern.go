@@ -127,7 +127,7 @@ var wordings = map[summary.Code]wording{
 	summary.DocumentsDiffer: {"documents differ", "documents differ on its origin: {document} says {found}, and an earlier document said {was}", map[string]string{
 		"treatment": "laboratory reports differ on its treatments",
 	}},
-	summary.FindingWithdrawn: {label: "finding withdrawn", text: "{document} contradicted the record ({found}) and was withdrawn; neither an accredited issuer nor the associations have cleared it"},
+	summary.FindingWithdrawn: {label: "finding withdrawn", text: "{document} contradicted the record ({found}) and was withdrawn; nobody independent has cleared it"},
 	summary.DocumentWithdrawn: {"document withdrawn", "{document} was withdrawn", map[string]string{
 		"retracted": "{document} was withdrawn by its issuer",
 		"mistake":   "{document} was withdrawn as a mistake",
@@ -154,7 +154,7 @@ var wordings = map[summary.Code]wording{
 	}},
 	summary.NotChecked: {"not checked", "not checked: recalls, and whether a document on these goods, or on what they were made of, was withdrawn later", map[string]string{
 		summary.NoParts:   "not checked: holds and disputes on the parts that are set in it",
-		summary.NoRecalls: "not checked: recalls and other advisories of the associations",
+		summary.NoRecalls: "not checked: recalls and other advisories",
 		summary.NoNews:    "not checked: thefts, holds and disputes since the goods left",
 		summary.NoRecord:  "not checked: its documents and history[ since {day}]",
 	}},
@@ -163,7 +163,7 @@ var wordings = map[summary.Code]wording{
 	summary.SaleVoided:      {label: "sale voided", text: "a sale or handover was entered by mistake and voided; the seller says that the goods never left"},
 	summary.AnswerWithdrawn: {label: "answer withdrawn", text: "an entry of a supplier's answer[ ({found})] was withdrawn as a mistake before any sale"},
 	summary.FindingCleared:  {label: "finding cleared", text: "{document} contradicted the record ({found}), and its issuer withdrew it"},
-	summary.ClaimedFirst:    {label: "number claimed first", text: "another record has the same number; the associations do not list that against this piece"},
+	summary.ClaimedFirst:    {label: "number claimed first", text: "another record has the same number; that is not listed against this piece"},
 	summary.DocumentExpired: {label: "document expired", text: "{document} expired[ on {day}]"},
 	summary.InTransit:       {label: "in transit", text: "in transit"},
 	summary.IdentityStated:  {label: "came back", text: "it came back from outside the ledger, and only its holder's word says that it is the same"},

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -15,7 +16,8 @@ import (
 func (n Names) Warning(w provenance.Warning) string {
 	w.Event = cmp.Or(w.Event, &provenance.Event{Event: &ledger.Event{}}) // the fate of a document needs none
 	text := Sentence(summary.OfWarning(w))
-	if w.Advisory != nil && w.Advisory.Red() {
+	alone := n.Graph != nil && selfkept.Is(n.Graph.Name)
+	if w.Advisory != nil && w.Advisory.Red() && !alone {
 		text += AskAssociation
 	}
 	return text

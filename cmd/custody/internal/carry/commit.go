@@ -113,6 +113,10 @@ func (m *Move) move(ctx context.Context) error {
 	if err := m.to.Book.SetNote(book.CarriedFrom, source, ""); err != nil {
 		return err
 	}
+	checked, err := m.from.Book.Note(book.TextsChecked, "")
+	if err := cmp.Or(err, m.to.Book.SetNote(book.TextsChecked, "", checked)); err != nil {
+		return err
+	}
 	if err := m.recordAll(ctx); err != nil {
 		return err
 	}

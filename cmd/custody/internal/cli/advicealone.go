@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 )
 
@@ -16,6 +17,12 @@ var aloneAdvice = advice{
 	shopbackup.None:       "Choose a folder on another drive with 'custody book backup FOLDER'.",
 	shopbackup.Failed:     "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses another.",
 	shopbackup.Stale:      "Run 'custody book sync'.",
+}
+
+// aloneSteps take the place of the steps after an error that name an association.
+var aloneSteps = advice{
+	dealer.GoodsStopped: "Nothing was signed, because of --strict. Ask your supplier about these goods.",
+	proof.NoSummary:     "The goods are not checked, because your records cannot be read just now. Try again later.",
 }
 
 // explainAlone words a failure to reach the ledger that this computer keeps.

@@ -30,7 +30,7 @@ var dealerAdvice = advice{
 	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
 	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
 	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	retail.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again when the node answers. A sale to a member counts once it is received.",
+	retail.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
 
 	shipping.UnknownShipment:   "'custody shipment list' shows your shipments.",
 	retail.SaleHeld:            "To record it: custody sell $item --record-waiting. If it is off: custody shipment cancel-sale $item",

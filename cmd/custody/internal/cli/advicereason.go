@@ -2,14 +2,15 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
 
-const tryLater = "Try again in a minute; 'custody status' shows whether the nodes are well."
+const tryLater = "Try again in a minute; 'custody status' has the details."
 
 // stepForReason returns the next step after a refusal whose own sentence names none.
-func stepForReason(reason ledger.Reason) string {
+func stepForReason(reader words.Reader, reason ledger.Reason) string {
 	switch reason {
 	case contract.ReasonReadsClosed:
 		return "To read, say who you are with --key FILE, or log in with 'custody login'."
@@ -60,9 +61,9 @@ func stepForReason(reason ledger.Reason) string {
 	case contract.ReasonNotPermitted:
 		return "Ask the owner for a proof file, which 'custody bundle' writes."
 	case ledger.ItemDisputed, ledger.ItemHeld, ledger.ItemStolen, ledger.PaperDiffers:
-		return "Keep the goods, and call your association."
+		return reader.Choose("Keep the goods, and call your association.", "Keep the goods.")
 	case ledger.NotConcerned, ledger.PartySuspended, ledger.TooManyOpen:
-		return "Call your association."
+		return reader.Choose("Call your association.", "")
 	case ledger.PaperMismatch, ledger.PaperSpent:
 		return "Compare the document with the goods, and ask its issuer for one that covers them."
 	case ledger.UnknownAttestation, ledger.UnknownDispute, ledger.UnknownHold:

@@ -18,6 +18,7 @@ var standingAdvice = advice{
 	dealer.SoldBefore:      "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
 	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
 	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	dealer.TextReworded:    "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
 	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
 }
 

@@ -9,11 +9,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-const distrustNode = "Keep this message, do not trust that node's answers, and ask another association's node: 'custody audit --node ...' finds out more."
+func stepForTampering(reader words.Reader) string {
+	return reader.Choose(
+		"Keep this message, do not trust that node's answers, and ask another association's node: 'custody audit --node ...' finds out more.",
+		"Keep this message, and do not rely on this answer.")
+}
 
 var bookAdvice = advice{
 	book.ForeignJournal: ": say --journal FILE",
@@ -22,7 +27,7 @@ var bookAdvice = advice{
 }
 
 // stepForError returns the next step after an error of the system or a library, or "".
-func stepForError(err error) string {
+func stepForError(reader words.Reader, err error) string {
 	switch {
 	case isAny(err, keyfile.ErrPassphrase):
 		return "Try again. If you have forgotten it, 'custody recover' makes a new key from the recovery key on paper " +
@@ -38,7 +43,7 @@ func stepForError(err error) string {
 	case isAny(err, fs.ErrExist):
 		return "Name a new file; nothing is overwritten."
 	case isAny(err, client.ErrTampered, proof.ErrInconsistent):
-		return distrustNode
+		return stepForTampering(reader)
 	case isAny(err, context.Canceled):
 		return "Run the command again when you are ready."
 	case isAny(err, enroll.ErrNoInvitation, enroll.ErrDamagedInvitation):

@@ -35,11 +35,10 @@ type errorReport struct {
 	Concerns []dealer.ItemConcern `json:"concerns,omitempty"` // with --strict
 }
 
-// reportOf explains an error. writes tells whether the command would have recorded
-// something.
-func reportOf(err error, writes bool) errorReport {
-	nothing := ""
-	if writes {
+// reportOf explains an error by its type and code.
+func (a *App) reportOf(err error) errorReport {
+	reader, nothing := a.Reader(), ""
+	if a.writes {
 		nothing = "Nothing was recorded. "
 	}
 	f := errorReport{Exit: ExitCode(err), Code: codeOf(err), Message: err.Error()}
@@ -65,18 +64,20 @@ func reportOf(err error, writes bool) errorReport {
 			f.Index = &tampered.Index
 			f.Message = fmt.Sprintf("entry %d: %s", tampered.Index, f.Message)
 		}
-		f.Hint = distrustNode
+		f.Hint = stepForTampering(reader)
 	case errors.As(err, &unknown):
 		f.Reason, f.Event = client.ReasonOutcomeUnknown, unknown.Event.String()
-		f.Sentence = words.Sentence(f.Reason)
+		f.Sentence = reader.Sentence(f.Reason)
 		f.Hint = fmt.Sprintf("'custody receipt %s' says whether it was recorded.", unknown.Event)
-		if len(unknown.Promises) > 0 {
+		if len(unknown.Promises) > 0 && reader != words.Alone {
 			f.Hint += " A node has promised to see to it; if it never is, 'custody absence' with the same id makes the evidence."
 		}
 	case errors.As(err, &refused):
 		f.Reason, f.Field, f.Node = refused.Reason, refused.Field, refused.Node
-		f.Message = refused.Message
-		f.Sentence = words.Sentence(refused.Reason)
+		if f.Message = refused.Message; !a.ShowsIDs() {
+			f.Message = words.InTradeUnits(refused.Message)
+		}
+		f.Sentence = reader.Sentence(refused.Reason)
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
 			f.Happened = told.Error()
 		}
@@ -97,7 +98,8 @@ func reportOf(err error, writes bool) errorReport {
 		f.Message = "interrupted"
 	}
 	if typed, ok := errors.AsType[*fault.Error](err); ok {
-		if step := nextStep(typed.Code, typed.Values); strings.IndexAny(step, ":;") == 0 {
+		step := cmp.Or(reader.Choose("", aloneSteps[typed.Code]), nextStep(typed.Code, typed.Values))
+		if strings.IndexAny(step, ":;") == 0 {
 			f.Message += step
 		} else if typed.Code == proof.NoSummary && unreachable != nil && !errors.Is(err, client.ErrNoSummaries) {
 			f.Hint = "The goods are not checked. " + f.Hint
@@ -109,7 +111,7 @@ func reportOf(err error, writes bool) errorReport {
 			f.Message = "--" + typed.Field + ": " + f.Message
 		}
 	}
-	f.Hint = cmp.Or(f.Hint, stepForReason(f.Reason), stepForError(err))
+	f.Hint = cmp.Or(f.Hint, stepForReason(reader, f.Reason), stepForError(reader, err))
 	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
 		f.Hint = own.Hint
 	}
@@ -125,9 +127,11 @@ func (a *App) explain(err error) errorReport {
 	case a.items[0] != (ledger.ItemID{}) && a.BookPath() != "" && a.shopIfAny() != nil:
 		err = a.shop.LossCheck.ExplainLoss(a.items[0], err)
 	}
-	f := reportOf(err, a.writes)
+	f := a.reportOf(err)
 	if f.Field == "file" && a.running != nil && a.running.Flags().Lookup(f.Field) == nil { // it is an argument
-		f.Message = strings.Replace(f.Message, "--file", "the file", 1)
+		if cause, ok := strings.CutPrefix(f.Message, "--file"); ok {
+			f.Message = "the file" + cause
+		}
 	}
 	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid
 	if unknown && a.shop != nil && dealer.IsKeyLost(a.sync(a.shop)) {
@@ -183,9 +187,6 @@ func (a *App) ownAssociation() string {
 // report prints an error for a person or, with -o json, for a program.
 func (a *App) report(err error) {
 	f := a.explain(err)
-	for _, text := range []*string{&f.Sentence, &f.Message, &f.Happened, &f.Hint} {
-		*text = a.reworded(*text)
-	}
 	if a.Output == "json" {
 		WriteJSON(a.Err, struct {
 			Error errorReport `json:"error"`
@@ -198,9 +199,6 @@ func (a *App) report(err error) {
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {
 		f = errorReport{Message: f.Happened, Hint: f.Hint}
-	}
-	if f.Reason != "" && !a.ShowsIDs() {
-		f.Message = words.InTradeUnits(f.Message)
 	}
 	if !a.OldScript() {
 		f.Node, f.Field = "", ""

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -74,5 +75,5 @@ func (l memberList) Text(w io.Writer) {
 		fmt.Fprintln(table, line)
 	}
 	table.Flush()
-	fmt.Fprintf(w, "%s, as one node says.\n", telling.Count(len(l.Parties), "member"))
+	fmt.Fprintf(w, "%s%s.\n", telling.Count(len(l.Parties), "member"), words.AsOneNodeSays(w))
 }

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Result is what a command found or did: as JSON by its tags, as text by Text.
+// A sentence that depends on who reads it is chosen by words.ReaderOf(w).
 type Result interface {
 	Text(w io.Writer)
 }
@@ -20,14 +23,14 @@ func (a *App) Print(r Result) error {
 		return WriteJSON(a.Out, r)
 	}
 	var b strings.Builder
-	r.Text(&b)
+	r.Text(words.Output{Writer: &b, Reader: a.Reader})
 	if a.DryRun {
 		b.WriteString(dryRunLimits)
 	}
 	if a.writes && a.shop != nil && !a.ShowsIDs() && anyID.MatchString(b.String()) {
 		_ = a.shop.SyncCopy(a.Context()) // so that new items have names; their ids do otherwise
 	}
-	_, err := io.WriteString(a.Out, a.notice()+a.Named(a.reworded(b.String())))
+	_, err := io.WriteString(a.Out, a.notice()+a.Named(b.String()))
 	return err
 }
 
@@ -52,4 +55,4 @@ func (a *App) Say(format string, args ...any) error {
 }
 
 // Warn tells of something that does not stop the command.
-func (a *App) Warn(err error) { fmt.Fprintf(a.Err, "Attention: %s\n", a.reworded(err.Error())) }
+func (a *App) Warn(err error) { fmt.Fprintf(a.Err, "Attention: %s\n", err) }

@@ -22,19 +22,12 @@ func (a *App) IsSelfKept() bool {
 	return err == nil && selfkept.Is(genesis.Name)
 }
 
-// aloneCommands is like words.Alone, for advice that names a command.
-var aloneCommands = strings.NewReplacer(
-	" and the ledger's policy ('custody policy') runs", " runs",
-	"', without any node.", "'.",
-	"; 'custody status' shows whether the nodes are well", "",
-)
-
-// reworded returns text for the ledger's kind.
-func (a *App) reworded(text string) string {
-	if alone := aloneCommands.Replace(words.Alone(text)); alone != text && a.IsSelfKept() {
-		return alone
+// Reader returns whom the command writes for.
+func (a *App) Reader() words.Reader {
+	if a.IsSelfKept() {
+		return words.Alone
 	}
-	return text
+	return words.Member
 }
 
 // notice returns the line that heads a report on self-kept records, or "".

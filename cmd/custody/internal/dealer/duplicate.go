@@ -33,7 +33,7 @@ func IsContested(view *custodyv1.ItemView) bool { return view.Contested || len(v
 // are contested, so that ordinary trade uses up none of the day's questions.
 func (s *Service) duplicatesOf(ctx context.Context, f *Fetched) (found []Duplicate, err error) {
 	for _, number := range f.View.StolenNumbers {
-		found = append(found, *stolen(number, "your association"))
+		found = append(found, *s.stolen(number, "your association"))
 	}
 	if found != nil {
 		return found, nil
@@ -43,7 +43,8 @@ func (s *Service) duplicatesOf(ctx context.Context, f *Fetched) (found []Duplica
 			return nil, err
 		}
 		if len(found) == 0 {
-			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. Call your association about it."})
+			step := ReaderOf(s).Choose("Call your association about it.", "Check both records.")
+			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. " + step})
 		}
 	}
 	for _, part := range f.Parts {
@@ -86,11 +87,12 @@ func duplicate(number *custodyv1.OutsideId, story string) *Duplicate {
 	return &Duplicate{Number: numberText(number), Text: numberText(number) + " is on the ledger already: " + story + "."}
 }
 
-func stolen(number *custodyv1.OutsideId, call string) *Duplicate {
+func (s *Service) stolen(number *custodyv1.OutsideId, call string) *Duplicate {
 	text := words.OneLine(numberText(number))
+	step := ReaderOf(s).Choose("Call "+call, "Find out why")
 	return &Duplicate{
 		Number: text,
-		Text:   "Goods with the number " + text + " are reported stolen. Call " + call + " before you buy or sell them.",
+		Text:   "Goods with the number " + text + " are reported stolen. " + step + " before you buy or sell them.",
 		Stolen: true,
 	}
 }
@@ -123,9 +125,13 @@ func (s *Service) duplicateAt(ctx context.Context, id ledger.ItemID, number *cus
 		return nil, nil
 	}
 	if f.Place != book.Gone {
-		story += ", and it is " + s.ItemName(id) + " in your list"
+		name := s.ItemName(id)
+		if name == id.String() {
+			name = s.ShortID(id)
+		}
+		story += ", and it is " + name + " in your list"
 	}
-	return duplicate(number, strings.Replace(story, id.String(), s.ShortID(id), 1)), nil
+	return duplicate(number, story), nil
 }
 
 // othersDuplicate uses one of the questions that a node allows in a day.
@@ -135,7 +141,7 @@ func (s *Service) othersDuplicate(ctx context.Context, self ledger.ItemID, numbe
 		return nil, err
 	}
 	if claim.Stolen && self == (ledger.ItemID{}) { // the view of a recorded item says whether a theft counts against it
-		return stolen(number, s.AddressBook.WhomToCall(claim.Associations...)), nil
+		return s.stolen(number, s.AddressBook.WhomToCall(claim.Associations...)), nil
 	}
 	return duplicate(number,
 		"somebody else has goods with this number. Call "+s.AddressBook.WhomToCall(claim.Associations...)+" about it"), nil

@@ -3,6 +3,7 @@ package dealer
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -115,13 +116,15 @@ func shorten(id string, others []string) string {
 	return id[:length]
 }
 
+const idLength = 33
+
 // idInText leaves out ids that are part of a link or of a file's name.
 var idInText = regexp.MustCompile(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
 
 // Named replaces the ids of items and parties in a text with what the shop calls them.
 func (s *Service) Named(text string) string {
 	n := s.Namer()
-	return idInText.ReplaceAllStringFunc(text, func(id string) string {
+	return s.nameIDs(text, func(id string) string {
 		if party, err := ledger.ParsePartyID(id); err == nil && id[0] != '-' {
 			return n.PartyName(party)
 		}
@@ -136,9 +139,37 @@ func (s *Service) Named(text string) string {
 func (s *Service) PartnersNamed(text string) string {
 	names, _ := s.Book.Contacts()
 	delete(names, s.Book.Party)
-	return idInText.ReplaceAllStringFunc(text, func(id string) string {
+	return s.nameIDs(text, func(id string) string {
 		party, _ := ledger.ParsePartyID(id)
 		return cmp.Or(words.OneLine(names[party]), id)
+	})
+}
+
+// nameIDs applies name to each id in a text, except within what the shop has typed into its book.
+func (s *Service) nameIDs(text string, name func(id string) string) string {
+	if !idInText.MatchString(text) {
+		return text
+	}
+	withIDs, _ := s.Book.TypedTexts("*" + strings.Repeat("[0-9A-Z]", idLength) + "*") // an unreadable book has no names either
+	var typed, patterns []string
+	for _, t := range withIDs {
+		if line := words.OneLine(t.Text); strings.Contains(text, line) {
+			typed = words.AppendOnce(typed, line)
+		}
+	}
+	slices.SortFunc(typed, func(a, b string) int { return len(b) - len(a) })
+	for _, line := range typed {
+		patterns = append(patterns, regexp.QuoteMeta(line))
+	}
+	pattern, err := regexp.Compile(strings.Join(append(patterns, idInText.String()), "|"))
+	if err != nil {
+		return text
+	}
+	return pattern.ReplaceAllStringFunc(text, func(match string) string {
+		if slices.Contains(typed, match) {
+			return match
+		}
+		return name(match)
 	})
 }
 

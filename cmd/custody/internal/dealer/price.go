@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 )
 
@@ -19,4 +20,12 @@ func (p *Plan) WarnIfRate(field string, price money.Price) {
 			Message: price.String() + " gives no total for " + p.Line.Title() + ", so your sums leave it out. A total price would count.",
 		})
 	}
+}
+
+// Signs returns the locale that writes the prices in a sentence: $1,500 on the page, and 1500 USD elsewhere.
+func Signs(s *Service) format.Locale {
+	if s.WithSigns {
+		return s.Locale()
+	}
+	return ""
 }

@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 )
 
@@ -14,3 +15,11 @@ var ErrSelfKept = fault.New(SelfKept, "",
 
 // IsSelfKept reports whether the business keeps its ledger alone.
 func IsSelfKept(s *Service) bool { return s.Client != nil && selfkept.Is(s.Client.Genesis().Name) }
+
+// ReaderOf returns whom the service writes for.
+func ReaderOf(s *Service) words.Reader {
+	if IsSelfKept(s) {
+		return words.Alone
+	}
+	return words.Member
+}

@@ -55,6 +55,8 @@ type Service struct {
 	OwnBackup *shopbackup.Keeper
 	// ForPrograms writes the dates in sentences in one form for every country, as JSON has them.
 	ForPrograms bool
+	// WithSigns writes the prices in sentences as the page does; see Signs.
+	WithSigns bool
 	// AfterStep, if set, lets tests interrupt Execute.
 	AfterStep func(step string)
 

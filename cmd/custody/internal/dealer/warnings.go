@@ -74,7 +74,8 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 		s.BackUp(ctx)
 	}
 	ofBook, bookErr := s.bookWarnings(own.GetParty())
-	return append(warnings, ofBook...), cmp.Or(err, bookErr)
+	reworded, rewordedErr := s.rewordedTexts()
+	return slices.Concat(warnings, ofBook, reworded), cmp.Or(err, bookErr, rewordedErr)
 }
 
 // RecentRecoveries returns the times, in Unix milliseconds, of the known recoveries that are still news.

@@ -109,7 +109,7 @@ func (s *Service) PlanDocument(ctx context.Context, t dealer.Target, d Document)
 	}
 	checkDrawn(p, d, subjectOf(p.Fetched(), d.Part, d.Line))
 	s.warnIfFiled(ctx, p, body)
-	describeDocument(p, d, body)
+	s.describeDocument(p, d, body)
 	s.noteIfStranger(ctx, p, d.Kind)
 	return p, s.fileOnPiece(ctx, p, body)
 }
@@ -230,7 +230,7 @@ func DocumentNumber(text string) string {
 	return cmp.Or(number, text) // punctuation alone is refused, not dropped
 }
 
-func describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
+func (s *Service) describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
 	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + dealer.OnLine(d.Line)
 	p.Claims = format.ClaimsText(body.Claims)
 	p.Say("File the "+kind, "Filed the "+kind, "for", p.Claims)
@@ -249,9 +249,10 @@ func describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
 		default:
 			remedy += " until the associations have voted for rules version 3"
 		}
+		readers := dealer.ReaderOf(s.core).Choose(
+			"Every association, every later owner and whoever downloads the record behind a QR code", "Whoever gets a proof")
 		p.Warn(dealer.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
-			"This publishes %q on the ledger, for good. Every association, every later owner and whoever downloads "+
-				"the record behind a QR code can read it. To keep a supplier private, %s.", published, remedy)})
+			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, %s.", published, readers, remedy)})
 	}
 }
 
@@ -326,7 +327,8 @@ func (s *Service) TheftWarning(ctx context.Context, item ledger.ItemID) string {
 		response, _ := s.core.Client.GetItem(ctx, item, client.Linearizable)
 		view := response.GetItem()
 		if len(view.GetStolenNumbers()) > 0 {
-			return "goods with the same number are reported stolen; call your association before you sell yours"
+			return "goods with the same number are reported stolen; " +
+				dealer.ReaderOf(s.core).Choose("call your association", "find out why") + " before you sell yours"
 		}
 		if len(view.GetWithin()) == 0 {
 			break
@@ -379,7 +381,8 @@ func (s *Service) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w
 	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
 	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
 		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
-			"Readers of a proof file cannot see when it was withdrawn, so they get a warning until the associations dismiss it."})
+			"Readers of a proof file cannot see when it was withdrawn, so they get a warning" +
+			dealer.ReaderOf(s.core).Choose(" until the associations dismiss it.", ".")})
 	}
 	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
 	if w.Attestor != (ledger.PartyID{}) {

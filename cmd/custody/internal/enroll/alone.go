@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -157,5 +158,8 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 		return key, sheet, err
 	}
 	sheet = NewRecoverySheet(request, EncodePaperKey(recovery), c.Genesis().Name, client.Members{}, "")
+	if err := dealer.DismissReworded(shop.Core); err != nil { // a new book has nothing to check
+		return key, sheet, err
+	}
 	return key, sheet, shop.Book.SetBusiness(book.Business{Name: applicant.Name, Country: applicant.Country})
 }

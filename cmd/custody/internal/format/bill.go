@@ -45,10 +45,15 @@ func billOf(g *registration) []*custodyv1.BillLine {
 }
 
 // Bill lists the materials of jewelry or metal so that an import reads them again. It returns "" for other goods.
-func Bill(g *custodyv1.ItemRegister) string {
+func Bill(g *custodyv1.ItemRegister) string { return exact.bill(g) }
+
+// ShortBill is Bill for a person: it rounds grams, and does not say which weights and origins are unknown.
+func ShortBill(g *custodyv1.ItemRegister) string { return forPeople.bill(g) }
+
+func (s style) bill(g *custodyv1.ItemRegister) string {
 	var parts []string
 	for _, line := range billOf(g) {
-		parts = append(parts, lineText(line))
+		parts = append(parts, s.billLine(line))
 	}
 	if g.BillIncomplete {
 		parts = append(parts, parse.MoreParts)
@@ -96,11 +101,11 @@ func materialName(l *custodyv1.BillLine) (name string, fineness uint64) {
 	return words.Of(metal), fineness
 }
 
-func lineText(l *custodyv1.BillLine) string {
+func (s style) billLine(l *custodyv1.BillLine) string {
 	name, fineness := materialName(l)
 	weight, count := "", ""
 	if l.Mass.GetMicrograms() != 0 {
-		weight = massText(l.Material, l.Mass.Micrograms)
+		weight = s.mass(l.Material, l.Mass.Micrograms)
 	}
 	if fineness != 0 {
 		name += " " + strings.TrimSuffix(fmt.Sprintf("%d.%d", fineness/10, fineness%10), ".0")
@@ -111,7 +116,7 @@ func lineText(l *custodyv1.BillLine) string {
 	}
 	stage := strings.TrimPrefix(words.Of(l.Stage), "polished")
 	parts := []string{words.Join(" ", count, stage, words.InFull(l.Nature), name, weight)}
-	if weight == "" {
+	if weight == "" && s != forPeople {
 		parts = append(parts, "weight unknown")
 	}
 	if l.NatureUnknown {
@@ -122,12 +127,14 @@ func lineText(l *custodyv1.BillLine) string {
 	}
 	hasCountries := slices.ContainsFunc(l.Origin, func(c *custodyv1.OriginComponent) bool { return len(c.Countries) > 0 })
 	if (l.Nature != custodyv1.Nature_NATURE_LAB_GROWN || hasCountries) && l.Material != custodyv1.Material_MATERIAL_OTHER {
-		parts = append(parts, sourceText(l.Material, l.Origin))
+		parts = append(parts, s.sources(l.Material, l.Origin))
 	}
 	return words.Join(", ", parts...)
 }
 
-func sourceText(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
+const originUnknown = "origin unknown"
+
+func (s style) sources(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
 	var sources []string
 	for _, c := range components {
 		var countries []string
@@ -142,12 +149,15 @@ func sourceText(material custodyv1.Material, components []*custodyv1.OriginCompo
 		} else if countries != nil {
 			text = "mined in " + strings.Join(countries, " or ")
 		} else if c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN {
-			text = "origin unknown"
+			text = originUnknown
 		}
 		text += words.After(", mine ", c.Mine) + words.After(", producer ", c.Producer) + words.After(", refiner ", c.Refiner)
 		if !slices.Contains(sources, text) && (c.Metal != custodyv1.Metal_METAL_OTHER || len(components) == 1) {
 			sources = append(sources, text)
 		}
 	}
-	return cmp.Or(strings.Join(sources, ", "), "origin unknown")
+	if s == forPeople {
+		return words.Join(", ", slices.DeleteFunc(sources, func(source string) bool { return source == originUnknown })...)
+	}
+	return cmp.Or(strings.Join(sources, ", "), originUnknown)
 }

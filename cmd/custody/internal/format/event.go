@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -38,7 +39,7 @@ func NewLine(entry client.Entry) Line {
 	e := entry.Event
 	l := Line{
 		Index: entry.Index, RecordedAt: entry.RecordedAt, OccurredAt: e.OccurredAt, Event: e.ID.String(), Party: e.Party.String(),
-		What: wording(words.Of).event(e.Body), Text: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
+		What: wording{choice: words.Of}.event(e.Body), Text: EventText(e.Body), LeafHash: entry.Leaf.String(), Entry: hex.EncodeToString(entry.Bytes),
 	}
 	if body, ok := e.Body.(*custodyv1.Attest); ok {
 		l.Document = hex.EncodeToString(body.DocumentSha256)
@@ -50,48 +51,57 @@ func NewLine(entry client.Entry) Line {
 }
 
 // EventText says what an event did, fit to stand after the party.
-func EventText(body any) string { return wording(vocabulary.Word).event(body) }
+func EventText(body any) string { return EventTextOf(body, nil) }
 
 // EventTextOf is EventText with a part that was sent or received in the unit of its goods.
 func EventTextOf(body any, of *custodyv1.MatterView) string {
-	var part *custodyv1.Portion
-	switch b := body.(type) {
-	case *custodyv1.Offer:
-		part = b.Part
-	case *custodyv1.Accept:
-		part = b.Received
-	}
-	return strings.Replace(EventText(body), Portion(part), PortionOf(part, of), 1)
+	return wording{choice: vocabulary.Word, goods: of}.event(body)
 }
 
-// wording writes a choice: people read the vocabulary's words, and JSON has those that flags take.
-type wording func(protoreflect.Enum) string
+// EventTextFor is EventText that calls the reader's party "your party".
+func EventTextFor(body any, reader ledger.PartyID) string {
+	return wording{choice: vocabulary.Word, reader: reader[:]}.event(body)
+}
+
+// wording describes events for one reader.
+type wording struct {
+	choice func(protoreflect.Enum) string // people read the vocabulary's words, and JSON has those that flags take
+	goods  *custodyv1.MatterView          // may be nil
+	reader []byte                         // a party id; may be nil
+}
+
+func (word wording) party(id []byte) string {
+	if word.reader != nil && slices.Equal(id, word.reader) {
+		return "your party"
+	}
+	return Party(id)
+}
 
 func (word wording) event(body any) string {
 	switch b := body.(type) {
 	case *custodyv1.PartyAdmit:
-		return "admitted " + vocabulary.WithArticle(word(b.Role)) + " in " + b.Country + " to the ledger"
+		return "admitted " + vocabulary.WithArticle(word.choice(b.Role)) + " in " + b.Country + " to the ledger"
 	case *custodyv1.PartySponsor:
-		return "stands for " + Party(b.Party) + " as a sponsor"
+		return "stands for " + word.party(b.Party) + " as a sponsor"
 	case *custodyv1.PartySuspend:
-		return "suspended " + Party(b.Party) + " (" + word(b.Reason) + ")"
+		return "suspended " + word.party(b.Party) + " (" + word.choice(b.Reason) + ")"
 	case *custodyv1.KeyAdd:
 		return "added a key"
 	case *custodyv1.KeyRevoke:
 		if len(b.KeyId) == 20 {
-			return "revoked the key " + ledger.KeyIDText([20]byte(b.KeyId)) + " (" + word(b.Reason) + ")"
+			return "revoked the key " + ledger.KeyIDText([20]byte(b.KeyId)) + " (" + word.choice(b.Reason) + ")"
 		}
-		return "revoked a key (" + word(b.Reason) + ")"
+		return "revoked a key (" + word.choice(b.Reason) + ")"
 	case *custodyv1.PolicyPropose:
 		return "proposed whose signatures make entries final"
 	case *custodyv1.PolicyApprove:
 		return "approved whose signatures make entries final"
 	case *custodyv1.ItemRegister:
-		origin := cmp.Or(origins(b.Material, b.Origin), "of its parts")
+		origin := cmp.Or(origins(b.Material, b.Origin).exact, "of its parts")
 		return "registered " + Goods(b) + "; " + telling.Declared(b.Acquisition) + "; origin " + origin +
 			words.After("; said to have been item ", idText("item", b.EarlierItem))
 	case *custodyv1.ItemVoid:
-		return "took the registration back (" + word(b.Reason) + ")"
+		return "took the registration back (" + word.choice(b.Reason) + ")"
 	case *custodyv1.Transform:
 		if loss := b.LineLoss; loss != nil {
 			return fmt.Sprintf("recorded a loss of %s of the metal of line %d", vocabulary.Format(loss.Micrograms, custodyv1.Unit_UNIT_GRAM), loss.BillLine)
@@ -103,31 +113,31 @@ func (word wording) event(body any) string {
 	case *custodyv1.Reweigh:
 		return "weighed it anew: " + vocabulary.Format(b.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)
 	case *custodyv1.Correct:
-		return "corrected what was registered (" + word(b.Reason) + ")"
+		return "corrected what was registered (" + word.choice(b.Reason) + ")"
 	case *custodyv1.Offer:
 		return word.offer(b)
 	case *custodyv1.Accept:
 		if b.Received != nil {
-			return "received " + Portion(b.Received) + " of it"
+			return "received " + PortionOf(b.Received, word.goods) + " of it"
 		}
 		return "received it"
 	case *custodyv1.Decline:
-		return "declined it (" + word(b.Reason) + ")"
+		return "declined it (" + word.choice(b.Reason) + ")"
 	case *custodyv1.Withdraw:
 		return "withdrew it"
 	case *custodyv1.Release:
-		return "released it (" + word(b.Reason) + ") to somebody outside the ledger, in " + b.Country
+		return "released it (" + word.choice(b.Reason) + ") to somebody outside the ledger, in " + b.Country
 	case *custodyv1.Reenter:
 		if b.NeverLeft {
 			return "voided the release: the goods never left"
 		}
-		return "has it back from outside, recognised by: " + word(b.Identity)
+		return "has it back from outside, recognised by: " + word.choice(b.Identity)
 	case *custodyv1.Reclaim:
-		return "took custody back from " + Party(b.From) + " after the term, with the countersignature of " + Party(b.Association)
+		return "took custody back from " + word.party(b.From) + " after the term, with the countersignature of " + word.party(b.Association)
 	case *custodyv1.Share:
 		var owners []string
 		for _, o := range b.Owners {
-			owners = append(owners, fmt.Sprintf("%s %d", Party(o.Party), o.Parts))
+			owners = append(owners, fmt.Sprintf("%s %d", word.party(o.Party), o.Parts))
 		}
 		return "agreed on shares: " + strings.Join(owners, ", ")
 	case *custodyv1.BorderCross:
@@ -135,23 +145,23 @@ func (word wording) event(body any) string {
 	case *custodyv1.Attest:
 		return word.attest(b)
 	case *custodyv1.AttestWithdraw:
-		return "took the attestation " + ledger.EventID(b.Attestation).String() + " back (" + word(b.Reason) + ")"
+		return "took the attestation " + ledger.EventID(b.Attestation).String() + " back (" + word.choice(b.Reason) + ")"
 	case *custodyv1.Dispute:
-		return "disputes its " + word(b.Ground)
+		return "disputes its " + word.choice(b.Ground)
 	case *custodyv1.Ruling:
-		return "ruled on it: " + word(b.Outcome)
+		return "ruled on it: " + word.choice(b.Outcome)
 	case *custodyv1.Hold:
-		return "holds it for an authority (" + word(b.Authority) + ")"
+		return "holds it for an authority (" + word.choice(b.Authority) + ")"
 	case *custodyv1.HoldRelease:
 		return "released the hold " + ledger.EventID(b.Hold).String()
 	case *custodyv1.Incident:
-		return "reported it " + word(b.Kind)
+		return "reported it " + word.choice(b.Kind)
 	}
 	return word.later(body)
 }
 
 func (word wording) transform(b *custodyv1.Transform) string {
-	text := fmt.Sprintf("%s: %d in, %d out", word(b.Process), len(b.Inputs), len(b.Outputs))
+	text := fmt.Sprintf("%s: %d in, %d out", word.choice(b.Process), len(b.Inputs), len(b.Outputs))
 	for _, o := range b.Outputs[:min(len(b.Outputs), 3)] {
 		text += "; " + Goods(o)
 	}
@@ -170,24 +180,24 @@ func (word wording) transform(b *custodyv1.Transform) string {
 }
 
 func (word wording) offer(b *custodyv1.Offer) string {
-	text := "sent it to " + Party(b.To) + " (" + word(b.Mode) + "), answer due by " + telling.Moment(b.ExpiresAtMs)
+	text := "sent it to " + word.party(b.To) + " (" + word.choice(b.Mode) + "), answer due by " + telling.Moment(b.ExpiresAtMs)
 	if b.Part != nil {
-		text += ", of it " + Portion(b.Part)
+		text += ", of it " + PortionOf(b.Part, word.goods)
 	}
 	if b.GoodsLeft {
 		text += ", the goods have left"
 	}
 	if b.UntilMs != 0 {
-		text += ", " + word(b.Mode) + " until " + telling.Moment(b.UntilMs)
+		text += ", " + word.choice(b.Mode) + " until " + telling.Moment(b.UntilMs)
 	}
 	if len(b.Agent) > 0 {
-		text += ", through " + Party(b.Agent)
+		text += ", through " + word.party(b.Agent)
 	}
 	return text
 }
 
 func (word wording) attest(b *custodyv1.Attest) string {
-	text := words.Join(" ", "attested", vocabulary.WithArticle(word(b.Kind)), b.Number, words.After("of ", b.Issuer))
+	text := words.Join(" ", "attested", vocabulary.WithArticle(word.choice(b.Kind)), b.Number, words.After("of ", b.Issuer))
 	if !b.Own && b.Issuer == "" {
 		text += " of an issuer that is not named"
 	}

@@ -23,7 +23,7 @@ func (r *ItemReport) AddConcerns(list summary.Concerns) {
 // AddSummary adds the origins with their levels, who says so, and the owners.
 func (r *ItemReport) AddSummary(s *summary.Summary) {
 	if s.Matter.Form != custodyv1.Form_FORM_PIECE {
-		r.Origin = Phrase(originsOf(s.Matter.Material, s.Parts[0].Origins))
+		r.Origin = originsOf(s.Matter.Material, s.Parts[0].Origins)
 	} else if len(s.Parts) >= len(r.bill) { // the lines come first
 		r.Parts = r.Parts[:r.setParts]
 		r.partsText = r.partsText[:r.setParts]

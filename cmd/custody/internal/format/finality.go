@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -38,7 +39,8 @@ func (r ReadAt) Write(w io.Writer) {
 	if r.State == "final" {
 		state = fmt.Sprintf("final up to %d entries", r.FinalSize)
 	}
-	fmt.Fprintf(w, "  as of          %d entries, %s; %s: one node says so\n", r.Size, telling.Moment(r.LedgerTime), state)
+	fmt.Fprintf(w, "  as of          %d entries, %s; %s%s\n", r.Size, telling.Moment(r.LedgerTime), state,
+		words.ReaderOf(w).Choose(": one node says so", ""))
 }
 
 // ProvenAt is an event and the checkpoint under which it is proven. It is the last one that

@@ -4,7 +4,6 @@ package format
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -18,11 +17,13 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Goods says in a few words what something is.
-func Goods(g telling.Described) string {
+// Goods says in a few words what something is, with its exact weight.
+func Goods(g telling.Described) string { return exact.goods(g) }
+
+func (s style) goods(g telling.Described) string {
 	d := g.GetDescription()
 	m := telling.MatterOf(g)
-	parts := []string{material(m)}
+	parts := []string{s.material(m)}
 	switch form := g.GetForm(); {
 	case form == custodyv1.Form_FORM_COUNTED_PARCEL:
 		parts[0] = fmt.Sprintf("parcel of %s, %s", telling.Pieces(m), parts[0])
@@ -35,7 +36,7 @@ func Goods(g telling.Described) string {
 	}
 	weight := telling.WeightUnknown
 	if m.Mass != 0 {
-		weight = fmt.Sprintf("%s (%s)", massText(m.Material, m.Mass), words.Of(g.GetMass().GetBasis()))
+		weight = fmt.Sprintf("%s (%s)", s.mass(m.Material, m.Mass), words.Of(g.GetMass().GetBasis()))
 	}
 	parts = append(parts, weight)
 	if piece, _ := g.(*custodyv1.ItemRegister); piece.GetBillIncomplete() {
@@ -54,15 +55,6 @@ func Goods(g telling.Described) string {
 	return words.Join(", ", parts...)
 }
 
-// massText prints a mass in the unit that its trade uses: carats for stones and
-// pearls, grams for all else.
-func massText(material custodyv1.Material, micrograms uint64) string {
-	if telling.IsStone(material) {
-		return parse.FormatCarats(micrograms) + " ct"
-	}
-	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_GRAM)
-}
-
 // SubstanceText is a mass of one material, of metals of one metal.
 func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, micrograms uint64) string {
 	if metal != 0 {
@@ -71,44 +63,8 @@ func SubstanceText(material custodyv1.Material, metal custodyv1.Metal, microgram
 	return vocabulary.Format(micrograms, custodyv1.Unit_UNIT_CARAT) + " of " + words.Of(material)
 }
 
-// material is telling.Goods of one thing. Programs match "gold 1000" and a pearl's bare species in JSON.
-func material(m rules.Matter) string {
-	if m.Form = custodyv1.Form_FORM_SINGLE; m.Species != "" {
-		m.Material = custodyv1.Material_MATERIAL_GEM
-	}
-	if len(m.Composition) == 1 {
-		return telling.Goods(m) + " 1000"
-	}
-	return telling.Goods(m)
-}
-
-// withFineness rewrites the text of Goods for an alloy such as gold 999.9, which whole thousandths would call pure.
-func withFineness(text string, g telling.Described) string {
-	m := telling.MatterOf(g)
-	for _, c := range m.Composition {
-		if rest := m.Mass - c.Micrograms; rest > 0 && rest <= m.Mass/2000 {
-			tenths := min(10_000-(rest*10_000+m.Mass/2)/m.Mass, 9_999)
-			return strings.Replace(text, material(m), fmt.Sprintf("%s %d.%d", vocabulary.Word(c.Metal), tenths/10, tenths%10), 1)
-		}
-	}
-	return text
-}
-
-var exactGrams = regexp.MustCompile(`\b\d+\.\d{4,6} g\b`)
-
-// RoundWeights rewrites weights with more than three decimals of a gram, which JSON keeps, as on a price tag.
-func RoundWeights(text string) string {
-	return exactGrams.ReplaceAllStringFunc(text, func(weight string) string {
-		micrograms, ok := vocabulary.Exact(strings.TrimSuffix(weight, " g"), 1e6)
-		if !ok || micrograms == 0 {
-			return weight
-		}
-		return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_METAL)
-	})
-}
-
 // origins says where goods came from, as it was stated or follows from what was.
-func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) string {
+func origins(material custodyv1.Material, components []*custodyv1.OriginComponent) Phrase {
 	var all []summary.Origin
 	for _, c := range rules.Registered(ledger.ItemID{}, &custodyv1.ItemRegister{Origin: components}).Origin {
 		all = append(all, summary.Origin{
@@ -118,20 +74,24 @@ func origins(material custodyv1.Material, components []*custodyv1.OriginComponen
 	return originsOf(material, all)
 }
 
-func originsOf(material custodyv1.Material, all []summary.Origin) string {
+func originsOf(material custodyv1.Material, all []summary.Origin) Phrase {
+	return phraseOf(func(s style) string { return s.origins(material, all) })
+}
+
+func (s style) origins(material custodyv1.Material, all []summary.Origin) string {
 	var parts []string
 	for _, o := range all {
-		text := originText(o)
+		text := s.origin(o)
 		if len(all) > 1 {
-			text = massText(material, o.Micrograms) + " " + text
+			text = s.mass(material, o.Micrograms) + " " + text
 		}
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, "; ")
 }
 
-// originText words an origin with its levels. No document claims a mine, and the producer has a level of its own.
-func originText(o summary.Origin) string {
+// origin words an origin with its levels. No document claims a mine, and the producer has a level of its own.
+func (s style) origin(o summary.Origin) string {
 	const stated = custodyv1.Evidence_EVIDENCE_STATED
 	at := func(text string, level custodyv1.Evidence) string {
 		if text == "" {
@@ -143,6 +103,7 @@ func originText(o summary.Origin) string {
 	if o.Harvested || provenance.Cultivated(o.Kind) {
 		place = telling.Names{}.Place(o)
 	}
+	place = s.natures(place)
 	mine := words.After(", mine ", o.Mine)
 	producer := words.After(", producer ", o.Producer)
 	var ownership string
@@ -201,15 +162,22 @@ func Portion(p *custodyv1.Portion) string {
 
 // PortionOf writes a part of goods in their unit: carats for stones and pearls, grams for all else.
 // If the goods are not known, it is Portion.
-func PortionOf(p *custodyv1.Portion, of *custodyv1.MatterView) string {
+func PortionOf(p *custodyv1.Portion, of *custodyv1.MatterView) string { return exact.portion(p, of) }
+
+func (s style) portion(p *custodyv1.Portion, of *custodyv1.MatterView) string {
 	if p.GetMicrograms() == 0 || of.GetForm() == 0 || telling.IsStone(of.Material) {
 		return Portion(p)
 	}
-	text := vocabulary.Format(p.Micrograms, custodyv1.Unit_UNIT_GRAM)
+	text := s.mass(of.Material, p.Micrograms)
 	if p.Count > 0 {
 		text += ", " + telling.Count(int(p.Count), "piece")
 	}
 	return text
+}
+
+// TagPortion is like PortionOf, with grams as on a price tag.
+func TagPortion(p *custodyv1.Portion, of *custodyv1.MatterView) string {
+	return forPeople.portion(p, of)
 }
 
 // Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.

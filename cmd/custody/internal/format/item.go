@@ -1,7 +1,6 @@
 package format
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -68,8 +67,6 @@ type ItemReport struct {
 	concerns    summary.Concerns
 	corrections []string
 	bill        []*custodyv1.BillLine
-	goodsText   string   // Goods for a person
-	billGoods   []string // Goods of each line
 	partsText   []string // Parts for a person
 	checkedText string
 	natureMark  string
@@ -126,7 +123,7 @@ type termReport struct {
 func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemReport {
 	r := &ItemReport{
 		Item: ledger.ItemID(v.Item).String(), Status: words.Of(v.Status),
-		Goods: Phrase(Goods(what)), Micrograms: v.Matter.GetMicrograms(), Pieces: v.Matter.GetCount(),
+		Goods: phraseOf(func(s style) string { return s.goods(what) }), Micrograms: v.Matter.GetMicrograms(), Pieces: v.Matter.GetCount(),
 		Contested: v.Contested, RegisteredBy: Party(v.RegisteredBy), RegisteredAt: v.RegisteredAtMs, Registered: v.RegisteredIndex,
 		Holder: Holder(v.Custody), Owner: Holder(v.GetTitle().GetManagingOwner()), Treatments: v.Matter.GetTreatments().GetCodes(),
 		Prev: ledger.EventID(v.Prev).String(), LastIndex: v.LastIndex,
@@ -135,7 +132,6 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	if len(v.RegisteredBy) == 0 { // the reader only holds the item
 		r.RegisteredBy = ""
 	}
-	r.goodsText = withFineness(string(r.Goods), what)
 	r.Incomplete = v.Matter.GetBillIncomplete()
 	r.Earlier = idText("item", v.Registration.GetEarlierItem())
 	r.Treated = telling.TreatmentWords(r.Treatments)
@@ -151,9 +147,9 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	} else {
 		r.Begins, r.MadeBy = madeOfOthers, fmt.Sprintf("%x", v.CreatedBy)
 	}
-	r.Origin = Phrase(origins(what.GetMaterial(), components))
+	r.Origin = origins(what.GetMaterial(), components)
 	if what.GetForm() == custodyv1.Form_FORM_PIECE {
-		r.Origin = "of its parts"
+		r.Origin = phraseOf(func(style) string { return "of its parts" })
 	}
 	for _, id := range what.OutsideIds {
 		r.OutsideIDs = append(r.OutsideIDs, outsideID{words.Of(id.Kind), id.Issuer, id.Number})
@@ -175,7 +171,6 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	r.partsText = slices.Clone(r.Parts)
 	r.bill = v.Matter.GetBill()
 	for i, line := range r.bill {
-		r.billGoods = append(r.billGoods, Goods(line))
 		r.addLine(i, origins(line.Material, line.Origin), line.Treatments.GetCodes())
 	}
 	r.concerns = summary.OfView(v)
@@ -197,10 +192,10 @@ func NewItemReport(v *custodyv1.ItemView, what *custodyv1.ItemRegister) *ItemRep
 	return r
 }
 
-func (r *ItemReport) addLine(i int, origin string, treatments []string) {
-	text := r.billGoods[i] + "; origin " + origin + words.After("; ", telling.TreatmentWords(treatments))
-	r.Parts = append(r.Parts, text)
-	r.partsText = append(r.partsText, withFineness(text, r.bill[i]))
+func (r *ItemReport) addLine(i int, origin Phrase, treatments []string) {
+	treated := words.After("; ", telling.TreatmentWords(treatments))
+	r.Parts = append(r.Parts, exact.goods(r.bill[i])+"; origin "+origin.exact+treated)
+	r.partsText = append(r.partsText, forPeople.goods(r.bill[i])+"; origin "+origin.forPeople+treated)
 }
 
 // SetIn gives a part the state of the outermost piece around it. The part's own stops when it is set.
@@ -236,8 +231,7 @@ func (r *ItemReport) Text(w io.Writer) {
 		adverse = words.AppendOnce(adverse, fmt.Sprintf("  %-14s %s\n", c.Rank, telling.Clause(c)))
 	}
 	fmt.Fprint(w, strings.Join(adverse, ""))
-	goods := RoundWeights(cmp.Or(r.goodsText, string(r.Goods))) + r.natureMark
-	fmt.Fprintf(w, "  goods          %s\n  origin         %s\n", goods, RoundWeights(string(r.Origin)))
+	fmt.Fprintf(w, "  goods          %s%s\n  origin         %s\n", r.Goods, r.natureMark, r.Origin)
 	for _, id := range r.OutsideIDs {
 		fmt.Fprintf(w, "  %-14s %s %s\n", id.Kind, id.Issuer, id.Number)
 	}
@@ -249,7 +243,7 @@ func (r *ItemReport) Text(w io.Writer) {
 		if i >= r.setParts {
 			label = fmt.Sprint("line ", i-r.setParts+1)
 		}
-		fmt.Fprintf(w, "  %-14s %s\n", label, RoundWeights(part))
+		fmt.Fprintf(w, "  %-14s %s\n", label, part)
 	}
 	if len(r.Treatments) > 0 && r.Treated == telling.TreatmentWords(r.Treatments) {
 		fmt.Fprintf(w, "  treatments     %s (%s)\n", strings.Join(r.Treatments, "+"), r.Treated)
@@ -316,11 +310,12 @@ func (r *ItemReport) Text(w io.Writer) {
 	if r.Proven != nil {
 		fmt.Fprintf(w, "  proven         event %s, entry %d, %s\n", r.Proven.Event, r.LastIndex, r.Proven.FinalAt)
 	}
+	unproven := words.ReaderOf(w).Choose("; one node says so", "")
 	switch {
 	case r.AsOfIndex != 0 && r.soldAt != 0 && r.AsOfIndex > r.soldAt:
-		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report or repair, entry %d; one node says so\n", r.AsOfIndex)
+		fmt.Fprintf(w, "  no longer yours: this is the item as of your last report or repair, entry %d%s\n", r.AsOfIndex, unproven)
 	case r.AsOfIndex != 0:
-		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, when it left you; one node says so\n", r.AsOfIndex)
+		fmt.Fprintf(w, "  no longer yours: this is the item as it was by entry %d, when it left you%s\n", r.AsOfIndex, unproven)
 	case r.ReadAt != nil:
 		r.ReadAt.Write(w)
 	}
@@ -358,15 +353,6 @@ func (o offerReport) state() string {
 		text += "; " + o.Mode + " until " + telling.Moment(o.Until)
 	}
 	return text + words.After("; of it ", o.partText)
-}
-
-// Phrase is text about goods that programs match too: in JSON it keeps the short form lab-grown.
-type Phrase string
-
-// MarshalText gives the form for programs.
-func (p Phrase) MarshalText() ([]byte, error) {
-	const grown = custodyv1.Nature_NATURE_LAB_GROWN
-	return []byte(strings.ReplaceAll(string(p), words.InFull(grown), words.Of(grown))), nil
 }
 
 // StateText says what is special about the item, each thing after a comma.

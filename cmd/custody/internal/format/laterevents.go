@@ -17,7 +17,7 @@ import (
 func (word wording) later(body any) string {
 	switch b := body.(type) {
 	case *custodyv1.Amend:
-		return "amended it to " + Goods(b.Goods) + words.After("; origin ", origins(b.Goods.GetMaterial(), b.Goods.GetOrigin()))
+		return "amended it to " + Goods(b.Goods) + words.After("; origin ", origins(b.Goods.GetMaterial(), b.Goods.GetOrigin()).exact)
 	case *custodyv1.Specify:
 		return "filled in " + Specified(b)
 	case *custodyv1.Downgrade:
@@ -28,20 +28,20 @@ func (word wording) later(body any) string {
 		}
 		return "took it in for repair; it stays the customer's"
 	case *custodyv1.AttestReview:
-		return fmt.Sprintf("%s the document filed as %x", word(b.Outcome), b.Attestation)
+		return fmt.Sprintf("%s the document filed as %x", word.choice(b.Outcome), b.Attestation)
 	case *custodyv1.Accredit:
 		var kinds []string
 		for _, k := range b.Kinds {
-			kinds = append(kinds, word(k.Kind))
+			kinds = append(kinds, word.choice(k.Kind))
 		}
-		return fmt.Sprintf("accredited %s under the public name %q for: %s", Party(b.Party), b.Name, strings.Join(kinds, ", "))
+		return fmt.Sprintf("accredited %s under the public name %q for: %s", word.party(b.Party), b.Name, strings.Join(kinds, ", "))
 	case *custodyv1.AccreditRevoke:
 		if b.ForCause {
-			return "revoked the accreditation of " + Party(b.Party) + " for cause"
+			return "revoked the accreditation of " + word.party(b.Party) + " for cause"
 		}
-		return "ended the accreditation of " + Party(b.Party)
+		return "ended the accreditation of " + word.party(b.Party)
 	case *custodyv1.Recall:
-		return "recalled " + Recalled(b) + " (" + word(b.Ground) + ")"
+		return "recalled " + Recalled(b) + " (" + word.choice(b.Ground) + ")"
 	case *custodyv1.Dismiss:
 		return fmt.Sprintf("lifted the recall or warning of event %x", b.Event)
 	}

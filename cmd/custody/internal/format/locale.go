@@ -1,6 +1,7 @@
 package format
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,7 +36,6 @@ var (
 		"US": "$", "PR": "$", "GU": "$", "VI": "$", "AS": "$", "MP": "$", "CA": "$", "MX": "$", "AU": "$", "NZ": "$",
 		"SG": "$", "HK": "$", "GB": "£", "IE": "€", "IL": "₪", "TH": "฿",
 	}
-	amountInText   = regexp.MustCompile(`(^|[ (])\d+(\.\d\d?)? [A-Z]{3}\b`)
 	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct|/g| each)?$`)
 )
 
@@ -76,13 +76,17 @@ func (l Locale) Money(price string) string {
 	return sign + whole + cents + m[4]
 }
 
-// Sentence applies Money to the prices in a sentence of the service, and rounds its converted weights.
-func (l Locale) Sentence(text string) string {
-	return amountInText.ReplaceAllStringFunc(RoundWeights(text), func(found string) string {
-		price := strings.TrimLeft(found, " (")
-		return found[:len(found)-len(price)] + l.Money(price)
-	})
+// Totals is Money for a sum in each of several currencies.
+func (l Locale) Totals(amounts []string) string {
+	texts := make([]string, len(amounts))
+	for i, amount := range amounts {
+		texts[i] = l.Money(amount)
+	}
+	return strings.Join(texts, " and ")
 }
+
+// Price is Money for a money.Price.
+func (l Locale) Price(p fmt.Stringer) string { return l.Money(p.String()) }
 
 // ResolveSign reads the sign in a typed amount, such as $, as the country's currency where it can mean that.
 func (l Locale) ResolveSign(amount string) string { return parse.ResolveSign(amount, l.Currency()) }

@@ -68,10 +68,3 @@ func TestAmbiguousDatesFollowTheCountry(t *testing.T) {
 		t.Errorf("a US shop's 13/4/2026 is read as %s", got)
 	}
 }
-
-func TestSentence(t *testing.T) {
-	got := Locale("US").Sentence("Sold R-100 USD (4.976556 g) for 14500 USD, or 900 EUR; more than 10,000 USD.")
-	if want := "Sold R-100 USD (3.2 dwt (4.98 g)) for $14,500, or 900 EUR; more than 10,000 USD."; got != want {
-		t.Errorf("got %s\nwant %s", got, want)
-	}
-}

@@ -48,16 +48,16 @@ func (word wording) members(body any) string {
 	case *custodyv1.Vote:
 		return fmt.Sprintf("voted for the motion %x", b.Motion)
 	case *custodyv1.PartyRecover:
-		keys := "all keys of " + Party(b.Party)
+		keys := "all keys of " + word.party(b.Party)
 		if s := b.Succession; s != nil {
-			keys += " for its successor " + Party(s.Successor) + " (" + word(s.Ground) + ")"
+			keys += " for its successor " + word.party(s.Successor) + " (" + word.choice(s.Ground) + ")"
 		}
 		if b.Complete {
 			return "replaced " + keys
 		}
 		return "gave notice that it will replace " + keys + ", unless somebody objects"
 	case *custodyv1.PartyObject:
-		return "objected to replacing the keys of " + Party(b.Party)
+		return "objected to replacing the keys of " + word.party(b.Party)
 	}
 	return fmt.Sprintf("did something this program has no words for (%T)", body)
 }

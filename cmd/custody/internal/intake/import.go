@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -220,6 +221,8 @@ type ImportRow struct {
 	Supplier string `json:"supplier,omitempty"`
 	Invoice  string `json:"invoice,omitempty"`
 	Bought   string `json:"purchase_date,omitempty"`
+
+	shortBill string
 }
 
 // rowFacts are the keys of an ImportRow's goods.
@@ -244,7 +247,7 @@ func (i *Import) Rows(limit int) (rows []ImportRow) {
 	for row := range i.List.Rows() {
 		shown := ImportRow{
 			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
-			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice,
+			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(row.Register),
 		}
 		if day := row.Purchase.Day; !day.IsZero() {
 			shown.Bought = day.Format(time.DateOnly)
@@ -288,7 +291,8 @@ func weightText(grams string) string {
 	if grams == "" {
 		return "not weighed"
 	}
-	return format.RoundWeights(grams + " g")
+	micrograms, _ := vocabulary.Exact(grams, 1e6) // Rows wrote it
+	return format.Weight(micrograms, custodyv1.Material_MATERIAL_METAL)
 }
 
 // Details lists the facts that Stone leaves out.
@@ -307,8 +311,7 @@ func (r ImportRow) DetailsWithDay(day string) string {
 		}
 	}
 	bought := words.Join(", ", words.After("from ", r.Supplier), words.After("invoice ", r.Invoice), day)
-	bill := strings.ReplaceAll(r.Goods["bill"], ", origin unknown", "")
-	return words.Join("; ", format.RoundWeights(bill), words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
+	return words.Join("; ", r.shortBill, words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
 }
 
 // UseAccount lets a list ask which rules the ledger follows and which currency the business has.

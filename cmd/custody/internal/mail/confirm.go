@@ -214,7 +214,7 @@ func agreed[T any, K comparable](ctx context.Context, b *Box, ask func(context.C
 	case len(seen) == 0:
 		return none, cmp.Or(failure, closed)
 	case len(seen) > 1:
-		return none, fault.New(Unconfirmed, "", "the nodes disagree on the keys of the business; if that lasts, call your association")
+		return none, fault.New(Unconfirmed, "", "the nodes disagree on the keys of the business; if that lasts, tell whoever runs your association's node")
 	case failure != nil:
 		return none, fault.New(Unconfirmed, "", "no second node confirms the keys of the business (%v)", failure)
 	}

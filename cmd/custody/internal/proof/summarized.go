@@ -30,7 +30,7 @@ const (
 // Text words a basis for a person.
 func (b Basis) Text() string {
 	return map[Basis]string{
-		BySignatures: "the associations' signatures on its summary",
+		BySignatures: "the signatures on its summary",
 		ByEntries:    "its entries, without a signed summary; later news of its lot may be missing",
 	}[b]
 }

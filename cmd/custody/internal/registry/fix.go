@@ -253,6 +253,6 @@ func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []
 	x.SetBody(&custodyv1.ItemVoid{Item: x.Ref(), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
 	x.Say("Take back the registration of", "Took back the registration of")
 	x.warnOfDocuments(func(int) bool { return false })
-	x.warn(NewID, "it gets a new record, with the same stock number, price, photo and supplier. Print its tag and QR codes again")
+	x.warn(NewID, "it gets a new record, with the same stock number, price, photo and supplier. Print its tag and papers again")
 	return []*dealer.Plan{x.Plan, p}, nil
 }

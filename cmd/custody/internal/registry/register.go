@@ -134,7 +134,8 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	}
 	if r.Discreet {
 		p.Exposed = exposed(public)
-		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: "Every association still sees: " + p.Exposed + ".", Routine: true})
+		readers := dealer.ReaderOf(s.core).Choose("Every association", "Whoever gets a proof")
+		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: readers + " still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.
 	if p.Duplicates, err = s.core.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {

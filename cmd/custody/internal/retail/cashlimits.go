@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -61,9 +62,9 @@ func inCash(sale book.Trade) []book.Payment {
 }
 
 // flags returns the remarks on one customer's sales for a shop in a country.
-func flags(linked []book.Trade, country string) []string {
+func flags(linked []book.Trade, country string, signs format.Locale) []string {
 	if telling.InUnitedStates(country) {
-		return append(form8300Flags(linked), unclearFlags(linked)...)
+		return append(form8300Flags(signs, linked), unclearFlags(linked)...)
 	}
 	return append(euroFlags(linked), unclearFlags(linked)...)
 }

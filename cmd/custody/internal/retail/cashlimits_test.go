@@ -36,7 +36,7 @@ func TestLinkedSalesReachThresholds(t *testing.T) {
 	} {
 		var found [][]string
 		for _, linked := range link(c.sales) {
-			found = append(found, flags(linked, "BE"))
+			found = append(found, flags(linked, "BE", ""))
 		}
 		if got := fmt.Sprintf("%.5s", found); got != c.want {
 			t.Errorf("%s: %q, expected %s", name, found, c.want)

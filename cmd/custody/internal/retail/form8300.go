@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -27,14 +28,14 @@ type cashReport struct {
 	sales int
 }
 
-func (r cashReport) String() string {
+func (r cashReport) text(signs format.Locale) string {
 	const us = format.Locale("US")
 	condition := ""
 	if r.sales > 1 {
 		condition = "if these sales are related, "
 	}
 	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
-		money.New(r.cents, "USD"), us.Day(r.at), condition, Form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
+		signs.Price(money.New(r.cents, "USD")), us.Day(r.at), condition, Form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
 }
 
 // cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count
@@ -77,10 +78,10 @@ func cashReports(linked []book.Trade) (reports []cashReport) {
 	return reports
 }
 
-func form8300Flags(linked []book.Trade) []string {
+func form8300Flags(signs format.Locale, linked []book.Trade) []string {
 	found := []string{}
 	for _, r := range cashReports(linked) {
-		found = append(found, r.String())
+		found = append(found, r.text(signs))
 	}
 	foreign := func(p book.Payment) bool {
 		_, counted := p.Amount.CentsIn("USD")
@@ -106,8 +107,8 @@ func (s *Service) CashReminder(sale book.Trade) string {
 	before := slices.DeleteFunc(all, func(t book.Trade) bool {
 		return !slices.ContainsFunc(linked, func(l book.Trade) bool { return l.Event == t.Event })
 	})
-	known := form8300Flags(before)
-	for _, text := range form8300Flags(linked) {
+	known := form8300Flags(dealer.Signs(s.core), before)
+	for _, text := range form8300Flags(dealer.Signs(s.core), linked) {
 		if !slices.Contains(known, text) {
 			return text
 		}

@@ -82,9 +82,9 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*dealer.Res
 		if !ok || cents == 0 || cents > due {
 			return nil, fault.New(fault.Invalid, "amount", "the payment is %s: expected at most the %s that is open", amount, open)
 		}
-		text := fmt.Sprintf("Noted %s (%s) for invoice %s.", amount, cmp.Or(r.Means, "other"), words.OneLine(r.Sale))
+		text := fmt.Sprintf("Noted %s (%s) for invoice %s.", dealer.Signs(s.core).Price(amount), cmp.Or(r.Means, "other"), words.OneLine(r.Sale))
 		if cents < due {
-			text += " " + money.New(due-cents, open.Currency()).String() + " is still to be paid."
+			text += " " + dealer.Signs(s.core).Price(money.New(due-cents, open.Currency())) + " is still to be paid."
 		}
 		if partial, err := s.core.Book.Note(book.PartialInvoice, words.Lower(r.Sale)); err != nil {
 			return nil, err

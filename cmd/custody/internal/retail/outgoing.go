@@ -149,7 +149,7 @@ func (s *Service) addOutgoing(p *dealer.Plan, to Sale) (err error) {
 	to.Price = o.Price
 	p.Shipment = o.Shipment
 	p.Change().Outgoing = o
-	price := words.After("for ", o.Price.String())
+	price := words.After("for ", dealer.Signs(s.core).Price(o.Price))
 	switch to.Purpose {
 	case book.ForSale:
 		err = s.addSale(p, to)
@@ -160,7 +160,7 @@ func (s *Service) addOutgoing(p *dealer.Plan, to Sale) (err error) {
 		p.Text = words.Join(" ", p.Text, strings.Join(p.Notes, " "))
 	case book.ForReturn:
 		err = s.addCredit(p, o, to.Part == nil)
-		p.Say("Return", "Returned", "to", o.To, words.After("for a credit of ", o.Price.String()))
+		p.Say("Return", "Returned", "to", o.To, words.After("for a credit of ", dealer.Signs(s.core).Price(o.Price)))
 	case book.ForMemo:
 		p.Say("Send", "Sent", "to", o.To, s.core.Namer().Terms(custodyv1.Mode_MODE_MEMO, to.Due, nil, p.Line), price)
 	}

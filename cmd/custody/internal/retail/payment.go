@@ -55,7 +55,8 @@ func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
 }
 
 // mismatch says why the last payment of a sale looks like a mistake, or returns "".
-func mismatch(sale book.Trade) string {
+func (s *Service) mismatch(sale book.Trade) string {
+	signs := dealer.Signs(s.core)
 	price, known := owed(sale)
 	currency := sale.Price.Currency()
 	last := len(sale.Payments) - 1
@@ -64,11 +65,11 @@ func mismatch(sale book.Trade) string {
 	switch cents, fits := amount.CentsIn(currency); {
 	case !known: // paymentText says so
 	case !fits:
-		return fmt.Sprintf("The payment is %s, but the price is in %s, so no balance can be shown.", amount, currency)
+		return fmt.Sprintf("The payment is %s, but the price is in %s, so no balance can be shown.", signs.Price(amount), currency)
 	case cents > open && open == 0:
-		return fmt.Sprintf("The payment is %s, but the price is paid in full.", amount)
+		return fmt.Sprintf("The payment is %s, but the price is paid in full.", signs.Price(amount))
 	case cents > open:
-		return fmt.Sprintf("The payment is %s, but only %s is open.", amount, money.New(open, currency))
+		return fmt.Sprintf("The payment is %s, but only %s is open.", signs.Price(amount), signs.Price(money.New(open, currency)))
 	}
 	return ""
 }
@@ -178,10 +179,10 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Resu
 	if err := s.appendPayment(&sale, r.Payment); err != nil {
 		return nil, err
 	}
-	if text := mismatch(sale); text != "" && !slices.Contains(r.Accepted, dealer.PaymentMismatch) {
+	if text := s.mismatch(sale); text != "" && !slices.Contains(r.Accepted, dealer.PaymentMismatch) {
 		return nil, fault.New(dealer.PaymentMismatch, "", "%s", text)
 	}
-	result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
+	result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", s.paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
 		t.UpholdSale(sale.Event)
@@ -255,9 +256,10 @@ func severalSales(problem string, sales []book.Trade) error {
 }
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
-func paymentText(sale book.Trade) string {
+func (s *Service) paymentText(sale book.Trade) string {
+	signs := dealer.Signs(s.core)
 	last := sale.Payments[len(sale.Payments)-1]
-	text := fmt.Sprintf("Noted %s (%s) for %s", last.Amount, last.Means, sale.Item)
+	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, sale.Item)
 	if sale.WithMember() {
 		text += " from " + sale.Partner.String()
 	}
@@ -267,10 +269,10 @@ func paymentText(sale book.Trade) string {
 	currency := sale.Price.Currency()
 	paid := sumOf(sale.Payments).Cents(currency)
 	if price, ok := owed(sale); ok && paid > price {
-		return text + ". That is " + money.New(paid-price, currency).String() + " more than the price."
+		return text + ". That is " + signs.Price(money.New(paid-price, currency)) + " more than the price."
 	}
 	if unpaid := Unpaid(sale); !unpaid.IsZero() {
-		return text + ". " + unpaid.String() + " is still to be paid."
+		return text + ". " + signs.Price(unpaid) + " is still to be paid."
 	}
 	return text + "."
 }

@@ -47,7 +47,7 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.R
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
 	}
-	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found), r.Item)
+	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found).text(dealer.Signs(s.core)), r.Item)
 	result := &dealer.Result{Summary: dealer.Summary{Text: text, Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) { dropPayment(t, of, found) })
 }
@@ -74,4 +74,8 @@ func newPayment(p book.Payment) PaymentRecord {
 	return PaymentRecord{ID: id, Day: format.ISODay(p.At), Amount: p.Amount.String(), Means: p.Means, Note: p.Note}
 }
 
-func (p PaymentRecord) String() string { return fmt.Sprintf("%s (%s, %s)", p.Amount, p.Means, p.Day) }
+func (p PaymentRecord) String() string { return p.text("") }
+
+func (p PaymentRecord) text(signs format.Locale) string {
+	return fmt.Sprintf("%s (%s, %s)", signs.Money(p.Amount), p.Means, p.Day)
+}

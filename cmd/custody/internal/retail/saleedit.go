@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -63,7 +64,7 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(dealer.
 		return "", err
 	}
 	if len(now.Payments) > 0 && (!now.Price.Equal(was.Price) || !reflect.DeepEqual(now.Payments, was.Payments)) {
-		if text := mismatch(now); text != "" {
+		if text := s.mismatch(now); text != "" {
 			if err := confirm(dealer.Warning{Code: dealer.PaymentMismatch, Message: text}); err != nil {
 				return "", err
 			}
@@ -155,9 +156,9 @@ func storeEdit(t *book.Tx, was, now book.Trade) {
 }
 
 func (s *Service) describeEdit(was, now book.Trade) string {
-	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(now) + "."
+	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(dealer.Signs(s.core), now) + "."
 	if unpaid := Unpaid(now); !unpaid.IsZero() && now.TakenBack.IsZero() {
-		text += " " + unpaid.String() + " is still to be paid."
+		text += " " + dealer.Signs(s.core).Price(unpaid) + " is still to be paid."
 	}
 	if now.Name != was.Name && was.Name != "" {
 		text += " If a certificate names the earlier customer, print a new one."
@@ -166,10 +167,10 @@ func (s *Service) describeEdit(was, now book.Trade) string {
 }
 
 // DescribeSale returns customer, price, invoice and payments in one line.
-func DescribeSale(sale book.Trade) string {
-	parts := []string{sale.Name, sale.Price.String(), words.After("invoice ", sale.Invoice)}
+func DescribeSale(signs format.Locale, sale book.Trade) string {
+	parts := []string{sale.Name, signs.Price(sale.Price), words.After("invoice ", sale.Invoice)}
 	for _, p := range sale.Payments {
-		parts = append(parts, "paid "+newPayment(p).String())
+		parts = append(parts, "paid "+newPayment(p).text(signs))
 	}
 	return words.OneLine(words.Join(", ", parts...))
 }

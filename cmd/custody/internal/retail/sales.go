@@ -112,8 +112,9 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 	earlier, earlierErr := s.core.Book.EarlierValues()
 	copied, copiedErr := s.core.Book.Notes(book.CopiedSale)
 	partial, partialErr := s.core.Book.Notes(book.PartialInvoice)
+	signs := dealer.Signs(s.core)
 	for _, linked := range customers {
-		if c := newCustomer(linked, lines, q, country); len(c.Sales) > 0 {
+		if c := newCustomer(linked, lines, q, flags(linked, country, signs)); len(c.Sales) > 0 {
 			for i, sale := range c.Sales {
 				c.Sales[i].Earlier = earlier[cmp.Or(sale.Waiting, sale.Event)]
 				c.Sales[i].Copied = copied[sale.Event] != ""
@@ -136,8 +137,8 @@ func (q SalesQuery) covers(sale book.Trade) bool {
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
-func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q SalesQuery, country string) *CustomerRecord {
-	c := &CustomerRecord{Flags: flags(linked, country)}
+func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q SalesQuery, flags []string) *CustomerRecord {
+	c := &CustomerRecord{Flags: flags}
 	var total, cash money.Sum
 	for _, sale := range linked {
 		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))

@@ -213,11 +213,11 @@ func (s *Service) addSale(p *dealer.Plan, to Sale) error {
 		if err := s.appendPayment(&sale, payment); err != nil {
 			return fault.At("paid", err)
 		}
-		if text := mismatch(sale); text != "" {
+		if text := s.mismatch(sale); text != "" {
 			p.Warn(dealer.Warning{Code: dealer.PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
-	terms := words.After("for ", words.OneLine(to.Price.String()))
+	terms := words.After("for ", words.OneLine(dealer.Signs(s.core).Price(to.Price)))
 	if !to.Day.IsZero() {
 		terms = words.Join(" ", terms, "on", format.ISODay(to.Day))
 	}

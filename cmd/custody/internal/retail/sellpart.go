@@ -43,7 +43,7 @@ func (s *Service) separate(ctx context.Context, p *dealer.Plan, to Sale) (*custo
 func nameAsPart(p *dealer.Plan, part *custodyv1.Portion) {
 	amount := fmt.Sprint(part.Count)
 	if part.Micrograms > 0 {
-		amount = format.PortionOf(part, p.Line.View.GetMatter())
+		amount = format.TagPortion(part, p.Line.View.GetMatter())
 	}
 	p.Line = new(*p.Line)
 	p.Line.Label = amount + " of " + p.Line.Label

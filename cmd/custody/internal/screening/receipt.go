@@ -49,7 +49,7 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOpt
 func notScreened(goods string, err error) dealer.Warning {
 	cause := err.Error()
 	if dealer.IsUnavailable(err) {
-		cause = "too few associations answer just now; screen your stock later"
+		cause = "the records cannot be read just now; screen your stock later"
 	}
 	return dealer.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
 }

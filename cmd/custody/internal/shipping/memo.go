@@ -139,7 +139,8 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
 				p.Warnings = append(p.Warnings,
 					dealer.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
-						l.Label, next.Title(), cmp.Or(l.Price.String(), "no price"), cmp.Or(agreed[l.Item].String(), "no price"))})
+						l.Label, next.Title(), cmp.Or(dealer.Signs(s.core).Price(l.Price), "no price"),
+						cmp.Or(dealer.Signs(s.core).Price(agreed[l.Item]), "no price"))})
 			}
 		}
 		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
@@ -158,7 +159,7 @@ func (s *Service) settleAsOwner(ctx context.Context, p *ShipmentPlan, back, kept
 		return err
 	}
 	invoice, err := s.sendOn(ctx, p, MemoSaleShipment, kept, number)
-	p.say("Settle", "Settled", p.Title()+": "+words.Join("; ", counted(back, "back in your stock", false), counted(kept, "sold on invoice "+invoice, true)))
+	p.say("Settle", "Settled", p.Title()+": "+words.Join("; ", s.counted(back, "back in your stock", false), s.counted(kept, "sold on invoice "+invoice, true)))
 	return err
 }
 
@@ -182,20 +183,20 @@ func (s *Service) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kep
 	}
 	number, err := s.sendOn(ctx, p, ReturnShipment, back, number)
 	p.say("Settle", "Settled", p.Title()+": "+words.Join("; ",
-		counted(back, "sent back on return "+number, false), counted(asked, "kept", true), counted(bought, "bought", false)))
+		s.counted(back, "sent back on return "+number, false), s.counted(asked, "kept", true), s.counted(bought, "bought", false)))
 	if len(asked) > 0 {
 		p.Text += " What you keep is yours once " + p.PartnerName + " has invoiced it."
 	}
 	return err
 }
 
-func counted(lines []*ShipmentLine, what string, withTotal bool) string {
+func (s *Service) counted(lines []*ShipmentLine, what string, withTotal bool) string {
 	if len(lines) == 0 {
 		return ""
 	}
 	text := telling.Count(len(lines), "line") + " " + what
 	if withTotal {
-		text += words.After(" for ", strings.Join(totalOfLines(lines), " and "))
+		text += words.After(" for ", dealer.Signs(s.core).Totals(totalOfLines(lines)))
 		text += words.After(", ", money.NotInTotal(sumOfLines(lines)))
 	}
 	return text
@@ -265,7 +266,7 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 	}
 	waiting.Kept = l.State == LineKept
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.",
-		sh.Title(), words.After(" for ", l.Price.String()))
+		sh.Title(), words.After(" for ", dealer.Signs(s.core).Price(l.Price)))
 	return &ShipmentPlan{
 		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
 		Warnings: append(line.Warnings, dealer.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),

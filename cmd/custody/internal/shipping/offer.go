@@ -102,7 +102,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
 	}
 	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line),
-		words.After("for ", words.OneLine(o.Price.String())))
+		words.After("for ", words.OneLine(dealer.Signs(s.core).Price(o.Price))))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, o.Price.String())
@@ -110,7 +110,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 	if o.Part != nil {
 		p.Change().Label.Price = unitPrice(p.Line)
 		if rate := p.Change().Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
-			p.Note("Your asking price becomes " + rate.String() + ".")
+			p.Note("Your asking price becomes " + dealer.Signs(s.core).Price(rate) + ".")
 		}
 	}
 	if wire.MovesTitle(o.Mode) {

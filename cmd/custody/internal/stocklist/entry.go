@@ -18,6 +18,7 @@ type Entry struct {
 	Answer    string // the shop's; KeyConfirm is none
 	Proposed  bool
 	Bill      string // as it would be recorded
+	ShortBill string // Bill for a person
 	Pieces    uint32 // that Bill covers
 	Problem   string
 
@@ -36,7 +37,7 @@ func (e *Entry) fill(r *reading) {
 	e.Materials = r.Materials
 	e.Answer = r.answer
 	e.Proposed = r.proposal != nil
-	e.Bill = ""
+	e.Bill, e.ShortBill = "", ""
 	e.Problem = ""
 	if r.trial != nil && len(r.problems) == 0 && r.blocking == nil {
 		r.checkGoodsRules()
@@ -48,6 +49,7 @@ func (e *Entry) fill(r *reading) {
 		e.Problem = words.Join(": ", p.Header, words.Join(", ", words.After("found ", p.Got), "expected "+p.Expected))
 	default:
 		e.Bill = format.Bill(r.Register)
+		e.ShortBill = format.ShortBill(r.Register)
 		e.Pieces = r.Register.GetCount()
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -59,7 +58,7 @@ func (m *MaterialShares) Total() (total OriginShare) {
 
 // Weight writes a mass in the material's unit.
 func (m *MaterialShares) Weight(micrograms uint64) string {
-	return format.RoundWeights(telling.Weight(micrograms, m.unit))
+	return format.Weight(micrograms, m.unit)
 }
 
 // OriginShares adds up the materials of the business's own goods. It asks no node.

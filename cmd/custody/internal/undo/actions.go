@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
@@ -99,7 +100,7 @@ func (s *Service) describe(a *Action) error {
 		if err != nil {
 			return err
 		}
-		title = words.OneLine(words.Join(", ", sale.Name, sale.Price.String()))
+		title = words.OneLine(words.Join(", ", sale.Name, dealer.Signs(s.core).Price(sale.Price)))
 		a.Undone = voided
 	}
 	if a.Kind == book.ReleaseAction || a.Kind == book.SaleAction && len(a.steps) > 1 { // it can be undone as a shipment too

@@ -124,7 +124,8 @@ func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 		return withMember
 	}
 	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
-		l.Caveat = "The goods were split or worked on since, so buyers get a warning until the associations dismiss it."
+		l.Caveat = "The goods were split or worked on since, so buyers get a warning" +
+			dealer.ReaderOf(r.core).Choose(" until the associations dismiss it.", ".")
 	}
 	for _, item := range r.heirs[l.Item] {
 		sales, err := r.core.Book.TradesOf(item, book.Sales)
@@ -137,7 +138,7 @@ func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 			case sale.WithMember():
 				return withMember
 			default:
-				l.Caveat = "It was sold with this answer, so its QR code shows a warning. Tell the customer."
+				l.Caveat = "It was sold with this answer, so its record shows a warning. Tell the customer."
 			}
 		}
 	}

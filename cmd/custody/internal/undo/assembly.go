@@ -84,7 +84,7 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 		}
 	}
 	for _, l := range lots {
-		if err := l.stay(r.putBack(ctx, l, parts[l.Item], pending)); err != nil {
+		if err := l.stay(dealer.ReaderOf(r.core), r.putBack(ctx, l, parts[l.Item], pending)); err != nil {
 			return nil, err
 		}
 		if l.Outcome != UndoneBefore {

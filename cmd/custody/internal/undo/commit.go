@@ -95,7 +95,7 @@ func (s *Service) replan(ctx context.Context, r *Reversal) (open []*Line, err er
 		case fresh.Outcome == Stays:
 			*l = *fresh
 		case fresh.Text != l.Text || fresh.Caveat != l.Caveat:
-			_ = l.stay(errChanged) // it has a code
+			l.fail(errChanged)
 		default:
 			*l = *fresh
 			open = append(open, l)
@@ -140,7 +140,7 @@ func (s *Service) recordGroup(ctx context.Context, lines []*Line) error {
 	case !errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrOutcomeUnknown):
 		return err
 	case len(lines) == 1:
-		return lines[0].stay(err)
+		return lines[0].stay(dealer.ReaderOf(s.core), err)
 	}
 	if err := s.recordGroup(ctx, lines[:len(lines)/2]); err != nil {
 		return err
@@ -153,7 +153,7 @@ func (r *Reversal) restore(tx *book.Tx, at time.Time) error {
 	var steps []book.Step
 	for _, l := range slices.Concat(r.Lines, r.bookkeeping) {
 		if l.Outcome == ToUndo && l.waits {
-			_ = l.stay(errChanged) // it has a code
+			l.fail(errChanged)
 		}
 		if l.Outcome != ToUndo && l.Outcome != Undone {
 			continue

@@ -53,7 +53,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 			Item: step.Item, Stock: s.label(step), Was: step.Verb, Event: step.Event, Outcome: UndoneBefore,
 			step: step, mark: a.ID + " " + step.Key(),
 		}
-		return lines[i].stay(r.planLine(ctx, lines[i], changed[i]))
+		return lines[i].stay(dealer.ReaderOf(r.core), r.planLine(ctx, lines[i], changed[i]))
 	})
 	if err == nil {
 		lines, err = r.planPutBacks(ctx, lines)

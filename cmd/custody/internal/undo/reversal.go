@@ -65,18 +65,22 @@ func (l *Line) will(text string, p *dealer.Plan) {
 	l.plan = p
 }
 
+func (l *Line) fail(err error) {
+	l.Outcome = Stays
+	l.Code = cmp.Or(fault.CodeOf(err), NoReversal)
+	l.Text = err.Error()
+}
+
 // stay gives the line an error that concerns it alone, and returns any other.
-func (l *Line) stay(err error) error {
+func (l *Line) stay(reader words.Reader, err error) error {
 	general := errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrUnreachable) || errors.Is(err, client.ErrTampered)
 	refused, isRefusal := errors.AsType[*client.Refused](err)
 	if general || !isRefusal && fault.CodeOf(err) == "" {
 		return err
 	}
-	l.Outcome = Stays
-	l.Code = cmp.Or(fault.CodeOf(err), NoReversal)
-	l.Text = err.Error()
+	l.fail(err)
 	if isRefusal && fault.CodeOf(err) == "" {
-		l.Text = cmp.Or(words.Sentence(refused.Reason), l.Text)
+		l.Text = cmp.Or(reader.Sentence(refused.Reason), l.Text)
 	}
 	l.Caveat = ""
 	l.plan = nil

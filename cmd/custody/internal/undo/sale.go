@@ -28,7 +28,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
 		return err
 	}
 	sale.Event = l.Event // its row may not have arrived from another computer yet
-	text := words.Join(": ", "void the sale", retail.DescribeSale(sale))
+	text := words.Join(": ", "void the sale", retail.DescribeSale(dealer.Signs(r.core), sale))
 	what := "sale"
 	trace := looksReturned
 	if l.Was == book.Released {
@@ -106,7 +106,7 @@ func (r *planner) removePayment(l *Line) error {
 	sale, _, err := r.core.Book.Sale(l.Event)
 	for _, p := range sale.Payments {
 		if p.ID == l.step.Payment {
-			l.will(fmt.Sprintf("remove the payment of %s (%s)", p.Amount, p.Means), nil)
+			l.will(fmt.Sprintf("remove the payment of %s (%s)", dealer.Signs(r.core).Price(p.Amount), p.Means), nil)
 			l.notes = []book.Note{p.RemovalNote()}
 		}
 	}

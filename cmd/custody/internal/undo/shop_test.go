@@ -117,7 +117,7 @@ func (s shop) state() string {
 		}
 	}
 	for _, trade := range Must(s.Trades(book.AllTrades)) {
-		add(trade.Purchase, retail.DescribeSale(trade), format.ISODay(trade.At))
+		add(trade.Purchase, retail.DescribeSale("", trade), format.ISODay(trade.At))
 	}
 	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {
 		add(c.Total, c.Cash, c.Flags)

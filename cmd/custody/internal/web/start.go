@@ -125,7 +125,7 @@ func (s *starter) begin(a *account.Account, launched bool) error {
 	}
 	_, err := s.enter(a)
 	if err != nil && launched { // the page can offer a recovery
-		s.problem = site.ProblemOf(err)
+		s.problem = site.ProblemOf(words.Member, err)
 		return nil
 	}
 	return err
@@ -197,10 +197,10 @@ func (v *startVisit) take(step startStep) {
 			v.redirect(next)
 			return
 		}
-		v.Problem = site.ProblemOf(err)
+		v.Problem = site.ProblemOf(words.Member, err)
 	}
 	if err := step.show(v); err != nil {
-		v.Problem = site.ProblemOf(err)
+		v.Problem = site.ProblemOf(words.Member, err)
 		_ = v.render("start-error", "That did not work", nil) // the browser has gone
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -53,7 +54,7 @@ func (s *starter) await(w *admission, wait func(context.Context) error) string {
 		defer close(w.ended)
 		defer w.account.Close()
 		if err := wait(ctx); err != nil {
-			w.state.Store(&admissionState{Problem: site.ProblemOf(err), Failed: true})
+			w.state.Store(&admissionState{Problem: site.ProblemOf(words.Member, err), Failed: true})
 		} else {
 			w.state.Store(&admissionState{Admitted: true})
 		}
@@ -74,7 +75,7 @@ func (s *starter) awaitJoin(a *account.Account, j *enroll.Join, keptKey bool) st
 	return s.await(w, func(ctx context.Context) error {
 		status, err := j.Send(ctx)
 		for ; errors.Is(err, client.ErrUnreachable); status, err = j.Send(ctx) {
-			w.state.Store(&admissionState{Problem: site.ProblemOf(err)})
+			w.state.Store(&admissionState{Problem: site.ProblemOf(words.Member, err)})
 			select {
 			case <-time.After(sendRetry):
 			case <-ctx.Done():

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -54,7 +55,9 @@ func (b *transformBuilder) balance(scales bool) error {
 		default:
 			balance.LossMicrograms = in.micrograms - made
 			lost := substance{in.material, in.metal, balance.LossMicrograms}
-			b.lost = append(b.lost, fmt.Sprintf("%s, %s %% of what went in", lost, percent(balance.LossMicrograms, in.micrograms)))
+			share := ", " + percent(balance.LossMicrograms, in.micrograms) + " % of what went in"
+			b.lost = append(b.lost, lost.String()+share)
+			b.lostShown = append(b.lostShown, lost.rounded()+share)
 		}
 		b.body.Balances = append(b.body.Balances, balance)
 	}
@@ -76,6 +79,14 @@ func (s substance) String() string {
 		return telling.Weight(s.micrograms, s.material)
 	}
 	return format.SubstanceText(s.material, s.metal, s.micrograms)
+}
+
+// rounded is like String, with grams as on a price tag.
+func (s substance) rounded() string {
+	if s.material != 0 && s.metal == 0 {
+		return s.String()
+	}
+	return format.Weight(s.micrograms, s.material) + words.After(" of ", words.Of(s.metal))
 }
 
 // substances returns what goods are made of.

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -70,7 +69,7 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*dealer.Plan, err
 	}
 	j.plan.Lost = b.lost
 	if len(b.lost) > 0 {
-		j.notes = append(j.notes, "Lost: "+format.RoundWeights(strings.Join(b.lost, "; "))+".")
+		j.notes = append(j.notes, "Lost: "+strings.Join(b.lostShown, "; ")+".")
 	}
 	if r.Label.Stock == "" {
 		if r.Label.Stock, err = j.nextNumber(j.plan.Line.Stock); err != nil {

@@ -100,7 +100,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 	process := words.Of(t.Process)
 	counts := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
 	p.Title = "Record work (" + process + ") on " + p.Line.Title()
-	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(p.Lost, "; ")) + "?"
+	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(b.lostShown, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
 	for _, split := range splits {
 		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question

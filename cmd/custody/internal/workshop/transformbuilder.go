@@ -21,12 +21,13 @@ import (
 
 // transformBuilder builds the event from the ledger's view of the inputs and the description of the outputs.
 type transformBuilder struct {
-	client *client.Client
-	body   *custodyv1.Transform
-	parts  map[ledger.ItemID]*custodyv1.Output // that go in instead of their whole items
-	inputs []*custodyv1.ItemView
-	in     []substance // what the outputs, loss and scales must account for
-	lost   []string
+	client    *client.Client
+	body      *custodyv1.Transform
+	parts     map[ledger.ItemID]*custodyv1.Output // that go in instead of their whole items
+	inputs    []*custodyv1.ItemView
+	in        []substance // what the outputs, loss and scales must account for
+	lost      []string    // exact, as JSON has them
+	lostShown []string
 }
 
 func (b *transformBuilder) build(ctx context.Context, t Transformation) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -76,7 +77,7 @@ func (g *governance) Text(w io.Writer) {
 		fmt.Fprintf(w, "  as of %d entries: members and votes are proven; progress is one node's word\n", g.Size)
 		return
 	}
-	fmt.Fprintf(w, "  as of %d entries: one node says so; an audit proves it\n", g.Size)
+	fmt.Fprintf(w, "  as of %d entries%s; an audit proves it\n", g.Size, words.ReaderOf(w).Choose(": one node says so", ""))
 }
 
 func writeProposal(w io.Writer, p *office.Proposal) {

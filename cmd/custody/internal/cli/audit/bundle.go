@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -178,6 +179,10 @@ func (r *bundleWritten) Text(w io.Writer) {
 		fmt.Fprintf(w, "  %s has what was said of them since; send both files.\n", r.Advisories)
 	} else if r.Beyond > 0 {
 		fmt.Fprintf(w, "  upstream are %d more; it shows them until they were used up, not what was said of them later.\n", r.Beyond)
+	}
+	if words.ReaderOf(w) == words.Alone {
+		fmt.Fprintf(w, "  whoever has it runs 'custody verify %s'.\n", r.File)
+		return
 	}
 	fmt.Fprintf(w, "  whoever has it and the ledger's policy ('custody policy') runs 'custody verify %s', without any node.\n", r.File)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -40,6 +41,6 @@ func saveSummaries(a *cli.App, c *client.Client, items []ledger.ItemID, out stri
 type summariesWritten bundleWritten
 
 func (r *summariesWritten) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s has what the associations signed of %s. Its reader checks it with 'custody verify'.\n",
-		r.File, telling.Count(len(r.Items), "item"))
+	fmt.Fprintf(w, "%s has %s of %s. Its reader checks it with 'custody verify'.\n",
+		r.File, words.ReaderOf(w).Choose("what the associations signed", "your own summary"), telling.Count(len(r.Items), "item"))
 }

@@ -229,7 +229,7 @@ func saveEvent(dir string, signed ledger.SignedEvent) (files []string, err error
 	return files, err
 }
 
-const retryLater = "Try again in a minute; 'custody status' shows whether the nodes are well."
+const retryLater = "Try again in a minute; 'custody status' has the details."
 
 func notRecorded(id ledger.EventID, state *client.ReceiptState, recoveries format.Recoveries) error {
 	err := fmt.Errorf("event %s is not recorded: none of %d entries up to ledger time %s holds it; it can still be recorded until its own not_after, after that never", id, state.At.Size, telling.Moment(state.At.LedgerTime))

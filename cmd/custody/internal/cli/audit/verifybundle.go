@@ -68,7 +68,7 @@ type attention struct {
 	Text string `json:"text"`
 }
 
-const attentionHeading = "ATTENTION: the record is genuine, but there are concerns about the goods."
+const attentionHeading = "ATTENTION: there are concerns about the goods."
 
 // attentionMax bounds the warnings at the top; each item has its own further down. Stops have no bound.
 const attentionMax = 10
@@ -233,7 +233,7 @@ func (r *bundleResult) conclude(b *bundle.Report) {
 		"That what the parties state about the goods is true: the ledger shows who said it, and when.",
 		"That the object before you is this item. Compare its inscription, weight and measurements with those of the registration:")
 	for _, i := range r.Items {
-		text := "  " + i.Item + ": " + string(i.Goods)
+		text := "  " + i.Item + ": " + i.Goods.Exact()
 		for _, id := range i.OutsideIDs {
 			text += "; " + id.Kind + " " + id.Issuer + " " + id.Number
 		}
@@ -275,7 +275,11 @@ func (r *bundleResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s\n\n", strings.Join(r.Unchecked, "\n"))
 	}
 	r.Documents.write(w)
-	fmt.Fprintln(w, "The bundle verifies.")
+	if selfkept.Is(r.Name) {
+		fmt.Fprintln(w, "The bundle is whole.")
+	} else {
+		fmt.Fprintln(w, "The bundle verifies.")
+	}
 	if r.EndsAtSale {
 		fmt.Fprintln(w, telling.EndsAtSale)
 	}

@@ -66,6 +66,7 @@ func (files checkedFiles) search(item *provenance.Item) {
 		return
 	}
 	superseded := item.Superseded()
+	names := telling.Names{Graph: item.Graph(), InWords: true}
 	for _, a := range slices.Concat(superseded, item.Papers()) {
 		for _, f := range files {
 			if !bytes.Equal(a.Attest.DocumentSha256, f.hash) || slices.ContainsFunc(f.Filings, func(d filedDocument) bool { return d.Event == a.ID.String() }) {
@@ -73,7 +74,7 @@ func (files checkedFiles) search(item *provenance.Item) {
 			}
 			d := filedDocument{
 				Event: a.ID.String(), Item: item.ID.String(), Document: telling.DocumentTitle(a), Basis: a.Basis.String(),
-				Counts: a.Stands(), Text: telling.Names{InWords: true}.Standing(a), neutral: a.Unconfirmed,
+				Counts: a.Stands(), Text: names.Standing(a), neutral: a.Unconfirmed,
 			}
 			if d.Counts && slices.Contains(superseded, a) {
 				d.Counts = false
@@ -83,7 +84,7 @@ func (files checkedFiles) search(item *provenance.Item) {
 			for _, w := range item.Warnings() {
 				if w.Code == provenance.WarningRecalled && w.Document == a {
 					d.neutral = a.Unconfirmed
-					d.Counts, d.Text = false, "It does not count. "+telling.Names{InWords: true}.Warning(w)
+					d.Counts, d.Text = false, "It does not count. "+names.Warning(w)
 				}
 			}
 			if d.Counts && !item.UpstreamChecked() {
@@ -108,7 +109,7 @@ func (files checkedFiles) searchSummary(s *signed.Summary) {
 			}
 			d := filedDocument{
 				Item: s.Item.String(), Document: vocabulary.Word(part.Files[at].Kind), Counts: true,
-				Text: "The associations' summary lists it among the documents that count.",
+				Text: "The signed summary lists it among the documents that count.",
 			}
 			if slices.ContainsFunc(s.Body.Concerns, func(c summary.Concern) bool {
 				return c.Code == summary.Recalled && c.Detail == "document" && (c.Part == 0 || c.Part == n+1)
@@ -128,7 +129,7 @@ func (files checkedFiles) searchSummary(s *signed.Summary) {
 func (files checkedFiles) write(w io.Writer) {
 	for _, f := range files {
 		if !f.OnRecord && f.inSummaries {
-			fmt.Fprintf(w, "%s is NOT confirmed: no summary lists this file. A summary has the latest documents that still count, "+
+			fmt.Fprintf(w, "%s is NOT listed: no summary has this file. A summary has the latest documents that still count, "+
 				"and none from before a melt. A new scan or a copy saved again is another file.\n", f.File)
 		} else if !f.OnRecord {
 			fmt.Fprintf(w, "%s is NOT on record: no document of these goods is this file. A new scan or a copy saved again is another file.\n", f.File)
@@ -147,8 +148,8 @@ func (files checkedFiles) verdict() error {
 	for _, f := range files {
 		if !f.Counts && f.inSummaries {
 			return &cli.ExitError{
-				Err: errors.New(f.File + " is not confirmed as a document of these goods"), Code: cli.ExitTampered,
-				Hint: "The summaries themselves verify. An association can look for the file in the full history.",
+				Err: errors.New(f.File + " is not listed as a document of these goods"), Code: cli.ExitTampered,
+				Hint: "The summaries themselves verify. The full history of the goods may have the file.",
 			}
 		}
 		if !f.Counts {

@@ -118,7 +118,11 @@ func (r *summaryResult) Text(w io.Writer) {
 		fmt.Fprintln(w)
 	}
 	r.Documents.write(w)
-	fmt.Fprintln(w, "The summary verifies. The associations' signatures were checked, not the entries.")
+	if selfkept.Is(r.Name) {
+		fmt.Fprintln(w, "The summary is whole. The shop's own signature was checked, not the entries.")
+	} else {
+		fmt.Fprintln(w, "The summary verifies. The associations' signatures were checked, not the entries.")
+	}
 	fmt.Fprintf(w, "\nLedger %s\n  id             %s\n  fingerprint    %s\n", r.Name, r.Ledger, r.Fingerprint)
 	fmt.Fprint(w, r.Recoveries)
 	for _, i := range r.Items {

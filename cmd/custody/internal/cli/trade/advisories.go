@@ -74,7 +74,7 @@ type advisoryList struct {
 
 func (l advisoryList) Text(w io.Writer) {
 	if len(l.Items) == 0 {
-		fmt.Fprintln(w, "No advisory, as one node says. 'custody list --contested' shows other stops and warnings.")
+		fmt.Fprintf(w, "No advisory%s. 'custody list --contested' shows other stops and warnings.\n", words.AsOneNodeSays(w))
 	}
 	for _, item := range l.Items {
 		fmt.Fprintln(w, item.Title)

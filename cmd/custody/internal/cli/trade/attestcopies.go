@@ -55,7 +55,7 @@ type copyList struct {
 
 func (l copyList) Text(w io.Writer) {
 	if len(l.Copies) == 0 {
-		fmt.Fprintln(w, "No copy waits for your answer, as one node says.")
+		fmt.Fprintf(w, "No copy waits for your answer%s.\n", words.AsOneNodeSays(w))
 	}
 	for _, c := range l.Copies {
 		fmt.Fprintf(w, "%s\n  file   %s\n  event  %s\n", copyText(c), c.SHA256, c.Event)

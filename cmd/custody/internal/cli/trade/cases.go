@@ -30,7 +30,7 @@ type caseList struct {
 
 func (l caseList) Text(w io.Writer) {
 	writeCases(w, "", l.Cases)
-	fmt.Fprintf(w, "%s, as one node says.\n", telling.Count(len(l.Cases), l.noun))
+	fmt.Fprintf(w, "%s%s.\n", telling.Count(len(l.Cases), l.noun), words.AsOneNodeSays(w))
 }
 
 func writeCases(w io.Writer, indent string, cases []office.Case) {

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -121,6 +122,6 @@ func (h *historyResult) Text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "%d entries: %s.\n", len(h.Entries), h.Verified)
 	if h.Recalled {
-		fmt.Fprintf(w, "Attention: it is %s, as one node says.\n", telling.Clause(summary.Concern{Code: summary.Recalled}))
+		fmt.Fprintf(w, "Attention: it is %s%s.\n", telling.Clause(summary.Concern{Code: summary.Recalled}), words.AsOneNodeSays(w))
 	}
 }

@@ -25,7 +25,8 @@ import (
 
 // Inbox is 'custody inbox', and 'custody' alone.
 func Inbox(a *cli.App) *cobra.Command {
-	return cli.Everyday(&cobra.Command{
+	var keepWords bool
+	cmd := cli.Everyday(&cobra.Command{
 		Use:   "inbox",
 		Short: "Show what is waiting for you, out on memo, late or contested; 'custody' alone does too",
 		Long: `Show what was sent to you, what is late or contested, and what is on memo with whom.
@@ -36,6 +37,11 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.
 An association sees requests to join, drafts to countersign, votes, problems of the nodes,
 and the disputes, unconfirmed findings and thefts that concern its members.`,
 		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
+			if keepWords {
+				if err := dealer.DismissReworded(s.Core); err != nil {
+					return err
+				}
+			}
 			r := &inbox{Lines: []inboxLine{}, shop: s, ids: a.IDs}
 			if s.Synced() > 0 { // a node answers
 				warnings, err := s.Warnings(cmd.Context())
@@ -72,6 +78,8 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 			return cmp.Or(a.Print(r), unnumbered)
 		}),
 	})
+	cmd.Flags().BoolVar(&keepWords, "keep-words", false, "stop listing the names and notes that an earlier version may have changed")
+	return cmd
 }
 
 type inbox struct {

@@ -171,7 +171,7 @@ func totalsText(t dealer.Totals, shown int) string {
 func (l *itemList) scriptText(w io.Writer) {
 	for i, r := range l.Items {
 		news := l.lines[i].Disclosed()
-		goods := words.Join("; ", string(r.Goods), news)
+		goods := words.Join("; ", r.Goods.Exact(), news)
 		switch l.By {
 		case byOffered:
 			fmt.Fprintf(w, "%s  %s\n", r.Item, goods)
@@ -185,7 +185,7 @@ func (l *itemList) scriptText(w io.Writer) {
 			if l.Party == l.shop.Party.String() && r.Standing != "in stock" {
 				standing = r.Standing
 			}
-			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", string(r.Goods)+r.StateText(), r.Stock, r.Name, r.Report, r.Price, standing)))
+			fmt.Fprintf(w, "%s  %s\n", r.Item, words.OneLine(words.Join("; ", r.Goods.Exact()+r.StateText(), r.Stock, r.Name, r.Report, r.Price, standing)))
 		}
 	}
 	fmt.Fprintf(w, "%d items %s %s\n", len(l.Items), l.title, l.Party)

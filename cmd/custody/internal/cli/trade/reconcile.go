@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/reconcile"
@@ -160,11 +161,12 @@ func (m madeFrom) text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "made from proofs of %d items that you own or owned", m.Proven)
 	if m.Shown > 0 {
-		fmt.Fprintf(w, ", and of %d that you have or had without owning them, as the node shows them", m.Shown)
+		fmt.Fprintf(w, ", and of %d that you have or had without owning them%s", m.Shown, words.ReaderOf(w).Choose(", as the node shows them", ""))
 	}
 	fmt.Fprintln(w, ".\nNot in it: goods that were destroyed, registrations that were taken back, and documents that you issued for goods that were not yours.")
 	if m.Shown > 0 {
-		fmt.Fprintln(w, "Of goods that were not yours, documents that name the owner's suppliers are not counted. An association can count them.")
+		fmt.Fprintln(w, "Of goods that were not yours, documents that name the owner's suppliers are not counted."+
+			words.ReaderOf(w).Choose(" An association can count them.", ""))
 	}
 	if len(m.LeftOut) > 0 {
 		fmt.Fprintf(w, "Not in it either, because something was changed while others owned them: %s. An association can balance these.\n", telling.List(m.LeftOut, "and"))

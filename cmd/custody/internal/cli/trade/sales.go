@@ -87,7 +87,7 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 	ctx, cancel := context.WithTimeout(ctx, syncPatience)
 	defer cancel()
 	if s.SyncCopy(ctx) != nil {
-		a.Warn(errors.New("no node answered, so a sale that was not confirmed yet may be missing; look again later"))
+		a.Warn(errors.New("the ledger could not be read, so a sale that was not confirmed yet may be missing; look again later"))
 	}
 	records, err := s.Retail.Sales(q)
 	if err != nil {

@@ -104,7 +104,8 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 		return err
 	}
 	if now, err := s.Client.GetItem(ctx, item, client.Linearizable); err == nil && len(now.Item.StolenNumbers) > 0 {
-		a.Warn(errors.New("one node says that goods with the same number are reported stolen; call your association"))
+		a.Warn(errors.New(a.Reader().Choose("one node says that goods with the same number are reported stolen; call your association",
+			"goods with the same number are reported stolen")))
 	}
 	if stated.Summary != nil {
 		a.Warn(errors.New("trade is confidential: the associations signed what the goods are; who holds and owns them is one node's word"))

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -73,7 +74,7 @@ func (r traceResult) Text(w io.Writer) {
 		}
 		seen[*t.Buyer] = true
 	}
-	fmt.Fprintf(w, "%s, as one node says.\n", telling.Count(len(r.Items), "item"))
+	fmt.Fprintf(w, "%s%s.\n", telling.Count(len(r.Items), "item"), words.AsOneNodeSays(w))
 	writeBuyers(w, "Customers to call", customers)
 	writeBuyers(w, "Members who bought from you", members)
 }

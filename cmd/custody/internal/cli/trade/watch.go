@@ -201,8 +201,14 @@ func (w *watcher) tellEntry(ctx context.Context, entry client.Entry) error {
 		Index: entry.Index, RecordedAt: entry.RecordedAt, Event: entry.Event.ID.String(), Party: entry.Event.Party.String(),
 		Own: entry.Event.Party == me, Items: []string{}, What: format.EventText(entry.Event.Body),
 	}
-	if !update.Own && entry.Event.Subject() == me {
+	what := format.EventTextFor(entry.Event.Body, me)
+	if update.Own {
+		update.said = "your party " + what
+	} else if entry.Event.Subject() == me {
 		update.What = "admitted " + me.String() + " to the ledger"
+		update.said = update.Party + " admitted your party to the ledger"
+	} else {
+		update.said = update.Party + " " + what
 	}
 	update.Key = update.Event
 	update.offer = entry.Event.ID
@@ -300,7 +306,7 @@ func (w *watcher) tell(update watched) error {
 	if l := update.Inbox; w.showsLine(update) {
 		text = l.line.Title() + ": " + l.Standing
 	} else if update.Event != "" {
-		text = w.app.Named(update.text(w.shop.Party.String()))
+		text = w.app.Named(update.text())
 	}
 	object, err := cli.JSONLine(update)
 	if err != nil {
@@ -370,18 +376,18 @@ type watched struct {
 	Shipment *shipping.ShipmentRef `json:"shipment,omitempty"`
 
 	offer ledger.EventID // that it is about, if any
+	said  string         // Party and What, for a person
 }
 
 // watchedItemsShown is how many items a line of text names.
 const watchedItemsShown = 3
 
-func (l watched) text(me string) string {
+func (l watched) text() string {
 	about := ""
 	if len(l.Items) > 0 {
 		about = "item " + words.Some(l.Items, watchedItemsShown, "and") + ": "
 	}
-	what := strings.ReplaceAll(l.Party+" "+l.What, me, "your party")
-	return fmt.Sprintf("%s, entry %d: %s%s", telling.Moment(l.RecordedAt), l.Index, about, what)
+	return fmt.Sprintf("%s, entry %d: %s%s", telling.Moment(l.RecordedAt), l.Index, about, l.said)
 }
 
 // loginOver adds what it means that a node refuses whom it knew before.

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
@@ -79,6 +80,8 @@ func (d *desk) Start(s *site.Server) {
 }
 
 func (d *desk) Names() (business, home string) { return d.association.Name, "the inbox" }
+
+func (*desk) Reader() words.Reader { return words.Clerk }
 
 func (d *desk) Templates(l format.Locale) *template.Template {
 	t, ok := d.templates.Load(l)

@@ -17,10 +17,10 @@ import (
 func TestNoTextNamesAFlagOrCommand(t *testing.T) {
 	texts := slices.Collect(maps.Values(site.NextSteps))
 	for _, reason := range words.Reasons() {
-		texts = append(texts, site.ProblemOf(&client.Refused{Reason: reason}).String())
+		texts = append(texts, site.ProblemOf(words.Member, &client.Refused{Reason: reason}).String())
 	}
 	for _, err := range []error{client.ErrOtherHistory, client.ErrOutcomeUnknown, client.ErrUnreachable, client.ErrTampered} {
-		texts = append(texts, site.ProblemOf(err).String())
+		texts = append(texts, site.ProblemOf(words.Member, err).String())
 	}
 	for _, f := range slices.Concat(forms, supplierForms, screeningForms) {
 		texts = append(texts, fmt.Sprint(f.Title, f.Note, f.Fields))

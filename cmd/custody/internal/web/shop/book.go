@@ -104,3 +104,8 @@ func markHandled(t *task) error {
 	t.Text = "The warning about " + t.Line.Title() + " has left your first page."
 	return t.Dealer.MarkHandled(t.Line.ID)
 }
+
+func keepWords(t *task) error {
+	t.Text = "Your names and notes stay as they are."
+	return dealer.DismissReworded(t.Dealer.Core)
+}

@@ -26,7 +26,7 @@ func returnForCredit(t *task) error {
 			return nil, nil, err
 		}
 		for _, l := range plan.Lines {
-			plan.Question += "\n" + words.Join(", ", l.Label, l.Goods, l.Price.String())
+			plan.Question += "\n" + words.Join(", ", l.Label, l.Goods, t.Dealer.Locale().Price(l.Price))
 		}
 		return plan, append(plan.Warnings, dealer.Warning{Routine: true, Message: "Until they accept it, you can undo this."}), nil
 	})

@@ -33,7 +33,7 @@ const declarationTitle = "Declaration of origin"
 
 var declarationForms = []*form{{
 	Name: "sign-declaration", Title: "Sign the declaration", Button: "Sign", run: signDeclaration,
-	Note:   "Your key signs its files, and the associations confirm that the key is yours. Nothing is recorded on the ledger.",
+	Note:   "Your key signs its files. Nothing is recorded on the ledger.",
 	Fields: []site.Field{{Name: "declaration", Type: "hidden", Required: true}},
 }}
 

@@ -61,7 +61,7 @@ var (
 
 	cultivatedIn  = site.Field{Name: "cultivated", Label: "Farmed or grown in, if cultured or laboratory-grown", Example: "Japan", Wide: true}
 	earlierRecord = site.Field{
-		Name: "earlier", Label: "Its certificate, if it has one: scan the QR code, or paste the link or report number", Wide: true,
+		Name: "earlier", Label: "Its certificate, if it has one: its report number, or its link, scanned or pasted", Wide: true,
 	}
 
 	stoneFields = []site.Field{
@@ -126,9 +126,9 @@ var forms = []*form{
 			"For a slip, choose Change the sale or Void this sale instead.",
 		Fields: []site.Field{recognised, weightNow, workedMetal}},
 	{Name: "missing", Title: "Report lost or stolen", Button: "Sign", plan: planIncident, scope: anItem,
-		Note: "Whoever scans its QR code is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
+		Note: "Whoever checks its record is warned, until you report it found.", Fields: incidentFields("", "lost", "stolen")},
 	{Name: "found", Title: "Report found", Button: "Sign", plan: planIncident, scope: anItem,
-		Note: "You sign that it is no longer lost or stolen. Its QR code stops warning.", Fields: incidentFields("recovered")},
+		Note: "You sign that it is no longer lost or stolen. The warning ends.", Fields: incidentFields("recovered")},
 
 	{Name: "register", Title: "Add a stone", Button: "Sign and add", plan: planRegistration, Note: keptForGood,
 		Fields: append(slices.Clone(stoneFields), acquired)},
@@ -184,6 +184,8 @@ var forms = []*form{
 		Fields: []site.Field{ownName, number, {Name: "price", Label: "Price on the tag", Example: "4500", Money: true}, photo, note}},
 	{Name: "handled", Title: "Dealt with", Button: "Take it off my list", run: markHandled, scope: anItem,
 		Note: "The warning stays on the goods, and buyers see it. A new one is shown on your first page again."},
+	{Name: "keep-words", Title: "Keep my words as they are", Button: "Keep them", run: keepWords,
+		Note: "Today stops listing all names and notes that an earlier version of this program may have changed. Correct the wrong ones first."},
 	{Name: "pay", Title: "Note a payment", Button: "Save", run: savePayment, scope: anItem, Note: ownBook,
 		Fields: []site.Field{
 			{Name: "means", Label: "Paid by", Choices: append([]string{""}, retail.Means...), Required: true},

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/grid"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
@@ -109,7 +108,7 @@ func (v *visit) showGrid(job string, g *gridPrompt) error {
 	focus := slices.IndexFunc(p.Rows, func(r grid.Row) bool { return r.Rejection != "" })
 	for n, r := range p.Rows {
 		e := gridEntry{Row: r, Title: cmp.Or(r.Stock, r.Place.String()), Source: markDoubts(r.Materials), Fields: r.Form(), Focus: n == focus}
-		e.Recorded = format.RoundWeights(strings.NewReplacer(", origin unknown", "", ", weight unknown", "").Replace(r.Bill))
+		e.Recorded = r.ShortBill
 		e.Fields.Parts = append(slices.Clip(e.Fields.Parts), grid.Part{})
 		if n == 0 || r.Section != p.Rows[n-1].Section {
 			e.Count = p.Counts[r.Section]

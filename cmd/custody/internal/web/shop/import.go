@@ -184,7 +184,7 @@ func (t *task) commitImport(i *intake.Import) error {
 	}
 	var refusals []string
 	for _, r := range result.Refused {
-		refusals = append(refusals, words.Join(" ", r.Place.String(), r.Stock)+": "+site.ReasonText(r.Reason))
+		refusals = append(refusals, words.Join(" ", r.Place.String(), r.Stock)+": "+site.ReasonText(t.server.Reader(), r.Reason))
 	}
 	t.Imported = &importResult{result, site.FirstOf(refusals, listedMax)}
 	switch {

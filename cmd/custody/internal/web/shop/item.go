@@ -135,7 +135,7 @@ func (v *visit) showItem() error {
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
 	case dealer.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
-		p.Missing = "Its history and any ruling against it cannot be shown, because too few associations answer just now."
+		p.Missing = "Its history and any ruling against it cannot be shown, because the records cannot be read just now."
 	default:
 		err = v.Dealer.LossCheck.ExplainLoss(l.ID, err)
 		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {

@@ -16,7 +16,7 @@ import (
 
 var (
 	permanent = dealer.Warning{Code: dealer.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
-	notSealed = dealer.Warning{Code: dealer.PartlyExposed, Message: "This cannot be kept discreet: every association can read its descriptions and numbers."}
+	notSealed = dealer.Warning{Code: dealer.PartlyExposed, Message: "This cannot be kept discreet: its descriptions and numbers go on the ledger for all its readers."}
 )
 
 func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -84,7 +85,7 @@ func (s *server) Start(shared *site.Server) {
 
 func (*server) Names() (business, home string) { return "My shop", "my shop" }
 
-func (*server) ProblemOf(err error) site.Problem { return site.ProblemOf(err) }
+func (s *server) Reader() words.Reader { return dealer.ReaderOf(s.Dealer.Core) }
 
 func (s *server) ReadLedger(state *site.CopyState) error {
 	s.refreshDrafts()

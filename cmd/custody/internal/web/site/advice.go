@@ -19,12 +19,9 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-const (
-	callAssociation = "Call your association."
-	checkTheStone   = "Check the stone against its report."
-)
+const checkTheStone = "Check the stone against its report."
 
-// NextSteps says what to do on the page after an error or warning.
+// NextSteps says what to do on the page after an error or warning. See reader.go for steps that depend on the reader.
 var NextSteps = map[fault.Code]string{
 	book.BadBook:       "If the file is damaged, restore it from your backup.",
 	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
@@ -53,9 +50,7 @@ var NextSteps = map[fault.Code]string{
 	dealer.MistypedItem:   "Use its stock number.",
 	retail.SaleHeld:       "Under Sales, choose Record the sale or Cancel the sale.",
 	dealer.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
-	dealer.NoSecret:       callAssociation,
 	retail.NoSale:         "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
-	papers.NoSite:         callAssociation,
 	dealer.NoLetterhead:   "Enter them under Letterhead.",
 	papers.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	papers.LabelCount:     "Try other words.",
@@ -66,6 +61,7 @@ var NextSteps = map[fault.Code]string{
 	enroll.AlreadyStarted: "Choose it under All ways to start.",
 	shopbackup.Failed:     "Plug in its drive or free some space there, or choose another folder.",
 
+	dealer.TextReworded:   "Correct it where you entered it.",
 	dealer.BookIncomplete: "To go on with the book as it is, choose Backup under Settings.",
 	dealer.KeyRevived:     "Choose Backup under Settings now, and record the removal again.",
 	dealer.KeyLost:        "Choose Backup under Settings to record it again.",
@@ -130,7 +126,7 @@ var NextSteps = map[fault.Code]string{
 	supplier.SaysMore:         "The rest of the answer counts, and your book keeps its file.",
 	supplier.SaysOwnName:      "The rest of the answer counts.",
 
-	screening.GoodsFlagged:     "Ask your association or a lawyer before you pay for these goods or pass them on.",
+	screening.GoodsFlagged:     "Get legal advice before you pay for these goods or pass them on.",
 	screening.GoodsNotScreened: "Screen the stock later, under Screening.",
 	screening.NoLists:          "Load one under Screening.",
 	screening.NoMatch:          "The list has changed. Look under Screening again.",
@@ -145,8 +141,8 @@ var NextSteps = map[fault.Code]string{
 var reasonTexts = map[ledger.Reason]string{
 	ledger.MissingScope:       "This computer may not sign that; ask the owner.",
 	ledger.DifferenceTooLarge: "Scales do not differ by so much.",
-	ledger.BadKey:             "The new key cannot be used. " + callAssociation,
-	ledger.MissingLegalName:   "The admission lacks the legal name. " + callAssociation,
+	ledger.BadKey:             "The new key cannot be used.",
+	ledger.MissingLegalName:   "The admission lacks the legal name.",
 	ledger.UnknownRevokedKey:  "That is not a key of this business.",
 	ledger.ExpiryInvalid:      "The time for an answer does not fit. Check this computer's clock.",
 	ledger.MemoTermInvalid:    "Choose a due date in the next five years, and within your own term.",
@@ -159,8 +155,8 @@ var reasonTexts = map[ledger.Reason]string{
 	ledger.ReceiverIsHolder:   "The dealer has the goods already. Choose Sold to them on their page.",
 	ledger.ProcessInvalid:     "These parts cannot be worked on in this way. Check what you named.",
 	ledger.NotIssuer:          "You may not issue such a document yourself. Enter who did.",
-	ledger.TwoBodiesRequired:  "Two associations decide this together. " + callAssociation,
-	ledger.ChangeInvalid:      "The change does not fit today's members. " + callAssociation,
+	ledger.TwoBodiesRequired:  "Two associations decide this together.",
+	ledger.ChangeInvalid:      "The change does not fit today's members.",
 	ledger.ReferenceTaken:     "You have used this stock number before. Find those goods, or choose another number.",
 
 	client.ReasonOutcomeUnknown: "It is not confirmed yet. It is sent again by itself, and Today lists it until then. Do not enter it a second time.",

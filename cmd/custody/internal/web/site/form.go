@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -48,8 +49,29 @@ func (f Field) Shown(choice string) string {
 	if f.Verbatim {
 		return choice
 	}
-	return strings.NewReplacer("kimberley", "Kimberley", "g7", "G7", "mass", "weight", "cheque", "check", "colour", "color",
-		"false", "no", "true", "yes", "laboratory-", "laboratory-", "non-", "non-", "trade-", "trade-", "-", " ").Replace(choice)
+	return choiceName(choice)
+}
+
+// choiceWords are the words of codes that read otherwise.
+var choiceWords = map[string]string{
+	"kimberley": "Kimberley", "g7": "G7", "mass": "weight", "cheque": "check", "colour": "color", "false": "no", "true": "yes",
+}
+
+// choiceName words one of the program's codes, such as kimberley-certificate. It must not be given a user's text.
+func choiceName(code string) string {
+	var name strings.Builder
+	for part := range strings.SplitAfterSeq(code, "-") {
+		word, more := strings.CutSuffix(part, "-")
+		if word == "laboratory" || word == "non" || word == "trade" { // these keep their hyphen
+			name.WriteString(part)
+			continue
+		}
+		name.WriteString(cmp.Or(choiceWords[word], word))
+		if more {
+			name.WriteByte(' ')
+		}
+	}
+	return name.String()
 }
 
 func (f Form) isMoney(name string) bool {

@@ -12,14 +12,8 @@ import (
 func localeFuncs(l format.Locale) template.FuncMap {
 	return template.FuncMap{
 		"money": func(price any) string { return l.Money(fmt.Sprint(price)) }, // a money.Price, or its text
-		"day":   l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.DayText, "local": l.Sentence,
-		"totals": func(amounts []string) string {
-			texts := make([]string, len(amounts))
-			for i, amount := range amounts {
-				texts[i] = l.Money(amount)
-			}
-			return strings.Join(texts, " and ")
-		},
+		"day":   l.DayOf, "localDay": l.Day, "moment": l.Moment, "date": l.DayText,
+		"totals": l.Totals,
 		"example": func(f Field) string {
 			if f.Money {
 				return l.Money(f.Example + " " + cmp.Or(l.Currency(), "USD"))

@@ -32,25 +32,25 @@ func (p Problem) String() string { return words.Join(" ", p.Text, p.Next) }
 
 // Explain words an error as the page does, with names in place of ids.
 func (s *Server) Explain(err error) Problem {
-	p := s.Page.ProblemOf(err)
-	if s.Dealer.OwnBackup != nil && !p.Pending && errors.Is(err, client.ErrUnreachable) && account.NodeFault(err) == nil {
-		p = Problem{Text: "Your records on this computer did not open in time.", Next: "Try again. If it stays so, restart the computer."}
-	}
+	p := ProblemOf(s.Page.Reader(), err)
 	p.Text = s.Dealer.Named(p.Text)
 	p.Detail = s.Dealer.Named(p.Detail)
 	return p
 }
 
-// ProblemOf words an error for a member business.
-func ProblemOf(err error) Problem {
+// ProblemOf words an error for a reader.
+func ProblemOf(reader words.Reader, err error) Problem {
 	if own := account.NodeFault(err); own != nil && !errors.Is(err, client.ErrOutcomeUnknown) {
 		err = own
 	}
 	switch {
 	case errors.Is(err, client.ErrTampered), errors.Is(err, client.ErrOtherHistory):
-		return Problem{Text: "A node's answer could not be verified.", Next: "Do not rely on it, and call your association."}
+		return Problem{
+			Text: reader.Choose("A node's answer", "Your records") + " could not be verified.",
+			Next: words.Join(" ", "Do not rely on what is shown.", whomToTell[reader]),
+		}
 	case errors.Is(err, client.ErrOutcomeUnknown):
-		return Problem{Text: ReasonText(client.ReasonOutcomeUnknown), Pending: true}
+		return Problem{Text: ReasonText(reader, client.ReasonOutcomeUnknown), Pending: true}
 	case errors.Is(err, errNoAnswer), errors.Is(err, context.Canceled):
 		return Problem{Text: Sentence(errNoAnswer.Error())}
 	case errors.Is(err, keyfile.ErrPassphrase):
@@ -60,12 +60,10 @@ func ProblemOf(err error) Problem {
 			Text: "Other users of this computer can read your saved login.", Next: "Delete the folder logins in this program's settings.",
 		}
 	case fault.CodeOf(err) == proof.NoSummary:
-		return Problem{Text: "The goods are not checked, because too few associations answer just now.", Next: "Try again later."}
+		cause := reader.Choose("too few associations answer", "your records cannot be read")
+		return Problem{Text: "The goods are not checked, because " + cause + " just now.", Next: "Try again later."}
 	case errors.Is(err, client.ErrUnreachable):
-		return Problem{
-			Text: "Your association cannot be reached.",
-			Next: "Check your internet connection and try again. If it stays so, call your association.",
-		}
+		return unreachable[reader]
 	case book.IsFull(err):
 		return Problem{Text: "The disk is full or failing.", Next: "Your book is as it was; free some space and try again."}
 	case book.IsBusy(err):
@@ -76,9 +74,9 @@ func ProblemOf(err error) Problem {
 	_, isExplained := errors.AsType[*dealer.Refusal](err)
 	switch {
 	case isRefused && !isExplained:
-		return refusalProblem(refused)
+		return refusalProblem(reader, refused)
 	case isTyped:
-		return Problem{Field: typed.Field, Text: Sentence(err.Error()), Next: NextSteps[typed.Code]}
+		return Problem{Field: typed.Field, Text: Sentence(err.Error()), Next: nextStep(reader, typed.Code)}
 	}
 	return Problem{Text: Sentence(err.Error())}
 }
@@ -86,13 +84,13 @@ func ProblemOf(err error) Problem {
 // eventFields maps fields of events to those of forms, where the names differ.
 var eventFields = map[string]string{"hs_code": "hs", "reference": "stock", "additions": "add", "inputs": "parts"}
 
-func refusalProblem(refused *client.Refused) Problem {
-	p := Problem{Text: ReasonText(refused.Reason)}
+func refusalProblem(reader words.Reader, refused *client.Refused) Problem {
+	p := Problem{Text: ReasonText(reader, refused.Reason)}
 	if refused.Reason == ledger.UnknownParty {
 		p.Next = format.OtherLedger
 	}
 	if refused.EarlierSendUnknown {
-		p.Next = ReasonText(client.ReasonOutcomeUnknown)
+		p.Next = ReasonText(reader, client.ReasonOutcomeUnknown)
 		p.Pending = true
 	}
 	if slices.Contains(ledger.Reasons, refused.Reason) {
@@ -102,11 +100,6 @@ func refusalProblem(refused *client.Refused) Problem {
 		p.Field = cmp.Or(eventFields[path[1]], strings.TrimSuffix(path[1], "_ms"))
 	}
 	return p
-}
-
-// ReasonText words a refusal of the ledger.
-func ReasonText(reason ledger.Reason) string {
-	return cmp.Or(reasonTexts[reason], words.Sentence(reason), "The ledger refused this. Call your association.")
 }
 
 // Advised returns a warning with its next step.

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // Page is what one kind of page adds to a Server.
@@ -25,8 +26,8 @@ type Page interface {
 	Names() (business, home string)
 	// Templates returns a result of ParseTemplates.
 	Templates(format.Locale) *template.Template
-	// ProblemOf words an error.
-	ProblemOf(error) Problem
+	// Reader returns whom the page's advice is for.
+	Reader() words.Reader
 
 	// ReadLedger does the work of a sync, and may set the state's warnings. Synced follows once the state is published.
 	ReadLedger(*CopyState) error
@@ -59,6 +60,7 @@ type Server struct {
 // NewServer starts a page, and takes over the account and the service.
 func NewServer(ctx context.Context, g *Gate, a *account.Account, service *business.Service, p Page) *Server {
 	s := &Server{Page: p, Account: a, Dealer: service, gate: g, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
+	service.WithSigns = true
 	s.Ctx, s.stop = context.WithCancel(ctx)
 	p.Start(s)
 	return s

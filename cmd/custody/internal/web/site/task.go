@@ -50,6 +50,7 @@ func (t *Task) Execute(run func() error) (err error) {
 		return err
 	}
 	defer t.Dealer.Close()
+	t.Dealer.WithSigns = true
 	t.Dealer.Signer = t.RetryPassphrase(t.Dealer.Signer)
 	err = run()
 	t.Account.KeepPromises(err)

@@ -26,7 +26,7 @@ var frameStyle string
 func ParseTemplates(l format.Locale, funcs template.FuncMap, page fs.FS) *template.Template {
 	shared := template.Must(look.New(frameStyle+style).Funcs(template.FuncMap{
 		"requestID": rand.Text, "ranked": format.Ranked, "route": telling.Route, "press": pressOf,
-		"draftSubject": DraftSubject, "kind": Field{}.Shown, "advised": Advised, "carats": parse.FormatCarats,
+		"draftSubject": DraftSubject, "kind": choiceName, "advised": Advised, "carats": parse.FormatCarats,
 	}).Funcs(localeFuncs(l)).ParseFS(assets, "assets/*.html"))
 	return template.Must(shared.Funcs(funcs).ParseFS(page, "assets/*.html"))
 }

@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"io"
 	"mime"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
 
@@ -48,18 +45,8 @@ func (v *Visit) Render(name, title string, content any) error {
 	return v.write(format.Locale(own.Country), name, v.extended)
 }
 
-// write sends a template, in the words for the ledger's kind.
 func (v *Visit) write(l format.Locale, name string, data any) error {
-	templates := v.server.Page.Templates(l)
-	if !dealer.IsSelfKept(v.server.Dealer.Core) {
-		return look.Render(v.W, templates, name, data)
-	}
-	var page strings.Builder
-	if err := look.Render(&page, templates, name, data); err != nil {
-		return err
-	}
-	_, err := io.WriteString(v.W, words.Alone(page.String()))
-	return err
+	return look.Render(v.W, v.server.Page.Templates(l), name, data)
 }
 
 func (v *Visit) showError(err error) {

@@ -1,0 +1,51 @@
+package site
+
+import (
+	"errors"
+	"regexp"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+func TestAdviceFitsItsReader(t *testing.T) {
+	problems := []error{client.ErrTampered, client.ErrOutcomeUnknown, client.ErrUnreachable}
+	for _, code := range []fault.Code{proof.NoSummary, dealer.NoSecret, dealer.UnknownItem, dealer.UnknownPartner} {
+		problems = append(problems, fault.New(code, "", "it failed"))
+	}
+	for _, reason := range []ledger.Reason{
+		"unheard-of", ledger.BadKey, client.ReasonNoLeader, client.ReasonOverloaded, client.ReasonDiskFull, client.ReasonStopping,
+		client.ReasonDeadline, client.ReasonDataFault, client.ReasonNodeFault, client.ReasonReadsClosed,
+	} {
+		problems = append(problems, &client.Refused{Reason: reason})
+	}
+	for reader, unfit := range map[words.Reader]*regexp.Regexp{
+		words.Alone: regexp.MustCompile(`(?i)association|node`),
+		words.Clerk: regexp.MustCompile(`(?i:call your association)|Today|Find|My card`),
+	} {
+		for _, err := range problems {
+			if p := ProblemOf(reader, err); p.Text == "" || unfit.MatchString(p.String()) {
+				t.Errorf("reader %d gets %q for %v", reader, p, err)
+			}
+		}
+		const typed = "Call your association. Look for it with Find."
+		if got := ProblemOf(reader, errors.New(typed)).Text; got != typed {
+			t.Errorf("reader %d gets %q for %q", reader, got, typed)
+		}
+	}
+}
+
+func TestChoiceNames(t *testing.T) {
+	for code, want := range map[string]string{
+		"kimberley-certificate": "Kimberley certificate", "laboratory-grown": "laboratory-grown", "false": "no", "massachusetts": "massachusetts",
+	} {
+		if got := choiceName(code); got != want {
+			t.Errorf("%s reads %q, expected %q", code, got, want)
+		}
+	}
+}
