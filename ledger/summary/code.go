@@ -95,6 +95,13 @@ const (
 	AnswerUnrecorded Code = "answer-unrecorded" // Found
 )
 
+// Private warnings that a dealer's book raises against the record itself, each with one of Changes. The dealer's papers
+// give them as its own word. No check page meets them, so they are not among Codes.
+const (
+	OriginMisread   Code = "origin-misread"    // an import took the countries from words that do not state them
+	CorrectedInBook Code = "corrected-in-book" // the rules allowed no amendment
+)
+
 // The notes.
 const (
 	Amended         Code = "amended" // Changes, At
@@ -125,7 +132,7 @@ var (
 	codes = slices.Concat(stops, private, warnings, notes)
 )
 
-// Codes returns all codes, the most serious first.
+// Codes returns the codes, the most serious first.
 func Codes() []Code { return slices.Clone(codes) }
 
 // Rank returns the rank of the code where it is about the goods themselves. A slip that was put right before any

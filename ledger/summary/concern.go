@@ -62,7 +62,12 @@ func FindingOf(s rules.Source) Finding {
 }
 
 // Private reports whether the concern is for the owner alone. It must not be on anything that a buyer gets.
-func (c Concern) Private() bool { return c.Scope == Unconfirmed || slices.Contains(private, c.Code) }
+func (c Concern) Private() bool {
+	return c.Scope == Unconfirmed || slices.Contains(private, c.Code) || c.Corrects()
+}
+
+// Corrects reports whether the concern is a book's word against the record.
+func (c Concern) Corrects() bool { return c.Code == OriginMisread || c.Code == CorrectedInBook }
 
 // Unsettled reports whether the concern keeps a screening from being clear. Damage and corrections do not, since
 // the record is right and the rules see every origin that was ever stated.

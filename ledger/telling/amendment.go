@@ -101,3 +101,19 @@ func Removed(r *custodyv1.LineRemoval) string {
 	}
 	return fmt.Sprintf("%s of line %d", what, r.BillLine)
 }
+
+// Correction words what a book says against the record: "the origin of the ruby is not known (recorded: India)".
+func Correction(concern summary.Concern) string {
+	var clauses []string
+	for _, c := range concern.Changes {
+		switch {
+		case c.Field != summary.FieldCountries:
+			clauses = append(clauses, Amended(summary.Changes{c})...)
+		case c.Now == "":
+			clauses = append(clauses, fmt.Sprintf("the origin of the %s is not known (recorded: %s)", c.Of, changedValue(c, c.Was)))
+		default:
+			clauses = append(clauses, fmt.Sprintf("the %s is from %s (recorded: %s)", c.Of, changedValue(c, c.Now), changedValue(c, c.Was)))
+		}
+	}
+	return strings.Join(clauses, "; ")
+}

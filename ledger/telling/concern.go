@@ -117,6 +117,8 @@ var wordings = map[summary.Code]wording{
 	summary.SupplierListed:   {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
 	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
 	summary.AnswerUnrecorded: {label: "answer not recorded", text: "a supplier's answer[ ({found})] contradicts the record, and is not recorded"},
+	summary.OriginMisread:    {label: "origin misread", text: "the recorded origin was misread from your list[: {correction}]"},
+	summary.CorrectedInBook:  {label: "corrected in your book", text: "your book corrects the record[: {correction}]"},
 
 	summary.DisputeOpen: {"disputed", "its {ground} is disputed: it cannot be sold or altered until a ruling", map[string]string{
 		"": "disputed: it cannot be sold or altered until a ruling",
@@ -204,6 +206,8 @@ func valueOf(c summary.Concern, name string) string {
 		return Label(c)
 	case name == "changes":
 		return strings.Join(Amended(c.Changes), "; ")
+	case name == "correction":
+		return Correction(c)
 	case name == "was":
 		return Finding(c.Was)
 	case name == "day" && c.At != 0:

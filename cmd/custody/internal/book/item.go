@@ -52,16 +52,31 @@ func (r Recorded) Decode() (*custodyv1.ItemRegister, error) {
 
 // Items calls found for each item that is not void, oldest first. found must not call the Book.
 func (b *Book) Items(found func(Item) error) error {
+	_, err := b.items(`true`, found)
+	return err
+}
+
+// ImportedItems is like Items for those that an import registered, if they follow a mark or are among also.
+// It returns the mark of the last one.
+func (b *Book) ImportedItems(after int64, also []ledger.ItemID, found func(Item) error) (mark int64, err error) {
+	mark, err = b.items(`rowid IN (SELECT rowid FROM items WHERE rowid > ?1 UNION SELECT rowid FROM items WHERE item IN (SELECT value FROM json_each(?2)))
+		AND source != ''`, found, after, jsonList(also))
+	return max(mark, after), err
+}
+
+func (b *Book) items(where string, found func(Item) error, args ...any) (last int64, err error) {
 	var i Item
 	var id string
-	return b.each(`SELECT item, stock, price, name, customer, details, layout, source, state, entry, goods FROM items WHERE state != 'void' ORDER BY rowid`,
-		[]any{&id, &i.Stock, &i.Price, &i.Name, &i.Customer, &i.Details, &i.Layout, &i.Source, &i.State, &i.Entry, &i.Goods},
+	err = b.each(`SELECT rowid, item, stock, price, name, customer, details, layout, source, state, entry, goods FROM items
+		WHERE state != 'void' AND `+where+` ORDER BY rowid`,
+		[]any{&last, &id, &i.Stock, &i.Price, &i.Name, &i.Customer, &i.Details, &i.Layout, &i.Source, &i.State, &i.Entry, &i.Goods},
 		func() (err error) {
 			if i.ID, err = ledger.ParseItemID(id); err != nil {
 				return err
 			}
 			return found(i)
-		})
+		}, args...)
+	return last, err
 }
 
 // Add notes an item, unless the book has it.
@@ -88,6 +103,12 @@ func (t *Tx) SetPrivate(item ledger.ItemID, p Private) {
 	t.exec(`UPDATE items SET stock = coalesce(nullif(?, ''), stock), price = coalesce(nullif(?, ''), price), name = coalesce(nullif(?, ''), name),
 		customer = coalesce(nullif(?, ''), customer), details = json_patch(details, ?), layout = coalesce(nullif(?, ''), layout), changed_at = unixepoch() WHERE item = ?`,
 		p.Stock, p.Price, p.Name, p.Customer, cmp.Or(p.Details, "{}"), p.Layout, item.String())
+}
+
+// IsRenamed reports whether SetPrivate has ever changed an item's name.
+func (b *Book) IsRenamed(item ledger.ItemID) (bool, error) {
+	name, err := b.Note("name", item.String())
+	return name != "", err
 }
 
 // SetRecorded notes what the ledger says of an item. Without goods, those of the book stay.

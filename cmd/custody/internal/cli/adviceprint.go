@@ -20,6 +20,7 @@ var printAdvice = advice{
 	papers.HistoryReveals: " 'custody bundle ITEM --summary -o FILE' saves it.",
 
 	papers.ConcernDeclared:       "It is printed on the document. Settle it, or leave these goods out; 'custody show ITEM' says more.",
+	papers.RecordCorrected:       "The declaration says so beside the name. Its tables and statements still rest on the record, so do not rely on them for these goods.",
 	papers.ConcernPrivate:        "It is from your private book or since a sale, and is not in the files. Settle it, or leave these goods out.",
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it with 'custody attest'.",

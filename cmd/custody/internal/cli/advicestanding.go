@@ -9,6 +9,7 @@ import (
 
 var standingAdvice = advice{
 	dealer.KeysToBeReplaced: "If that is wrong, run 'custody party object' now.",
+	dealer.OriginsMisread:   "'custody correct --misread' corrects them; with --dry-run it only lists them.",
 	dealer.EntriesLost:      "'custody book lost --record' records them again.",
 	dealer.KeyRevived:       "Run 'custody book lost --record' now.",
 	dealer.KeyLost:          "Run 'custody book lost --record' now.",

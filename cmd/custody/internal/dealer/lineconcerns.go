@@ -82,6 +82,9 @@ func (l *Line) unhandled(handled map[string]string) summary.Concerns {
 	advised := summary.OfAdvisories(l.Advisories.Counted, l.Advisories.Unconfirmed)
 	advisedAnew := summary.OfAdvisories(open(l.Advisories.Counted), open(l.Advisories.Unconfirmed))
 	return l.News().Filter(func(c summary.Concern) bool {
+		if c.Code == summary.CorrectedInBook && (l.State != Gone || l.Entry >= c.Cause.Index) { // no buyer has the old value
+			return false
+		}
 		raises := func(a summary.Concern) bool { return refines(c, a) }
 		if slices.ContainsFunc(advised, raises) {
 			return slices.ContainsFunc(advisedAnew, raises)
@@ -168,7 +171,9 @@ func (l *Line) ItemReport() *format.ItemReport {
 	r.Route = l.Route
 	r.AddConcerns(l.Concerns)
 	if l.Summary.Current {
-		r.AddSummary(l.Summary.Summary)
+		told := *l.Summary.Summary
+		ApplyCorrections(&told, l.Concerns.Filter(summary.Concern.Corrects))
+		r.AddSummary(&told)
 		r.SetChecked(string(l.Summary.Basis), l.Summary.Basis.Text())
 	}
 	return r

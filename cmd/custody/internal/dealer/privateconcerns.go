@@ -25,10 +25,13 @@ import (
 )
 
 // SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
-// rules and lists, and an answer that is not recorded. It syncs only if the book has a rule file, a list or such an answer.
+// rules and lists, an answer that is not recorded, and BookCorrections. It syncs only if the book has any of these.
 func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
 	setup, err := s.screeningSetup()
-	if err != nil || !setup.screens && len(setup.objections) == 0 {
+	if err != nil {
+		return nil, err
+	}
+	if corrected, err := setup.corrections(); err != nil || !setup.screens && len(setup.objections)+len(corrected.concerns) == 0 {
 		return nil, err
 	}
 	if err := s.Sync(ctx); err != nil {
@@ -67,17 +70,18 @@ func (s *Service) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
 
 // screeningSetup is all that private concerns depend on, at one state of the book.
 type screeningSetup struct {
-	service    *Service
-	version    string // of the book and the day
-	key        string // changes with whatever changes the result of summary.Of or of flag
-	screens    bool   // there is a rule or a list
-	asOf       uint64
-	me         rules.Party
-	suppliers  map[ledger.ItemID][]string // the listed ones, by the item bought
-	members    map[ledger.PartyID]string  // the listed ones in the address book
-	objections map[PartPlace]string       // see book.SupplierSaid
-	screener   func() (*screen.Screener, error)
-	noted      func() (map[ledger.ItemID]summary.Concerns, error)
+	service     *Service
+	version     string // of the book and the day
+	key         string // changes with whatever changes the result of summary.Of or of flag
+	screens     bool   // there is a rule or a list
+	asOf        uint64
+	me          rules.Party
+	suppliers   map[ledger.ItemID][]string // the listed ones, by the item bought
+	members     map[ledger.PartyID]string  // the listed ones in the address book
+	objections  map[PartPlace]string       // see book.SupplierSaid
+	screener    func() (*screen.Screener, error)
+	corrections func() (corrections, error)
+	noted       func() (map[ledger.ItemID]summary.Concerns, error)
 }
 
 // program identifies this build, since another one may summarize differently or have other built-in rules.
@@ -133,6 +137,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
+	setup.corrections = sync.OnceValues(s.findCorrections)
 	setup.noted = sync.OnceValues(setup.findNoted)
 	if err := setup.findObjections(); err != nil {
 		return nil, err
@@ -199,20 +204,24 @@ func (p *screeningSetup) findObjections() error {
 	return err
 }
 
-// findNoted follows listed suppliers and objections to the goods that they concern today.
+// findNoted follows listed suppliers, objections and corrections to the goods that they concern today.
 func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
 	sources := slices.Collect(maps.Keys(p.suppliers))
 	for place := range p.objections {
 		sources = append(sources, place.Item)
 	}
-	if len(sources) == 0 {
-		return nil, nil
+	corrected, err := p.corrections()
+	if len(sources) == 0 || err != nil {
+		return corrected.concerns, err
 	}
 	heirs, err := p.service.HeirsOf(sources)
 	if err != nil {
 		return nil, err
 	}
 	all := map[ledger.ItemID]summary.Concerns{}
+	for item, list := range corrected.concerns {
+		all[item] = slices.Clone(list)
+	}
 	for source, names := range p.suppliers {
 		for _, item := range heirs[source] {
 			for _, name := range names {

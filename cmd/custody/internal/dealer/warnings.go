@@ -75,7 +75,8 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	}
 	ofBook, bookErr := s.bookWarnings(own.GetParty())
 	reworded, rewordedErr := s.rewordedTexts()
-	return slices.Concat(warnings, ofBook, reworded), cmp.Or(err, bookErr, rewordedErr)
+	misread, misreadErr := s.misreadWarnings()
+	return slices.Concat(warnings, misread, ofBook, reworded), cmp.Or(err, bookErr, misreadErr, rewordedErr)
 }
 
 // RecentRecoveries returns the times, in Unix milliseconds, of the known recoveries that are still news.

@@ -34,6 +34,7 @@ const (
 	ManufactureMissing    fault.Code = "manufacture-missing"
 	ExportMissing         fault.Code = "export-missing"
 	LetterheadMissing     fault.Code = "letterhead-missing"
+	RecordCorrected       fault.Code = "record-corrected"
 	RecordDiffers         fault.Code = "record-differs"
 )
 
@@ -72,7 +73,11 @@ func (s *Service) advise(ctx context.Context, d *Declared) error {
 
 func (d *Declared) addCauses(code fault.Code, causes declaration.Causes) {
 	for _, c := range causes {
-		d.Advice = append(d.Advice, Advice{code, c.Rank, c.Code, c.Text, c.Items})
+		a := Advice{code, c.Rank, c.Code, c.Text, c.Items}
+		if (summary.Concern{Code: summary.Code(c.Code)}).Corrects() {
+			a.Code = RecordCorrected
+		}
+		d.Advice = append(d.Advice, a)
 	}
 }
 

@@ -147,6 +147,10 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return nil, nil, err
+	}
 	labels := make([]certificate.Label, len(lines))
 	ids := make([]ledger.ItemID, len(lines))
 	public := map[ledger.ItemID]summary.Concerns{}
@@ -154,7 +158,7 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 		ids[i] = l.ID
 		public[l.ID] = l.Concerns
 		labels[i] = certificate.Label{StockNumber: l.Stock, Name: s.paperTitle(l), Report: l.Report, Notice: s.notice()}
-		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" { // a link would show one delivery
+		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" || corrections[l.ID] != nil { // a link would mislead
 			continue
 		}
 		// Without names, the code has larger dots.

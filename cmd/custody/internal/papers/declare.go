@@ -186,6 +186,9 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err := s.addShipment(ctx, r, goods, batches, &own); err != nil {
 		return nil, err
 	}
+	if err := s.addCorrections(&own); err != nil {
+		return nil, err
+	}
 	if r.For != "" {
 		if site, err := s.site(ctx); err == nil { // the document does without
 			own.CheckPage = site + ledger.ShareLinkPath

@@ -31,8 +31,26 @@ type claim struct {
 }
 
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
+// They get the book's corrections.
 func (s *Service) claimOf(
 	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+) (claim, error) {
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return claim{}, err
+	}
+	dealer.ApplyCorrections(known[item], corrections[item])
+	c, err := s.commonClaim(ctx, x, item, candidates, known, corrections)
+	c.caveats = append(c.caveats, correctionTexts("seller", corrections[item])...)
+	if corrections[item] != nil && c.linkable && !dealer.IsSelfKept(s.core) {
+		c.caveats = append(c.caveats, "Links and QR codes still show what was recorded.")
+	}
+	return c, err
+}
+
+func (s *Service) commonClaim(
+	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+	corrections map[ledger.ItemID]summary.Concerns,
 ) (claim, error) {
 	own := known[item]
 	c := claim{Summary: own, linkable: true}
@@ -53,6 +71,7 @@ func (s *Service) claimOf(
 		if err != nil {
 			return c, err
 		}
+		dealer.ApplyCorrections(registered, corrections[id])
 		all = append(all, registered)
 	}
 	c.Summary = delivery.Common(c.Summary, all...)
@@ -64,6 +83,7 @@ func (s *Service) claimOf(
 			}
 			known[id] = record.Summary
 		}
+		dealer.ApplyCorrections(known[id], corrections[id])
 		c.Summary = delivery.Common(c.Summary, known[id])
 		all = append(all, known[id])
 		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(known[id]))

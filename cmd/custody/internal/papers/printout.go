@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -85,8 +86,16 @@ func (p *Printout) AddBook(s *Service) error {
 	p.self = b.Party
 	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return err
+	}
 	var subjects []ledger.ItemID
 	for _, subject := range g.Subjects {
+		dealer.ApplyCorrections(p.summaries[subject.ID], corrections[subject.ID])
+		for _, text := range correctionTexts("seller", corrections[subject.ID]) {
+			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
+		}
 		subjects = append(subjects, subject.ID)
 		for _, item := range append([]*provenance.Item{subject}, subject.Children...) {
 			label, err := b.PrivateOf(item.ID)

@@ -19,7 +19,9 @@ type Unprinted struct {
 
 func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
-	if u.Private() {
+	if u.Corrects() {
+		text += " New papers give this. Links, proof files and the tables of reports and declarations show what was recorded."
+	} else if u.Private() {
 		text += " Buyers do not see this."
 	}
 	return text

@@ -101,11 +101,18 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		case mayDowngrade && s.core.IsCustomers(sold.View) && isDowngrade(sold.Goods, f.Values):
 			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 		}
-		warnings = append(warnings, dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ",
-			"Tell "+cmp.Or(words.OneLine(sale.Name), "the customer"), "who bought "+what+" on "+s.core.Locale().Day(sale.At),
-			words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice})
+		warnings = append(warnings, s.tellBuyer(sale, what, advice))
 	}
 	return warnings, nil
+}
+
+func (s *Service) tellBuyer(sale book.Trade, what, advice string) dealer.Warning {
+	name := cmp.Or(words.OneLine(sale.Name), "the customer")
+	if sale.WithMember() {
+		name = s.core.PartyName(sale.Partner)
+	}
+	return dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ", "Tell "+name,
+		"who bought "+what+" on "+s.core.Locale().Day(sale.At), words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice}
 }
 
 // hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value

@@ -374,5 +374,8 @@ func (r *reading) withDetails() *Row {
 			row.Details[key] = text
 		}
 	}
+	if r.goods {
+		row.vouchForOrigins()
+	}
 	return &row
 }

@@ -168,6 +168,7 @@ func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
 	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
+	dealer.ApplyCorrections(found.Summary, concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.CorrectedInBook }))
 	for i, part := range found.Parts {
 		place := found.Places[i]
 		m := &Material{

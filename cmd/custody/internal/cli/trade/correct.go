@@ -15,6 +15,7 @@ import (
 func Correct(a *cli.App) *cobra.Command {
 	var action cli.Action
 	var fix fixFlags
+	var misread misreadFlags
 	var downgrade registry.Downgrade
 	request := registry.Correction{Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA}
 	cmd := &cobra.Command{
@@ -36,10 +37,17 @@ somebody else holds the item by now, that party countersigns (--draft).
 
 From rules version 3 on, the owner can also correct stones and pearls towards the less
 valuable, with --nature or --treatments. Every later owner sees that. Name a set stone by its
-own number, and a part without one by its piece and --line.`,
+own number, and a part without one by its piece and --line.
+
+Earlier versions misread some lists, such as "18 in" as mined in India. --misread, without an
+item, lists such records and corrects them all. Where the rules allow no amendment, your book
+keeps the correction, your papers give it, and the buyers to tell are named.`,
 		Example: "  custody correct R-1 --set '1.material=gold 14k' --lot\n" +
 			"  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if misread.given {
+				return misread.run(a, &action, args)
+			}
 			if fix.given() {
 				return fix.run(a, cmd, &action, args[0])
 			}
@@ -63,9 +71,10 @@ own number, and a part without one by its piece and --line.`,
 	cli.Choice(cmd, &downgrade.Nature, "nature", "what goods recorded as natural really are")
 	cli.Parsed(cmd, &downgrade.Treatments, stocklist.TypedTreatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
 	f.Uint32Var(&downgrade.Line, "line", 0, "with --nature or --treatments: the `number` of a line, as 'custody show' prints it")
-	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before signing")
 	fix.add(cmd)
 	action.AddDraftFlags(cmd)
+	misread.add(cmd) // it goes with none of the flags above
+	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before signing")
 	action.Add(cmd)
 	return action.AddRequestFlags(a, cmd)
 }

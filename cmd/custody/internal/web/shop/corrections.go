@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,6 +22,11 @@ import (
 var correctionForms = []*form{
 	{Name: "fix", Title: "Fix a mistake", Button: "Continue", run: fixMistake, fit: fitFix, scope: itemSeen,
 		Note: "Change what is wrong, and empty what you do not know. You see what follows before anything is signed."},
+	{Name: "misread", Title: "Correct misread origins", Button: "Show them", run: settleMisread,
+		Note: "An earlier version took mining countries from words that do not state them. You see each item before anything is signed."},
+	{Name: "misread-item", Title: "Check the origin", Button: "Continue", run: settleMisread, scope: anItem,
+		Note:   "An earlier version may have misread its mining country in your list.",
+		Fields: []site.Field{{Name: "right", Label: "I know that the recorded origin is true", Choices: []string{"false", "true"}, Wide: true}}},
 	{Name: "reweigh", Title: "Weigh again", Button: "Sign", plan: planReweigh, scope: itemSeen,
 		Note:   "For the small differences between scales. Afterwards you can no longer undo registering.",
 		Fields: []site.Field{{Name: "mass", Label: "Weight now", Example: "1.01ct or 4.2g", Required: true}}},
@@ -201,6 +207,31 @@ func fixMistake(t *task) error {
 		t.item = done.Results[1].Item
 	}
 	return nil
+}
+
+func settleMisread(t *task) error {
+	request := registry.Misread{Right: t.Values["right"] == "true"}
+	if t.form.scope != noItem {
+		request.Items = []ledger.ItemID{t.Line.ID}
+	}
+	var toDo []string
+	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+		Key:  t.requestKey(),
+		Plan: func() (*dealer.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) },
+		Decide: func(b *dealer.Batch) error {
+			for _, w := range b.Warnings {
+				if w.Code == registry.TellBuyer || w.Code == registry.OriginUnsure {
+					toDo = append(toDo, w.Message)
+				}
+			}
+			return t.confirm(b.Action.Question, b.Warnings...)
+		},
+	})
+	if err == nil {
+		t.Text = done.Text
+		t.Notices = append(t.Notices, toDo...)
+	}
+	return err
 }
 
 func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {

@@ -1,0 +1,41 @@
+package book
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// corrected is a note by item, part, field and recorded value: a Correction as JSON.
+const corrected Kind = "corrected"
+
+// MisreadItems has how far the imported items were searched for misread origins, and those that have one.
+const MisreadItems Setting = "misread items"
+
+// Correction is the business's own word on a value that the ledger does not let it change. It holds for the item and for
+// all that is made of it, while their record has the value Was. If Now is the same, it confirms the record.
+type Correction struct {
+	summary.Change
+	// Size is that of the ledger at the time. Whoever bought the goods before was not told.
+	Size uint64 `json:"size"`
+}
+
+// Note returns the note that keeps the correction of an item.
+func (c Correction) Note(item ledger.ItemID) Note {
+	return Note{Kind: corrected, Subject: fmt.Sprint(item, " ", c.Of, " ", c.Field, " ", c.Was), Value: JSONText(c)}
+}
+
+// Corrections returns them by item.
+func (b *Book) Corrections() (map[ledger.ItemID][]Correction, error) {
+	notes, err := JSONNotes[Correction](b, corrected)
+	all := map[ledger.ItemID][]Correction{}
+	for subject, c := range notes {
+		id, _, _ := strings.Cut(subject, " ")
+		if item, err := ledger.ParseItemID(id); err == nil {
+			all[item] = append(all[item], c)
+		}
+	}
+	return all, err
+}

@@ -1,0 +1,49 @@
+package trade
+
+import (
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+)
+
+// misreadFlags are those of 'custody correct --misread', which alone takes any number of items.
+type misreadFlags struct{ given, right bool }
+
+func (f *misreadFlags) add(cmd *cobra.Command) {
+	var others []string
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) { others = append(others, flag.Name) })
+	cmd.Flags().BoolVar(&f.given, "misread", false, "take off the mining countries that an earlier version misread in a list: of all items, or of those named")
+	cmd.Flags().BoolVar(&f.right, "right", false, "with --misread and items: their recorded origin is true, so keep it")
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		switch {
+		case f.right && (!f.given || len(args) == 0):
+			return cli.Usage(cmd, "--right goes with --misread and the items whose origin is true")
+		case !f.given:
+			return cli.Arguments("ITEM")(cmd, args)
+		}
+		for _, name := range others {
+			if cmd.Flags().Changed(name) {
+				return cli.Usage(cmd, "--%s does not go with --misread; make two corrections", name)
+			}
+		}
+		return nil
+	}
+}
+
+func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
+	return action.CommitBatch(a, func(s *business.Service) (*dealer.Batch, error) {
+		request := registry.Misread{Right: f.right}
+		for _, item := range items {
+			t, err := a.Target(item)
+			if err != nil {
+				return nil, err
+			}
+			request.Items = append(request.Items, t.Item)
+		}
+		return s.Registry.PlanMisread(a.Context(), request)
+	})
+}

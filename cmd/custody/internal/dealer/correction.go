@@ -1,0 +1,174 @@
+package dealer
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// OriginsMisread is the code of the warning that goods have an origin that their list did not state.
+const OriginsMisread fault.Code = "origins-misread"
+
+// corrections is what the book says against the records of goods that still exist, by item.
+type corrections struct {
+	misread  map[ledger.ItemID][]stocklist.Misreading // and not yet settled by the owner
+	concerns map[ledger.ItemID]summary.Concerns       // of those, and of the corrections that the book keeps
+}
+
+// Misreadings returns the misread origins that the owner has neither corrected nor confirmed. It asks no node, and the
+// result is shared.
+func (s *Service) Misreadings() (map[ledger.ItemID][]stocklist.Misreading, error) {
+	found, err := s.corrections()
+	return found.misread, err
+}
+
+// BookCorrections returns the concerns summary.OriginMisread and summary.CorrectedInBook, like Misreadings.
+func (s *Service) BookCorrections() (map[ledger.ItemID]summary.Concerns, error) {
+	found, err := s.corrections()
+	return found.concerns, err
+}
+
+func (s *Service) corrections() (corrections, error) {
+	setup, err := s.screeningSetup()
+	if err != nil {
+		return corrections{}, err
+	}
+	return setup.corrections()
+}
+
+// findCorrections follows kept corrections and misread origins to the goods that have the value today.
+func (s *Service) findCorrections() (found corrections, err error) {
+	kept, keptErr := s.Book.Corrections()
+	misread, err := s.searchImports()
+	if err := cmp.Or(keptErr, err); err != nil || len(kept)+len(misread) == 0 {
+		return found, err
+	}
+	heirs, heirsErr := s.HeirsOf(slices.AppendSeq(slices.Collect(maps.Keys(kept)), maps.Keys(misread)))
+	summaries, summariesErr := s.Summaries(slices.Concat(slices.Collect(maps.Values(heirs))...)...)
+	rows, rowsErr := s.Book.RowsByID(slices.Collect(maps.Keys(summaries)))
+	earlier, err := s.Book.WrongGoods()
+	if err := cmp.Or(heirsErr, summariesErr, rowsErr, err); err != nil {
+		return found, err
+	}
+	having := func(source ledger.ItemID, c summary.Change) []ledger.ItemID {
+		return slices.DeleteFunc(slices.Clone(heirs[source]), func(item ledger.ItemID) bool {
+			return rows[item] == nil || rows[item].View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE ||
+				!summaries[item].restsOn(c, heirs[source])
+		})
+	}
+	found = corrections{map[ledger.ItemID][]stocklist.Misreading{}, map[ledger.ItemID]summary.Concerns{}}
+	add := func(item ledger.ItemID, c summary.Concern) {
+		found.concerns[item] = summary.List(append(found.concerns[item], c)...)
+	}
+	settled := map[ledger.ItemID][]summary.Change{} // without their new values
+	for source, list := range kept {
+		for _, c := range list {
+			for _, item := range having(source, c.Change) {
+				settled[item] = append(settled[item], summary.Change{Of: c.Of, Field: c.Field, Was: c.Was})
+				if c.Now != c.Was {
+					add(item, summary.Concern{Code: summary.CorrectedInBook, Changes: summary.Changes{c.Change}, Cause: summary.Cause{Index: c.Size}})
+				}
+			}
+		}
+	}
+	for source, list := range misread {
+		for _, m := range list {
+			lacked := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
+			for _, item := range having(source, m.Change) {
+				isSettled := slices.Contains(settled[item], summary.Change{Of: m.Of, Field: m.Field, Was: m.Was})
+				if isSettled || slices.ContainsFunc(earlier[item], lacked) || slices.Contains(found.misread[item], m) { // lacked: a person set it
+					continue
+				}
+				found.misread[item] = append(found.misread[item], m)
+				add(item, summary.Concern{Code: summary.OriginMisread, Changes: summary.Changes{m.Change}})
+			}
+		}
+	}
+	return found, nil
+}
+
+// searchImports reads each imported item once, and after that only those with a misread origin.
+func (s *Service) searchImports() (map[ledger.ItemID][]stocklist.Misreading, error) {
+	var last struct {
+		Mark  int64
+		Items []ledger.ItemID
+	}
+	text, _ := s.Book.Setting(book.MisreadItems)
+	_ = json.Unmarshal([]byte(text), &last) // without it, all are read
+	found, mark, err := importer.Misreadings(s.Book, last.Mark, last.Items)
+	if err == nil && mark != last.Mark {
+		last.Mark, last.Items = mark, slices.Collect(maps.Keys(found))
+		remember(s.Book, book.MisreadItems, book.JSONText(last))
+	}
+	return found, err
+}
+
+// restsOn reports whether a part that comes from one of the items has the old value of a change, on the business's
+// word alone. A change of any field but the countries holds for every part of its material.
+func (s *ItemSummary) restsOn(c summary.Change, items []ledger.ItemID) bool {
+	for i, p := range s.Parts {
+		isOwnWord := func(o summary.Origin) bool { return o.Countries == c.Was && o.Papers == nil }
+		if summary.MaterialOf(p.Matter) == c.Of && i < len(s.Places) && slices.Contains(items, s.Places[i].Item) &&
+			(c.Field != summary.FieldCountries || slices.ContainsFunc(p.Origins, isOwnWord)) {
+			return true
+		}
+	}
+	return false
+}
+
+// LinesWith returns the numbers of the lines that have the old countries of a change; 0 stands for loose goods.
+func LinesWith(g *custodyv1.ItemRegister, c summary.Change) (numbers []int) {
+	for n, l := range append([]*custodyv1.BillLine{stocklist.AsLine(g)}, g.Bill...) {
+		if len(l.Origin) == 1 && strings.Join(l.Origin[0].Countries, " ") == c.Was && summary.MaterialOf(telling.MatterOf(l)) == c.Of {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
+}
+
+// ApplyCorrections gives a summary the values of an item's BookCorrections. It alters no slice that others may share.
+// Changes of other fields than the countries are only told in words.
+func ApplyCorrections(s *summary.Summary, corrections summary.Concerns) {
+	for _, concern := range corrections {
+		c := concern.Changes[0]
+		s.Parts = slices.Clone(s.Parts)
+		for i, p := range s.Parts {
+			if c.Field != summary.FieldCountries || summary.MaterialOf(p.Matter) != c.Of {
+				continue
+			}
+			s.Parts[i].Origins = slices.Clone(p.Origins)
+			for n, o := range p.Origins {
+				switch {
+				case o.Countries != c.Was || o.Papers != nil:
+				case c.Now != "":
+					s.Parts[i].Origins[n].Countries = c.Now
+				default:
+					unknown := rules.Source{Metal: o.Metal, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
+					s.Parts[i].Origins[n] = summary.Origin{Source: unknown, Micrograms: o.Micrograms, Earlier: o.Earlier, Slips: o.Slips}
+				}
+			}
+		}
+	}
+}
+
+// misreadWarnings returns a warning while any origin waits for the owner's word.
+func (s *Service) misreadWarnings() ([]Warning, error) {
+	misread, err := s.Misreadings()
+	if len(misread) == 0 {
+		return nil, err
+	}
+	return []Warning{{Code: OriginsMisread, Message: "An earlier version gave " + telling.Count(len(misread), "item") +
+		` a mining country that your list does not state, such as India for "18 in".`}}, err
+}

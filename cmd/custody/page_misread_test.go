@@ -1,0 +1,54 @@
+//go:build unix
+
+package main
+
+import (
+	"database/sql"
+	"io/fs"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+)
+
+// TestPageCorrectsMisreadOrigins has made-up goods.
+func TestPageCorrectsMisreadOrigins(t *testing.T) {
+	t.Parallel()
+	b := browsertest.New(t)
+	shop := newClickedComputer(t, b)
+	shop.doubleClick()
+	shop.startsAlone("Corner Shop")
+	shop.Click("Import a list")
+	shop.chooseFile("Stock list", []byte("SKU,Name,Metal,Stone,Stone Origin\nN-1,Necklace 18 in,14K,Natural ruby,India\nN-2,Pendant 16 in,14K,Natural ruby,India\n"))
+	shop.Click("Look at it")
+	for shop.clicks < 20 && !strings.Contains(shop.Text(), "Yes, sign") {
+		shop.Click(browsertest.Eval[string](b, `() => [...document.querySelectorAll('main button:not([hidden])')]
+			.find(button => /^(natural|one piece|Continue$)/.test(button.innerText)).innerText`))
+	}
+	shop.Click("Yes, sign", "Today")
+	shop.quit()
+
+	// Without the column, the book is as an earlier release left it.
+	sure(0, filepath.WalkDir(shop.home, func(path string, entry fs.DirEntry, err error) error {
+		if isBook, _ := filepath.Match(book.FilePattern, entry.Name()); isBook {
+			db := sure(sql.Open("sqlite", path))
+			defer db.Close()
+			_, err = db.Exec(`UPDATE items SET details = '{}'; DELETE FROM settings WHERE name = ?`, string(book.MisreadItems))
+		}
+		return err
+	}))
+
+	shop.doubleClick()
+	shop.comesTo("Correct them")
+	shop.Inspect("misread-origins")
+	shop.Click("Check the origin")
+	shop.press("[name=right]")
+	shop.Click("Continue", "Today", "Correct them", "Show them")
+	shop.Shows("India")
+	shop.Click("Yes")
+	shop.Shows("Corrected the origin of N-")
+	shop.Click("Today")
+	shop.Hides("Correct them", "Check the origin")
+}
