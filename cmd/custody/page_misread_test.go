@@ -27,20 +27,20 @@ func TestPageCorrectsMisreadOrigins(t *testing.T) {
 		shop.Click(browsertest.Eval[string](b, `() => [...document.querySelectorAll('main button:not([hidden])')]
 			.find(button => /^(natural|one piece|Continue$)/.test(button.innerText)).innerText`))
 	}
-	shop.Click("Yes, sign", "Today")
-	shop.quit()
+	shop.Click("Yes, sign")
+	shop.comesTo("Declaration")
 
 	// Without the column, the book is as an earlier release left it.
 	sure(0, filepath.WalkDir(shop.home, func(path string, entry fs.DirEntry, err error) error {
 		if isBook, _ := filepath.Match(book.FilePattern, entry.Name()); isBook {
-			db := sure(sql.Open("sqlite", path))
+			db := sure(sql.Open("sqlite", "file:"+path+"?_pragma=busy_timeout(60000)"))
 			defer db.Close()
-			_, err = db.Exec(`UPDATE items SET details = '{}'; DELETE FROM settings WHERE name = ?`, string(book.MisreadItems))
+			_, err = db.Exec(`BEGIN IMMEDIATE; DELETE FROM settings WHERE name = ?; UPDATE items SET details = '{}'; COMMIT`, string(book.MisreadItems))
 		}
 		return err
 	}))
 
-	shop.doubleClick()
+	shop.Click("Today")
 	shop.comesTo("Correct them")
 	shop.Inspect("misread-origins")
 	shop.Click("Check the origin")
