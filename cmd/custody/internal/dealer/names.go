@@ -145,7 +145,10 @@ func (s *Service) PartnersNamed(text string) string {
 	})
 }
 
-// nameIDs applies name to each id in a text, except within what the shop has typed into its book.
+// quotedText matches a value that a message repeats with %q.
+const quotedText = `\B"(?:[^"\\\n]|\\.)*"`
+
+// nameIDs applies name to each id in a text, except within quotes and what the shop has typed into its book.
 func (s *Service) nameIDs(text string, name func(id string) string) string {
 	if !idInText.MatchString(text) {
 		return text
@@ -161,12 +164,12 @@ func (s *Service) nameIDs(text string, name func(id string) string) string {
 	for _, line := range typed {
 		patterns = append(patterns, regexp.QuoteMeta(line))
 	}
-	pattern, err := regexp.Compile(strings.Join(append(patterns, idInText.String()), "|"))
+	pattern, err := regexp.Compile(strings.Join(append(patterns, quotedText, idInText.String()), "|"))
 	if err != nil {
 		return text
 	}
 	return pattern.ReplaceAllStringFunc(text, func(match string) string {
-		if slices.Contains(typed, match) {
+		if match[0] == '"' || slices.Contains(typed, match) {
 			return match
 		}
 		return name(match)
