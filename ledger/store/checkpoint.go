@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Checkpoint makes a copy of the ledger as it is now, a folder for Open, and returns
@@ -39,3 +40,12 @@ func (s *Store) Checkpoint(dir string) error {
 	}
 	return nil
 }
+
+// copyingFS has Checkpoint copy table files instead of linking them. Older versions of Windows cannot delete a link
+// while the store has the file open under its other name.
+type copyingFS struct{ vfs.FS }
+
+func (copyingFS) Link(_, _ string) error { return errors.ErrUnsupported }
+
+// Unwrap implements vfs.FS.
+func (fs copyingFS) Unwrap() vfs.FS { return fs.FS }

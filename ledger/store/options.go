@@ -2,6 +2,7 @@ package store
 
 import (
 	"log/slog"
+	"runtime"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -117,6 +118,9 @@ func (o Options) pebbleCacheBytes() int64 { return o.CacheBytes + 2*int64(o.MemT
 func (o Options) withDefaults() Options {
 	if o.FS == nil {
 		o.FS = vfs.Default
+		if runtime.GOOS == "windows" {
+			o.FS = copyingFS{o.FS}
+		}
 	}
 	if o.CacheBytes == 0 {
 		o.CacheBytes = CacheBytesDefault
