@@ -9,12 +9,14 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/gofrs/flock"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/durable"
+	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/node"
 )
 
@@ -66,9 +68,9 @@ func (s Server) Run(ctx context.Context, ready func()) (err error) {
 	defer g.Close()
 	n, err := node.Start(configOf(s.Dir), node.Options{Logger: logger, Clock: clock.now, Private: g})
 	if err != nil {
-		return err
+		return s.forShop(logger, err)
 	}
-	if err = cmp.Or(awaitReady(starting, n), s.Dir.NoteTime(clock.now())); err == nil {
+	if err = cmp.Or(s.awaitReady(starting, n, logger), s.Dir.NoteTime(clock.now())); err == nil {
 		err = s.Dir.Publish(g.contact)
 	}
 	if err == nil {
@@ -112,12 +114,25 @@ func (s Server) checkDisk(need uint64) error {
 	return nil
 }
 
-func awaitReady(ctx context.Context, n *node.Node) error {
+// forShop logs a node's error, whose advice is for the operator of one node among several, and returns what a shop needs.
+func (s Server) forShop(logger *slog.Logger, err error) error {
+	logger.Error("the node failed", "error", err)
+	if errors.Is(err, store.ErrNewerFormat) {
+		return errors.New("a newer version of this program wrote them; update the program")
+	}
+	details := s.Dir.Path(ownnode.LogFile)
+	if errno, ok := errors.AsType[syscall.Errno](err); ok && !errors.Is(errno, fs.ErrNotExist) {
+		return fmt.Errorf("%w; %s has the details", errno, details)
+	}
+	return fmt.Errorf("some of their files may be damaged or missing; %s has the details", details)
+}
+
+func (s Server) awaitReady(ctx context.Context, n *node.Node, logger *slog.Logger) error {
 	for tick := time.Tick(startPoll); len(n.NotReady()) > 0; {
 		select {
 		case <-tick:
 		case err := <-n.Fatal():
-			return fmt.Errorf("%w: %w", node.ErrFatal, err)
+			return fmt.Errorf("%w: %w", node.ErrFatal, s.forShop(logger, err))
 		case <-ctx.Done():
 			return fmt.Errorf("not ready: %s", strings.Join(n.NotReady(), "; "))
 		}
