@@ -2,14 +2,16 @@ package book
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"net/url"
 	"os"
-	"path/filepath"
 
 	"filippo.io/age"
+	"modernc.org/sqlite"
 
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -29,7 +31,7 @@ func (b *Book) Replace(path string, to age.Recipient) error {
 
 // WriteCopy writes the book as of one moment, encrypted in the format of age.
 func (b *Book) WriteCopy(sealed io.Writer, to age.Recipient) error {
-	return b.WithCopy(func(plain *os.File) error {
+	return b.withCopy(true, func(plain *os.File) error {
 		w, err := age.Encrypt(sealed, to)
 		if err != nil {
 			return err
@@ -39,17 +41,59 @@ func (b *Book) WriteCopy(sealed io.Writer, to age.Recipient) error {
 	})
 }
 
-// WithCopy calls use with a temporary file that has the book as of one moment.
-func (b *Book) WithCopy(use func(*os.File) error) error {
+// WithCopy calls use with a temporary file that has the book as of one moment, without its cache, and that has
+// passed Check.
+func (b *Book) WithCopy(use func(*os.File) error) error { return b.withCopy(false, use) }
+
+// withCopy is WithCopy. A compact copy has no free pages, and takes several times as long.
+func (b *Book) withCopy(compact bool, use func(*os.File) error) error {
 	return withTemporary(b.Path, func(plain *os.File) error {
-		if _, err := b.db.Exec(`VACUUM INTO ?`, plain.Name()); err != nil {
+		if err := b.copyPages(plain.Name()); err != nil {
 			return b.failed(err)
 		}
-		if err := dropCache(plain.Name()); err != nil {
+		if err := finishCopy(plain.Name(), compact); err != nil {
 			return b.failed(err)
 		}
 		return use(plain)
 	})
+}
+
+func (b *Book) copyPages(path string) error {
+	conn, err := b.db.Conn(context.Background())
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	return conn.Raw(func(driverConn any) error {
+		source := driverConn.(interface {
+			NewBackup(uri string) (*sqlite.Backup, error)
+		})
+		backup, err := source.NewBackup("file:" + url.PathEscape(path) + "?_pragma=journal_mode(off)&_pragma=synchronous(off)")
+		if err != nil {
+			return err
+		}
+		const allPages = -1
+		_, err = backup.Step(allPages)
+		return cmp.Or(err, backup.Finish())
+	})
+}
+
+func finishCopy(path string, compact bool) error {
+	b, err := connect(path)
+	if err != nil {
+		return err
+	}
+	defer b.Close() // nothing is left to write
+	b.untracked = true
+	const forTemporary = `PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory; PRAGMA cache_size = -1000`
+	if _, err := b.db.Exec(forTemporary); err != nil {
+		return err
+	}
+	if err := cmp.Or(b.dropCache(), b.checkPages()); err != nil || !compact {
+		return err
+	}
+	_, err = b.db.Exec(`VACUUM`)
+	return err
 }
 
 // ErrLocked says that a copy was encrypted with something else.
@@ -74,15 +118,4 @@ func (b *Book) Restore(backup io.Reader, with age.Identity) error {
 		}
 		return b.merge(plain.Name())
 	})
-}
-
-// withTemporary gives use an empty file beside path that only its user can read.
-func withTemporary(path string, use func(*os.File) error) error {
-	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name())
-	defer file.Close()
-	return use(file)
 }

@@ -22,6 +22,7 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib" // the driver, in pure Go
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -117,6 +118,9 @@ func Absent(owner Owner, why error) (*Book, error) {
 // Absent tells whether the book only stands in for one.
 func (b *Book) Absent() bool { return b.absent != nil }
 
+// Unusable returns why the book only stands in for one, or nil.
+func (b *Book) Unusable() error { return b.absent }
+
 // connect keeps SQLite's rollback journal: between commands the book is one file, and what
 // is deleted stays in no log.
 func connect(path string) (*Book, error) {
@@ -176,6 +180,9 @@ func (b *Book) failed(err error) error {
 	if err == nil {
 		return nil
 	}
+	if isDamage(err) && !b.untracked {
+		return fault.New(BadBook, "", "the private book %s is damaged (%w)", b.Path, err)
+	}
 	return fmt.Errorf("private book %s: %w", b.Path, err)
 }
 
@@ -216,7 +223,7 @@ func (b *Book) Derive(change func(*Tx) error) error {
 	if b.absent != nil {
 		return b.absent
 	}
-	return b.transact(change)
+	return b.transact(b.revising(change))
 }
 
 func (b *Book) transact(change func(*Tx) error) error {

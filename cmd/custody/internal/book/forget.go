@@ -111,6 +111,7 @@ func (b *Book) Forget(mentions []Mention) error {
 	if err != nil {
 		return err
 	}
+	removeLeftovers(b.Path)
 	_, err = b.db.Exec(`VACUUM`) // pages that were split may hold old copies
 	return b.failed(err)
 }

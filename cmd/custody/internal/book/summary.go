@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	_ "embed"
 	"encoding/json"
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -196,15 +195,10 @@ func (t *Tx) prepareCache() error {
 }
 
 // dropCache removes the cache from a temporary copy of a book.
-func dropCache(path string) error {
-	b, err := connect(path)
-	if err != nil {
-		return err
-	}
+func (b *Book) dropCache() error {
 	drops, err := b.column(`SELECT 'DROP ' || type || ' ' || name || ';' FROM sqlite_schema WHERE name GLOB 'cache_*' AND type != 'index'`)
 	if err == nil {
-		_, err = b.db.Exec(`PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory;` +
-			strings.Join(drops, "") + `VACUUM`)
+		_, err = b.db.Exec(strings.Join(drops, ""))
 	}
-	return errors.Join(err, b.Close())
+	return err
 }

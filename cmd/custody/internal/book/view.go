@@ -113,6 +113,11 @@ func SinceRefresh() Selection { return Selection{where: `v.entry > items.entry`}
 // Contested selects the party's items whose number another item has too.
 func Contested() Selection { return Selection{where: `place = 'busy' AND contested`} }
 
+// GoneUnsold selects the items that are gone, and of which the book has no sale that stands.
+func GoneUnsold() Selection {
+	return Selection{where: `place = 'gone' AND v.item NOT IN (SELECT item FROM trades WHERE NOT purchase AND taken_back = 0)`}
+}
+
 // Or selects what either selects. Neither may number its parameters.
 func (s Selection) Or(other Selection) Selection {
 	return Selection{where: `(` + s.where + `) OR (` + other.where + `)`, args: slices.Concat(s.args, other.args)}
