@@ -191,17 +191,10 @@ func TestAloneBackup(t *testing.T) {
 	c.run("recover", sheet, "--backup=earlier", "--work-factor=4")
 	wantText(t, c.run("files", "D-102"), "invoice.txt")
 	c.run("book", "backup", drive)
-	bookPath := strings.TrimSpace(c.run("book", "path"))
-	earlierBook := sure(os.ReadFile(bookPath))
 	c.run("label", "D-103", "--name=Renamed")
 	second := c.backup()
 	if second.Newer != file || !bytes.Equal(sure(os.ReadFile(file)), latest) {
 		t.Errorf("an older copy replaced the newer backup, or does not name it: %+v", second)
-	}
-	sure(0, os.WriteFile(bookPath, earlierBook, 0o600))
-	c.run("book", "sync")
-	if status := c.backup(); status.File == second.File || status.Newer != second.File {
-		t.Errorf("after an older book was copied back: %+v", status)
 	}
 
 	c.run("recover", sheet, "--backup", file, "--work-factor=4")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
@@ -63,14 +64,34 @@ func TestShopAlone(t *testing.T) {
 	shop.doubleClick()
 	shop.triesTheSample()
 	shop.Click("Bring back my backup")
-	shop.chooseFile("Backup file", sure(os.ReadFile(sure(filepath.Glob(filepath.Join(drive, "*")))[0])))
+	newest := sure(os.ReadFile(sure(shopbackup.List(drive))[0].Path))
+	sure(0, os.WriteFile(filepath.Join(drive, "cut.custody-backup"), newest[:10], 0o600))
+	shop.enter("Backup folder", drive)
 	shop.enter("Recovery key", recoveryKey)
 	shop.choosePassphrase()
-	shop.Click("Bring it back", "Go to my shop")
+	shop.Click("Bring it back")
+	shop.Shows("cut.custody-backup")
+	shop.Click("Go to my shop")
 	shop.Hides("SAMPLE-1", "made up")
 	shop.Click("Sales")
 	shop.Shows("Customer A")
 	shop.quit()
+
+	book := sure(filepath.Glob(account.ProfileDir(shop.home, "*/book-*.sqlite")))[0]
+	sure(0, os.Rename(book, book+".away"))
+	shop.doubleClick()
+	shop.comesTo("is missing on this computer")
+	shop.Click("Backup")
+	shop.Shows("Go on with the records as they are")
+	shop.Click("Bring back my backup")
+	shop.chooseFile("Backup file", newest)
+	shop.enter("Recovery key", recoveryKey)
+	shop.choosePassphrase()
+	shop.Click("Bring it back", "Go to my shop", "Sales")
+	shop.Shows("Customer A")
+	shop.quit()
+	stopOwnNodes(shop.home)
+	sure(0, os.RemoveAll(filepath.Dir(book)))
 
 	closedFor(shop.home, 4)
 	shop.doubleClick()

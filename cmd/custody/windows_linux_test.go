@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"flag"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -119,10 +118,13 @@ func TestWindowsAlone(t *testing.T) {
 	}
 	pc.run(0, ".custody-backup", "book", "backup", "Z:"+replacement.dir)
 	pc.run(0, "Sold D-101", "sell", "D-101", "--to", "Customer A")
+	pc.stopOwnNodes() // after a restart the ledger has table files, which stay open
+	pc.run(0, "", "pay", "D-101", "card", "10USD")
+	pc.run(0, "", "pay", "D-101", "card", "20USD")
 	pc.run(0, `"unsent": false`, "book", "status", "-o", "json")
 
 	replacement.write("sheet.txt", utf16Text(pc.read("recovery-corner-shop.txt")))
-	file := sure(fs.Glob(os.DirFS(replacement.dir), "*.custody-backup"))[0]
+	file := "Z:" + replacement.dir
 	replacement.run(0, "Revoked: 1 old key", "recover", "sheet.txt", "--backup", file, "--work-factor", "4")
 	replacement.run(0, "Customer A", "sales")
 }

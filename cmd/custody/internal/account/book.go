@@ -47,7 +47,17 @@ func (a *Account) BookPath() string {
 
 // Book opens the private book, or makes it, and takes in the openings that earlier versions
 // kept beside the key. It needs no passphrase. The caller closes it.
-func (a *Account) Book() (b *book.Book, err error) {
+// A shop on its own gets book.ErrMissing instead of a new book, which no node would fill.
+func (a *Account) Book() (*book.Book, error) {
+	isShopsProfile := a.Profile != nil && !a.Profile.Sample && a.Profile.Party != (ledger.PartyID{})
+	if isShopsProfile && a.BookPath() == "" && a.OwnNode() != nil {
+		return nil, book.ErrMissing
+	}
+	return a.NewBook()
+}
+
+// NewBook is like Book, but always makes a book that is not there.
+func (a *Account) NewBook() (b *book.Book, err error) {
 	owner, paths, err := a.bookPlaces()
 	if err != nil {
 		return nil, err

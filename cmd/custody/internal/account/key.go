@@ -131,7 +131,11 @@ func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
 	if err != nil {
 		return keyfile.Key{}, fmt.Errorf("passphrase of %s: %w", a.KeyPath, err)
 	}
-	return file.Open(passphrase)
+	key, err := file.Open(passphrase)
+	if errors.Is(err, keyfile.ErrNotKeyFile) {
+		return key, fault.New(BadKeyFile, "", "the key file %s is damaged", a.KeyPath)
+	}
+	return key, err
 }
 
 // KeepOpen hands the chosen key to an agent if a person has just typed its passphrase. Scripts

@@ -23,6 +23,7 @@ var allAdvice = []advice{
 	accountAdvice,
 	bookAdvice,
 	aloneAdvice,
+	backupAdvice,
 	enrollAdvice,
 	printAdvice,
 	dealerAdvice,
@@ -52,9 +53,10 @@ var accountAdvice = advice{
 	account.NoKey: ": say --key FILE or set " + keyVariable + "; 'custody join' makes a key with your invitation." +
 		" If you have joined, leave out --genesis and unset " + GenesisVariable,
 	account.BadKeyFile: "A key file holds the key that signs for your business. Name yours with --key FILE or " + keyVariable +
-		". If it is lost, 'custody recover' restores your access from the recovery sheet.",
+		". If it is lost or damaged, 'custody recover' restores your access from the recovery sheet.",
 	account.KeyWithoutParty: ": say --party ID, or have the key added with 'custody key add'",
-	book.BadBook: "If the file is damaged, move it away and run 'custody book restore'. " +
+	book.BadBook: "If the file is damaged, move it away and keep it. 'custody book sync' then fetches its backup, " +
+		"and 'custody book restore FILE' adds a copy of your own. " +
 		account.BookVariable + " names another place for it.",
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",

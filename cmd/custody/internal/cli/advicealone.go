@@ -5,18 +5,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 )
 
 var aloneAdvice = advice{
 	account.ClockJumped:   "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
 	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
-	account.RecordsClosed: "If they are damaged, 'custody recover --backup FILE' brings your backup back.",
+	account.RecordsClosed: "If they are damaged, 'custody recover --backup FOLDER' brings your backup back.",
 	enroll.AlreadyStarted: "'custody profile use $profile' has commands act for it.",
 	dealer.CarriedOver:    "Switch to it with 'custody profile use NAME'. If goods are missing there, run 'custody join --carry'.",
-	shopbackup.None:       "Choose a folder on another drive with 'custody book backup FOLDER'.",
-	shopbackup.Failed:     "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses another.",
-	shopbackup.Stale:      "Run 'custody book sync'.",
 }
 
 // aloneSteps take the place of the steps after an error that name an association.

@@ -2,11 +2,15 @@ package cli
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -28,19 +32,61 @@ func (a *App) Book() (*book.Book, error) {
 }
 
 // backUp copies what a command recorded into the book, and backs that up. It asks nothing, and
-// prints only that the backup of a shop on its own has failed.
+// prints only what is wrong with the book or the backup of a shop on its own.
 func (a *App) backUp(outcome error) {
 	if a.shop == nil && !a.bookOpened || a.DryRun || a.Context().Err() != nil || errors.Is(outcome, client.ErrUnreachable) {
 		return
 	}
 	a.Prompt, a.OnWarning, a.OnUnlock, a.AgentCommand = account.NoPrompt, nil, nil, nil
-	if s := a.shopIfAny(); s != nil {
-		s.CopyWrites(a.Context())
-		s.BackUp(a.Context())
-		if s.OwnBackup != nil && !a.isInbox && !strings.HasPrefix(a.running.CommandPath(), "custody book") && outcome == nil && a.Output != "json" {
-			if problem := s.OwnBackup.Status().Problem; problem != "" {
-				a.Warn(errors.New("your backup failed: " + problem + "; see 'custody book status'"))
-			}
+	s := a.shopIfAny()
+	if s == nil {
+		return
+	}
+	s.CopyWrites(a.Context())
+	s.BackUp(a.Context())
+	if s.OwnBackup != nil && !a.isInbox && !strings.HasPrefix(a.running.CommandPath(), "custody book") {
+		a.warnOfBackup(s.OwnBackupWarnings(), outcome)
+	}
+}
+
+// lateWarning is a warning that comes after a command's result.
+type lateWarning struct {
+	Code    fault.Code `json:"code"`
+	Message string     `json:"message"`
+	Hint    string     `json:"hint,omitempty"`
+}
+
+// warnOfBackup leaves mere reminders to the inbox. With -o json, an error stays the only object on standard error.
+func (a *App) warnOfBackup(warnings []dealer.Warning, outcome error) {
+	warnings = slices.DeleteFunc(warnings, func(w dealer.Warning) bool {
+		reported := w.Code == fault.CodeOf(outcome) || w.Code == shopbackup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
+		return reported || w.Code == shopbackup.None || w.Code == shopbackup.Stale
+	})
+	if a.Output != "json" {
+		for _, sentence := range Advised(warnings) {
+			a.Warn(errors.New(sentence))
+		}
+		return
+	}
+	var late []lateWarning
+	for _, w := range warnings {
+		late = append(late, lateWarning{w.Code, w.Message, nextStep(w.Code, w.Values)})
+	}
+	if late != nil && outcome == nil {
+		_ = WriteJSON(a.Err, map[string]any{"warnings": late}) // as with any warning
+	}
+}
+
+// explainBook names the newest good backup if a shop on its own failed for its book.
+func (a *App) explainBook(f *errorReport) {
+	if f.Code != book.BadBook && f.Code != book.Missing || a.OwnNode() == nil {
+		return
+	}
+	f.Hint = nextStep(shopbackup.BookDamaged, map[string]string{"variant": "none"})
+	if s, err := a.Shop(); err == nil {
+		if stop, ok := errors.AsType[*fault.Error](s.OwnBackup.Check()); ok {
+			f.Message = stop.Error()
+			f.Hint = nextStep(stop.Code, stop.Values)
 		}
 	}
 }

@@ -28,6 +28,15 @@ func (a *App) Shop() (_ *business.Service, err error) {
 	return a.shop, err
 }
 
+// ReopenShop is like Shop, but opens the book again, which may have been absent.
+func (a *App) ReopenShop() (*business.Service, error) {
+	if a.shop != nil {
+		_ = a.shop.Close() // every change is on disk already
+		a.shop = nil
+	}
+	return a.Shop()
+}
+
 // OwnShop is Shop for a command that needs a party.
 func (a *App) OwnShop() (*business.Service, error) {
 	s, err := a.Shop()

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -105,7 +104,7 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 			words.OneLine(r.Was), words.OneLine(r.Now))})
 	}
 	if s.OwnBackup != nil {
-		return append(warnings, BackupWarnings(s.OwnBackup.Status())...), nil
+		return append(warnings, s.OwnBackupWarnings()...), nil
 	}
 	status, err := s.BookStatus()
 	if status.Missing > 0 {
@@ -128,28 +127,6 @@ func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
 			format.ISODay(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
-}
-
-// BackupWarnings returns the reminders of a shop that backs up by itself.
-func BackupWarnings(status shopbackup.Status) (warnings []Warning) {
-	warn := func(code fault.Code, message string) {
-		warnings = append(warnings, Warning{Code: code, Message: message})
-	}
-	last := "The last backup is from " + format.ISODay(status.BackedUp)
-	switch {
-	case status.Sample:
-	case status.Folder == "":
-		warn(shopbackup.None, "Your records are not backed up by themselves yet. What has no backup is lost with this computer.")
-	case status.Problem != "":
-		warn(shopbackup.Failed, "Your backup failed: "+words.OneLine(status.Problem)+". "+last+".")
-	case status.Overdue:
-		warn(shopbackup.Stale, last+", and lacks later changes.")
-	}
-	if status.Newer != "" {
-		warn(shopbackup.Newer, "The backup "+words.OneLine(status.Newer)+" may have later records that this computer lacks. "+
-			"It is left as it is. Recover with it, or move it out of that folder.")
-	}
-	return warnings
 }
 
 // IncompleteWarning returns the warning about parts of the backup that a recovery could not read.

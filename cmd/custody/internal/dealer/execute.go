@@ -68,6 +68,9 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 	if first, err := s.repeat(ctx, op); first.Results != nil || first.Duplicate || err != nil {
 		return first, err
 	}
+	if err := s.OwnBackup.Check(); err != nil {
+		return Outcome{}, err
+	}
 	unlock, err := op.lockLots(ctx, s)
 	if err != nil {
 		return Outcome{}, err

@@ -96,7 +96,7 @@ func Open(a *account.Account) (*Service, error) {
 	}
 	b, err := a.Book()
 	if err != nil {
-		if a.BookPath() != "" {
+		if a.BookPath() != "" && a.OwnNode() == nil { // OwnBackup reports it, with the cure
 			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
 		}
 		party, _ := a.OwnParty()
@@ -108,6 +108,9 @@ func Open(a *account.Account) (*Service, error) {
 	s.Signer = func() (Signer, error) {
 		if s.DryRun {
 			return Signer{}, errDryRun
+		}
+		if err := s.OwnBackup.Check(); err != nil {
+			return Signer{}, err
 		}
 		session, err := a.SessionWith(c)
 		if err != nil {

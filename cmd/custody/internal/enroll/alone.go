@@ -136,6 +136,11 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 	if err := s.createNode(ctx, key.Party, "found", ledgerName, applicant.Country, ledger.KeyText(governance.Public())); err != nil {
 		return key, sheet, err
 	}
+	b, err := s.NewBook()
+	if err != nil {
+		return key, sheet, err
+	}
+	defer b.Close()
 	shop, err := openShop(s.Account)
 	if err != nil {
 		return key, sheet, err
@@ -161,5 +166,5 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 	if err := dealer.DismissReworded(shop.Core); err != nil { // a new book has nothing to check
 		return key, sheet, err
 	}
-	return key, sheet, shop.Book.SetBusiness(book.Business{Name: applicant.Name, Country: applicant.Country})
+	return key, sheet, b.SetBusiness(book.Business{Name: applicant.Name, Country: applicant.Country})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -41,6 +42,9 @@ type Recovered struct {
 	// RestoredAsOf is the time of the backup file. EarlierProfile has the same shop as this computer knew it before.
 	RestoredAsOf   time.Time `json:"restored_as_of,omitzero"`
 	EarlierProfile string    `json:"earlier_profile,omitempty"`
+	// RestoredFrom is that file. Generations are the shop's backups in its folder, if a folder was named.
+	RestoredFrom string                  `json:"restored_from,omitempty"`
+	Generations  []shopbackup.Generation `json:"generations,omitempty"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.

@@ -1,25 +1,31 @@
 package enroll
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// checkBackup takes the ledger and the party from the request's backup file.
+// checkBackup takes the ledger and the party from the request's backup.
 func (r *RecoveryPlan) checkBackup() error {
-	contents, err := shopbackup.Check(r.request.Backup, r.key)
+	source, err := shopbackup.OpenSource(r.request.Backup, r.key)
 	if err != nil {
 		return err
 	}
-	r.backup = &contents
-	r.genesis = contents.Genesis
-	r.Party = contents.Party
-	return r.checkDate(ownnode.CheckJump(contents.Made, r.account.Now()))
+	r.backup = source
+	r.genesis = source.Genesis
+	r.Party = source.Party
+	return r.checkDate(ownnode.CheckJump(source.Made, r.account.Now()))
 }
 
 // checkDate demands today's date if the clock has jumped.
@@ -41,7 +47,7 @@ func (r *RecoveryPlan) findOwnRecords() error {
 	return r.checkDate(r.account.NodeIn(r.own.Dir).CheckClock(r.account.Now()))
 }
 
-var errNoBackup = fault.New(fault.Missing, "backup", "this shop keeps its records alone, and they are not on this computer; name its backup file")
+var errNoBackup = fault.New(fault.Missing, "backup", "this shop keeps its records alone, and they are not on this computer; name its backup folder or file")
 
 // useOwnRecords switches the account to the self-kept records. A backup becomes a new profile, and replaces nothing.
 func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) error {
@@ -55,20 +61,48 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 		return err
 	}
 	defer s.close()
-	if err := r.backup.Unpack(r.request.Backup, r.key, s.dir); err != nil {
+	if err := r.backup.Unpack(s.dir); err != nil {
 		return err
 	}
 	if err := s.createNode(ctx, r.Party, "restore"); err != nil {
+		return err
+	}
+	if err := cmp.Or(account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil), r.removeUnfinished(ctx, s.folder)); err != nil {
 		return err
 	}
 	if earlier := r.profileOf(r.backup.Fingerprint); earlier != nil {
 		result.EarlierProfile = earlier.Name
 	}
 	result.RestoredAsOf = r.backup.Made
+	result.RestoredFrom = r.backup.Path
+	result.Generations = r.backup.Generations()
 	s.PartyText = r.Party.String() // there is no key yet
 	if err := s.addProfile(ctx, BusinessName(s.Account)); err != nil {
 		return err
 	}
 	r.account.Use(s.Profile)
 	return nil
+}
+
+// unfinishedMark is in the folder of a restored profile until that has a key, and so can be used.
+const unfinishedMark = "restoring"
+
+// removeUnfinished deletes the profiles that interrupted restores of the same shop have left.
+func (r *RecoveryPlan) removeUnfinished(ctx context.Context, folder string) error {
+	profiles, err := account.ListProfiles(folder)
+	for _, p := range profiles {
+		_, markErr := os.Stat(filepath.Join(p.Dir, unfinishedMark))
+		_, keyErr := os.Stat(p.KeyPath())
+		genesis, _ := os.ReadFile(p.GenesisPath())
+		if markErr != nil || !errors.Is(keyErr, fs.ErrNotExist) || !bytes.Equal(genesis, r.genesis) {
+			continue
+		}
+		if err := r.account.NodeIn(p.Dir).Stop(ctx); err != nil {
+			return err
+		}
+		if err := ownnode.RemoveTree(p.Dir); err != nil {
+			return err
+		}
+	}
+	return err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -48,6 +49,9 @@ func (r *RecoveryPlan) install(view *custodyv1.PartyView, keyFile []byte, result
 	}
 	result.KeyFile = r.account.KeyPath
 	result.BookKept = r.account.BookPath() != ""
+	if result.SelfKept {
+		return durable.RemoveAll(filepath.Join(r.account.Profile.Dir, unfinishedMark))
+	}
 	if result.BookKept {
 		return nil
 	}

@@ -16,9 +16,14 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 		}
 	}
 	if r.SelfKept {
+		for _, g := range r.Generations {
+			say(g.Damaged && !g.Made.Before(r.RestoredAsOf), "The newer backup %s, from %s, is damaged or does not open with this sheet, so an older one was used.",
+				words.OneLine(g.Path), g.Made.Local().Format(layout))
+		}
+		say(len(r.Generations) > 0, "The newest good backup in the folder was %s.", words.OneLine(r.RestoredFrom))
 		say(!r.RestoredAsOf.IsZero(), "Your records are back as they were on %s. Enter again what you did after that, "+
 			"and choose a backup folder on this computer. Do not use the old computer for them again.", r.RestoredAsOf.Local().Format(layout))
-		say(!r.BookKept, "Your private book is missing on this computer. Recover with your backup file to get it back.")
+		say(!r.BookKept, "Your private book is missing on this computer. Recover with your backup to get it back.")
 		say(r.EarlierProfile != "", "The records that this computer had before may be newer. They are kept, as %s.", r.EarlierProfile)
 		return notes
 	}

@@ -40,7 +40,7 @@ type RecoveryRequest struct {
 	Nodes []string      // where to find the ledger, instead of the sheet's nodes
 	Keep  []string      // ids of the keys that stay valid, at least KeyDigits long
 	Key   KeyOptions
-	// Backup is the path of a self-kept shop's backup file. The sheet then needs only its key.
+	// Backup is the path of a self-kept shop's backup file or folder. The sheet then needs only its key.
 	Backup string
 	Today  string // as typed; needed if the clock has jumped since a self-kept ledger was last used
 }
@@ -57,8 +57,8 @@ type RecoveryPlan struct {
 	key     sign.PrivateKey // from the sheet
 	genesis []byte
 	nodes   []string
-	backup  *shopbackup.Contents // of request.Backup
-	own     *account.Profile     // keeps the ledger, if there is no backup
+	backup  *shopbackup.Source // of request.Backup
+	own     *account.Profile   // keeps the ledger, if there is no backup
 
 	// Set by Commit.
 	keep     []string // with the new key

@@ -1,12 +1,17 @@
-// Package shopbackup keeps the book and the ledger of a shop on its own in one file that its recovery sheet opens.
+// Package shopbackup keeps the book and the ledger of a shop on its own in files that its recovery sheet opens.
+// See DESIGN.md.
 //
-// The file is a line with format, ledger and time, followed by a tar archive in the format of age. The archive begins
-// with the same line, which authenticates it.
+// A file is a line with format, ledger and time, then a message in the format of age, then the SHA-256 of both.
+// The message is the same line, which authenticates it, and a tar archive compressed with Zstandard.
+// Version 1 has neither compression nor checksum.
 package shopbackup
 
 import (
 	"archive/tar"
 	"bufio"
+	"bytes"
+	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -18,15 +23,11 @@ import (
 	"time"
 
 	"filippo.io/age"
+	"github.com/klauspost/compress/zstd"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
-	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Codes of errors and warnings.
@@ -37,33 +38,40 @@ const (
 	None       fault.Code = "backup-none"
 	Stale      fault.Code = "backup-stale"
 	Newer      fault.Code = "backup-newer"
+	TooLarge   fault.Code = "backup-too-large"
+
+	BookDamaged fault.Code = "book-damaged"
+	BookOlder   fault.Code = "book-older"
 )
 
 const (
-	bookSuffix    = ".sqlite" // follows the party id
-	formatName    = "custody-shop-backup/"
-	formatVersion = formatName + "v1"
-	extension     = ".custody-backup"
+	bookSuffix = ".sqlite" // follows the party id
+	formatName = "custody-shop-backup/"
+	formatV1   = formatName + "v1"
+	formatV2   = formatName + "v2"
+	extension  = ".custody-backup"
 )
 
 // Header is what a backup shows without the sheet.
 type Header struct {
 	Fingerprint string // of the ledger
 	Made        time.Time
+
+	format string
 }
 
-func (h Header) line() string { return fmt.Sprintln(formatVersion, h.Fingerprint, h.Made.UnixNano()) }
+func (h Header) line() string { return fmt.Sprintln(h.format, h.Fingerprint, h.Made.UnixNano()) }
 
 func readHeader(r *bufio.Reader) (h Header, err error) {
 	line, _ := r.ReadSlice('\n') // a part of a line fails below
-	var version string
 	var made int64
-	_, err = fmt.Sscanln(string(line), &version, &h.Fingerprint, &made)
+	_, err = fmt.Sscanln(string(line), &h.format, &h.Fingerprint, &made)
 	h.Made = time.Unix(0, made)
+	known := h.format == formatV1 || h.format == formatV2
 	switch {
-	case err == nil && h.line() == string(line):
+	case err == nil && known && h.line() == string(line):
 		return h, nil
-	case err == nil && version != formatVersion && strings.HasPrefix(version, formatName):
+	case err == nil && !known && strings.HasPrefix(h.format, formatName):
 		return h, fault.New(Damaged, "backup", "a newer version of this program wrote this backup, or it is damaged; update the program")
 	}
 	return h, fault.New(Damaged, "backup", "this file is not a shop's backup, or it is damaged; look for a name that ends in %s", extension)
@@ -80,23 +88,35 @@ func headerOf(path string) (Header, error) {
 
 // pack writes a backup of the files at the given paths, by their names in the archive.
 func pack(w io.Writer, h Header, to []age.Recipient, paths map[string]string) error {
-	if _, err := io.WriteString(w, h.line()); err != nil {
+	h.format = formatV2
+	sum := sha256.New()
+	summed := io.MultiWriter(w, sum)
+	if _, err := io.WriteString(summed, h.line()); err != nil {
 		return err
 	}
-	sealed, err := age.Encrypt(w, to...)
+	sealed, err := age.Encrypt(summed, to...)
 	if err != nil {
 		return err
 	}
 	if _, err := io.WriteString(sealed, h.line()); err != nil {
 		return err
 	}
-	archive := tar.NewWriter(sealed)
+	compressed, err := zstd.NewWriter(sealed, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithEncoderCRC(false)) // age authenticates the content
+	if err != nil {
+		return err
+	}
+	archive := tar.NewWriter(compressed)
 	for _, name := range slices.Sorted(maps.Keys(paths)) {
 		if err := addFile(archive, name, paths[name]); err != nil {
 			return err
 		}
 	}
-	return errors.Join(archive.Close(), sealed.Close())
+	if err := cmp.Or(archive.Close(), compressed.Close(), sealed.Close()); err != nil {
+		return err
+	}
+	_, err = w.Write(sum.Sum(nil))
+	return err
 }
 
 func addFile(archive *tar.Writer, name, path string) error {
@@ -116,71 +136,63 @@ func addFile(archive *tar.Writer, name, path string) error {
 	return err
 }
 
-// Contents describes a backup that is whole.
-type Contents struct {
-	Header
-	Genesis []byte
-	Party   ledger.PartyID
-}
+var errDamaged = fault.New(Damaged, "backup", "this backup is damaged or cut short; copy it again, or take an older one from its folder")
 
-// Check reads all of a backup, and writes nothing.
-func Check(path string, recovery sign.PrivateKey) (c Contents, err error) {
-	c.Header, err = readFile(path, recovery, func(name string, content io.Reader) (err error) {
-		if name == account.NodeFolder+"/"+ownnode.GenesisFile {
-			c.Genesis, err = io.ReadAll(io.LimitReader(content, ledger.GenesisBytesMax))
-		} else if party, isBook := strings.CutSuffix(name, bookSuffix); isBook {
-			c.Party, err = ledger.ParsePartyID(party)
-		}
-		if err != nil {
-			return errDamaged
-		}
-		return nil
-	})
-	if err == nil && (!account.HasOwnNode(c.Genesis) || c.Party == ledger.PartyID{}) {
-		err = errDamaged
-	}
-	return c, err
-}
-
-// Unpack writes the book and the node's folder of a checked backup into an empty folder. Later backups from there go to
-// a new file.
-func (c Contents) Unpack(path string, recovery sign.PrivateKey, dir string) error {
-	h, err := readFile(path, recovery, func(name string, content io.Reader) error {
-		if strings.HasSuffix(name, bookSuffix) {
-			name = book.Owner{Ledger: ledger.GenesisID(c.Genesis), Party: c.Party}.FileName()
-		}
-		to := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
-			return err
-		}
-		return keyfile.StreamNew(to, 0o600, func(w io.Writer) error {
-			_, err := io.Copy(w, content)
-			return err
-		})
-	})
+func withFile(path string, use func(*io.SectionReader) error) error {
+	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
-	return state{Base: h.Made}.save(ownnode.Dir(filepath.Join(dir, account.NodeFolder)))
-}
-
-var errDamaged = fault.New(Damaged, "backup", "this backup is damaged or cut short; copy it again, or take another one")
-
-func readFile(path string, recovery sign.PrivateKey, each func(name string, content io.Reader) error) (Header, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return Header{}, err
-	}
 	defer file.Close()
-	return read(bufio.NewReader(file), recovery, each)
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	return use(io.NewSectionReader(file, 0, info.Size()))
 }
 
-func read(r *bufio.Reader, recovery sign.PrivateKey, each func(name string, content io.Reader) error) (Header, error) {
-	h, err := readHeader(r)
+// verify compares a backup with its checksum, which needs no key. Of version 1 it checks only the first line.
+func verify(path string) error {
+	return withFile(path, func(file *io.SectionReader) error {
+		_, _, err := unwrap(file)
+		return err
+	})
+}
+
+// unwrap verifies a file, and returns its encrypted message.
+func unwrap(file *io.SectionReader) (h Header, message io.Reader, err error) {
+	if h, err = readHeader(bufio.NewReader(file)); err != nil {
+		return h, nil, err
+	}
+	start, end := int64(len(h.line())), file.Size()
+	if h.format != formatV1 {
+		end -= sha256.Size
+		stated := make([]byte, sha256.Size)
+		if _, err := file.ReadAt(stated, end); err != nil || end < start {
+			return h, nil, errDamaged
+		}
+		sum := sha256.New()
+		if _, err := io.Copy(sum, io.NewSectionReader(file, 0, end)); err != nil || !bytes.Equal(sum.Sum(nil), stated) {
+			return h, nil, errDamaged
+		}
+	}
+	return h, io.NewSectionReader(file, start, end-start), nil
+}
+
+func readFile(path string, recovery sign.PrivateKey, each func(name string, content io.Reader) error) (h Header, err error) {
+	err = withFile(path, func(file *io.SectionReader) error {
+		h, err = read(file, recovery, each)
+		return err
+	})
+	return h, err
+}
+
+func read(file *io.SectionReader, recovery sign.PrivateKey, each func(name string, content io.Reader) error) (Header, error) {
+	h, message, err := unwrap(file)
 	if err != nil {
 		return h, err
 	}
-	opened, err := age.Decrypt(r, mail.IdentityOf(recovery))
+	opened, err := age.Decrypt(message, mail.IdentityOf(recovery))
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
 		return h, fault.New(WrongSheet, "backup", "this sheet does not open the backup, which needs the one with the fingerprint %.29q; "+
 			"if that is this sheet, the file is damaged", h.Fingerprint)
@@ -191,6 +203,14 @@ func read(r *bufio.Reader, recovery sign.PrivateKey, each func(name string, cont
 	plain := bufio.NewReader(opened)
 	if inner, err := readHeader(plain); err != nil || inner.line() != h.line() {
 		return h, errDamaged
+	}
+	if h.format != formatV1 {
+		expanded, err := zstd.NewReader(plain, zstd.WithDecoderConcurrency(1))
+		if err != nil {
+			return h, err
+		}
+		defer expanded.Close()
+		plain = bufio.NewReader(expanded)
 	}
 	for archive := tar.NewReader(plain); ; {
 		entry, err := archive.Next()

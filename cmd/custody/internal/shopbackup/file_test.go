@@ -1,8 +1,8 @@
 package shopbackup
 
 import (
-	"bufio"
 	"bytes"
+	"crypto/sha256"
 	"io"
 	"os"
 	"path/filepath"
@@ -38,17 +38,24 @@ func packed(tb testing.TB, name string) []byte {
 	must(0, os.WriteFile(path, []byte(content), 0o600))
 	var file bytes.Buffer
 	to := []age.Recipient{must(mail.RecipientOf(keyOf(1).Public()))}
-	must(0, pack(&file, Header{"AAAAA", time.Unix(1e9, 0)}, to, map[string]string{name: path}))
+	must(0, pack(&file, Header{Fingerprint: "AAAAA", Made: time.Unix(1e9, 0)}, to, map[string]string{name: path}))
 	return file.Bytes()
 }
 
 func unpacked(file []byte, key sign.PrivateKey) (string, error) {
 	var all strings.Builder
-	_, err := read(bufio.NewReader(bytes.NewReader(file)), key, func(_ string, r io.Reader) error {
+	_, err := read(io.NewSectionReader(bytes.NewReader(file), 0, int64(len(file))), key, func(_ string, r io.Reader) error {
 		_, err := io.Copy(&all, r)
 		return err
 	})
 	return all.String(), err
+}
+
+// resummed corrects the checksum of a file, so that the checks behind it are reached.
+func resummed(file []byte) []byte {
+	rest := slices.Clone(file[:max(0, len(file)-sha256.Size)])
+	sum := sha256.Sum256(rest)
+	return append(rest, sum[:]...)
 }
 
 func TestReadRefusesEveryChange(t *testing.T) {
@@ -64,6 +71,9 @@ func TestReadRefusesEveryChange(t *testing.T) {
 		flipped := slices.Clone(file)
 		flipped[at] ^= 1
 		changed = append(changed, flipped, file[:at])
+		if at < len(file)-sha256.Size {
+			changed = append(changed, resummed(flipped))
+		}
 	}
 	for i, file := range changed {
 		if _, err := unpacked(file, keyOf(1)); fault.CodeOf(err) != Damaged && fault.CodeOf(err) != WrongSheet {
@@ -74,10 +84,13 @@ func TestReadRefusesEveryChange(t *testing.T) {
 
 func TestStatusIsOverdueOnlyWithChanges(t *testing.T) {
 	dir := t.TempDir()
-	k := &Keeper{node: new(account.Account).NodeIn(dir), book: &book.Book{Path: filepath.Join(dir, "book")}, now: time.Now}
-	must(0, state{Folder: dir, Made: time.Now().Add(-2 * staleAfter), Book: k.bookVersion()}.save(k.node.Dir))
+	b := must(book.Open(filepath.Join(dir, "book"), book.Owner{}))
+	defer b.Close()
+	k := &Keeper{node: new(account.Account).NodeIn(dir), book: b, now: time.Now}
+	must(0, state{Made: time.Now().Add(-2 * staleAfter), Book: must(b.Revision())}.save(k.node.Dir))
+	must(0, b.ShowInbox(1, nil))
 	unchanged := k.Status()
-	must(0, os.WriteFile(k.book.Path, []byte(content), 0o600))
+	must(0, b.SetBusiness(book.Business{Name: "Example Shop"}))
 	if changed := k.Status(); unchanged.Overdue || !changed.Overdue {
 		t.Errorf("before a change: %+v; after: %+v", unchanged, changed)
 	}
@@ -86,8 +99,10 @@ func TestStatusIsOverdueOnlyWithChanges(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add(packed(f, "a"))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if got, err := unpacked(file, keyOf(1)); err == nil && got != content {
-			t.Errorf("read %q", got)
+		for _, file := range [][]byte{file, resummed(file)} {
+			if got, err := unpacked(file, keyOf(1)); err == nil && got != content {
+				t.Errorf("read %q", got)
+			}
 		}
 	})
 }

@@ -5,13 +5,14 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"filippo.io/age"
@@ -24,23 +25,28 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
-	// A backup above smallBytesMax is repeated only after restFactor times as long as it took.
-	smallBytesMax = 100e6
-	restFactor    = 20
+	// A backup above smallBytesMax, or a failure after quickFailureMax, is repeated only after pauseFactor times
+	// as long as it took.
+	smallBytesMax   = 100e6
+	quickFailureMax = 2 * time.Second
+	pauseFactor     = 20
 )
 
 // Keeper writes the backups of one shop. Several goroutines and processes may do so at once.
 type Keeper struct {
-	node   *account.OwnNode
-	book   *book.Book
-	client *client.Client
-	now    func() time.Time
-	name   string
-	sample bool
+	account *account.Account
+	node    *account.OwnNode
+	book    *book.Book
+	client  *client.Client
+	now     func() time.Time
+	name    string
+	sample  bool
+
+	pagesChecked atomic.Pointer[time.Time] // when all of the book was last found sound
+	damaged      atomic.Bool
 }
 
 // New returns nil unless this computer keeps the account's ledger.
@@ -50,7 +56,7 @@ func New(a *account.Account, b *book.Book, c *client.Client) *Keeper {
 		return nil
 	}
 	profile := cmp.Or(a.Profile, &account.Profile{Name: "shop"})
-	return &Keeper{node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
+	return &Keeper{account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
 }
 
 // SetFolder writes a backup into a folder and, if that works, has later ones go there.
@@ -64,95 +70,145 @@ func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 	if inside, err := filepath.Rel(filepath.Dir(string(k.node.Dir)), folder); err == nil && filepath.IsLocal(inside) {
 		return fault.New(fault.Invalid, "", "%s has the records themselves; choose a folder on another drive", folder)
 	}
-	return k.locked(ctx, func(s state) error {
+	return k.locked(ctx, func(s *state) error {
+		if err := k.checkBook(*s, false); err != nil {
+			return err
+		}
+		next := *s
 		if folder = filepath.Clean(folder); folder != s.Folder {
-			s.Folder = folder
-			s.retire()
+			next.series = series{Folder: folder}
 		}
-		return k.replace(ctx, s)
-	})
-}
-
-// Update brings the backup up to date, if a folder is chosen. Status reports a failure too.
-func (k *Keeper) Update(ctx context.Context) error {
-	if loadState(k.node.Dir).Folder == "" {
-		return nil
-	}
-	return k.locked(ctx, func(s state) error {
-		if k.isCurrent(ctx, s) {
-			return nil
-		}
-		err := k.replace(ctx, s)
-		if err != nil && ctx.Err() == nil {
-			s = loadState(k.node.Dir)
-			s.Problem = err.Error()
-			_ = s.save(k.node.Dir) // on a full disk, the backup shows as stale
+		err := k.add(ctx, &next)
+		if err == nil {
+			*s = next
 		}
 		return err
 	})
 }
 
-// Refresh is Update, except that it does not repeat a large backup right away.
+// Update brings the backup up to date, if a folder is chosen and Check passes. Inspect reports a failure too.
+func (k *Keeper) Update(ctx context.Context) error {
+	return k.locked(ctx, func(s *state) error { return k.update(ctx, s, false) })
+}
+
+// Refresh is Update, except that it does not repeat a large backup or a slow failure right away.
 func (k *Keeper) Refresh(ctx context.Context) error {
-	if s := loadState(k.node.Dir); s.Bytes > smallBytesMax && k.now().Sub(s.Made).Abs() < restFactor*s.Took {
-		return nil
+	return k.locked(ctx, func(s *state) error { return k.update(ctx, s, s.isPaused(k.now())) })
+}
+
+// Verify is Update after reading all of the book and of its newest backup. It reports whether it replaced a damaged one.
+func (k *Keeper) Verify(ctx context.Context) (replaced bool, err error) {
+	err = k.locked(ctx, func(s *state) error {
+		replaced, err = k.verifyAndUpdate(ctx, s)
+		return err
+	})
+	return replaced, err
+}
+
+func (k *Keeper) verifyAndUpdate(ctx context.Context, s *state) (replaced bool, err error) {
+	if err := k.checkBook(*s, true); err != nil {
+		return false, err
 	}
-	return k.Update(ctx)
+	if s.Name == "" || fault.CodeOf(verify(s.path())) != Damaged {
+		return false, k.update(ctx, s, false)
+	}
+	damaged := s.datedPath(s.Made) // once it is no longer the newest
+	s.Book = ""
+	if err := k.update(ctx, s, false); err != nil {
+		return false, err
+	}
+	if fault.CodeOf(verify(damaged)) == Damaged {
+		_ = os.Remove(damaged) // a recovery passes over it otherwise
+	}
+	return true, nil
+}
+
+// DeleteOlder deletes the shop's other backups in the folder, once the newest is verified and up to date. It leaves
+// those that the book does not descend from.
+func (k *Keeper) DeleteOlder(ctx context.Context) error {
+	return k.locked(ctx, func(s *state) error {
+		if _, err := k.verifyAndUpdate(ctx, s); err != nil {
+			return err
+		}
+		return remove(slices.DeleteFunc(k.generations(*s), func(g Generation) bool { return !g.ancestor || g.Path == s.path() }))
+	})
 }
 
 // WriteFile writes one backup to a new file.
 func (k *Keeper) WriteFile(ctx context.Context, path string) error {
-	return k.locked(ctx, func(s state) error {
-		h := k.header()
-		if err := keyfile.StreamNew(path, 0o600, func(w io.Writer) error { return k.write(ctx, w, h) }); err != nil {
+	return k.locked(ctx, func(s *state) error {
+		if err := k.checkBook(*s, false); err != nil {
 			return err
 		}
-		s.Kept = append(s.Kept, h.Made)
-		return s.save(k.node.Dir)
+		return k.withBackup(ctx, s, func(_ time.Time, fill func(io.Writer) error) error { return writeChecked(path, fill) })
 	})
 }
 
-func (k *Keeper) locked(ctx context.Context, do func(state) error) error {
+// locked lets do change the state, and saves that even if do fails.
+func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 	lock := flock.New(k.node.Path(stateFile + ".lock"))
 	if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
 		return err
 	}
 	defer lock.Unlock()
-	return do(loadState(k.node.Dir))
+	before := loadState(k.node.Dir)
+	s := before
+	err := do(&s)
+	s.Damaged = k.damaged.Load()
+	if reflect.DeepEqual(s, before) {
+		return err
+	}
+	return cmp.Or(err, s.save(k.node.Dir))
 }
 
-func (k *Keeper) header() Header { return Header{k.client.LedgerID().Fingerprint(), k.now().Round(0)} }
-
-// bookVersion changes with each write to the book. Opening the file to read its counter would drop SQLite's locks.
-func (k *Keeper) bookVersion() string {
-	info, err := os.Stat(k.book.Path)
-	if err != nil {
-		return ""
+// update stamps a changed book even if it writes no backup, so that an older copy is noticed.
+func (k *Keeper) update(ctx context.Context, s *state, paused bool) (err error) {
+	if err := k.check(*s, false); err != nil || k.sample {
+		return err
 	}
-	return fmt.Sprint(info.Size(), info.ModTime().UnixNano())
+	if s.Folder != "" && !paused {
+		err = k.attempt(ctx, s)
+	}
+	if revision, readErr := k.book.Revision(); readErr == nil && revision != s.Stamped && !k.damaged.Load() {
+		_, _ = k.stamp(s) // on a full disk, the next command does it
+	}
+	return err
+}
+
+// attempt writes a backup unless the last one is current, and notes the outcome.
+func (k *Keeper) attempt(ctx context.Context, s *state) error {
+	if k.isCurrent(ctx, *s) {
+		s.Problem = ""
+		return nil
+	}
+	began := k.now()
+	err := s.checkDrive()
+	if err == nil {
+		err = k.add(ctx, s)
+	}
+	if err != nil && ctx.Err() == nil && !k.damaged.Load() {
+		s.Problem = err.Error()
+		s.ProblemCode = Failed
+		if fault.CodeOf(err) == TooLarge {
+			s.ProblemCode = TooLarge
+		}
+		s.Ended = k.now()
+		s.Took = s.Ended.Sub(began)
+	}
+	return err
 }
 
 func (k *Keeper) isCurrent(ctx context.Context, s state) bool {
-	if s.Problem != "" || s.Book != k.bookVersion() || !s.intact() || s.Newer != s.findNewer(k.header().Fingerprint) {
+	if revision, err := k.book.Revision(); err != nil || s.Book != revision || !s.intact() {
 		return false
 	}
 	status, err := k.client.Status(ctx)
 	return err == nil && status.Size == s.Entries
 }
 
-// retire leaves the present file as it is, and has the next backup begin another.
-func (s *state) retire() {
-	if s.Name != "" {
-		s.Kept = append(s.Kept, s.Made)
-		s.Name = ""
-	}
-}
-
-// replace writes the backup, and saves s if that works.
-func (k *Keeper) replace(ctx context.Context, s state) error {
-	if _, err := os.Stat(s.Folder); err != nil {
-		return fault.New(Failed, "", "the folder %s is not there", s.Folder)
-	}
+// add writes a new generation.
+func (k *Keeper) add(ctx context.Context, s *state) error {
+	began := k.now()
 	status, err := k.client.Status(ctx)
 	if own := account.NodeFault(err); own != nil {
 		return own
@@ -160,68 +216,71 @@ func (k *Keeper) replace(ctx context.Context, s state) error {
 	if err != nil {
 		return err
 	}
-	changes, err := k.book.ChangesSince(0)
-	if err != nil {
-		return err
+	all := k.generations(*s)
+	to := s.series
+	if status.Size < s.Entries || !s.mayContinue(all) {
+		to.Name = k.name + "-" + strings.ToLower(rand.Text()[:6]) + extension
 	}
-	if changes.Serial < s.Serial || status.Size < s.Entries { // an older book or ledger was put back by hand
-		s = state{Folder: s.Folder, Base: s.Made.Add(-1)}
-	}
-	h := k.header()
-	s.Newer = s.findNewer(h.Fingerprint)
-	if s.Newer != "" {
+	return k.withBackup(ctx, s, func(made time.Time, fill func(io.Writer) error) error {
+		if err := to.add(made, all, fill); err != nil {
+			return fault.New(cmp.Or(fault.CodeOf(err), Failed), "", "%v", err)
+		}
+		info, err := os.Stat(to.path())
+		if err != nil {
+			return err
+		}
+		s.series = to
 		s.Base = cmp.Or(s.Base, s.Made, time.Unix(0, 0))
-	}
-	// The file from before a long pause is the way back if the date was wrong after all.
-	there, err := headerOf(s.path())
-	if ours := err == nil && s.wrote(there) || errors.Is(err, fs.ErrNotExist); !ours || ownnode.CheckJump(s.Made, h.Made) != nil {
-		s.retire()
-	}
-	s.Name = cmp.Or(s.Name, k.name+"-"+strings.ToLower(rand.Text()[:6])+extension)
-	before := loadState(k.node.Dir)
-	before.Begun = h.Made
-	if err := before.save(k.node.Dir); err != nil {
-		return err
-	}
-	partial, _ := fs.Glob(os.DirFS(s.Folder), "."+s.Name+".*")
-	for _, name := range partial {
-		_ = os.Remove(filepath.Join(s.Folder, name)) // left by a crash; the next backup tries again
-	}
-	s.Book = k.bookVersion()
-	s.Entries = status.Size
-	s.Serial = changes.Serial
-	if err := keyfile.Stream(s.path(), 0o600, func(w io.Writer) error { return k.write(ctx, w, h) }); err != nil {
-		return fault.New(Failed, "", "%v", err)
-	}
-	info, err := os.Stat(s.path())
-	if err != nil {
-		return err
-	}
-	s.Made = h.Made
-	s.Bytes = info.Size()
-	s.Took = k.now().Sub(h.Made)
-	s.Problem = ""
-	return s.save(k.node.Dir)
+		if ancestor, _ := k.book.HasStamp(s.Made); !ancestor && s.Made.After(s.Base) {
+			s.Kept = append(s.Kept, s.Made) // an earlier release wrote it
+		}
+		s.Made = made
+		s.Book = s.Stamped
+		s.Entries = status.Size
+		s.Bytes = info.Size()
+		s.Ended = k.now()
+		s.Took = s.Ended.Sub(began)
+		s.Problem = ""
+		return nil
+	})
 }
 
-// write copies the book before the ledger, because a book that is behind catches up by itself.
-func (k *Keeper) write(ctx context.Context, w io.Writer, h Header) error {
-	if own, err := k.book.Business(); err != nil || own.Name == "" { // an empty book must not replace the backup
-		return cmp.Or(err, errors.New("your private book is missing or damaged; recover with the last backup"))
+// mayContinue reports whether the name of the newest file is this book's to use. A file of an earlier release has no
+// stamp, so it gives up its name, but is never deleted.
+func (s state) mayContinue(all []Generation) bool {
+	if s.Name == "" || s.isOffloaded() {
+		return false
 	}
+	if _, err := os.Lstat(s.path()); errors.Is(err, fs.ErrNotExist) {
+		return true
+	}
+	return slices.ContainsFunc(all, func(g Generation) bool { return g.Path == s.path() && (g.ancestor || g.Made.Equal(s.Made)) })
+}
+
+// withBackup stamps the book, and calls use with the time and content of a backup. It copies the book before the
+// ledger, because a book that is behind catches up by itself.
+func (k *Keeper) withBackup(ctx context.Context, s *state, use func(made time.Time, fill func(io.Writer) error) error) error {
 	to, err := k.recipients(ctx)
 	if err != nil {
 		return err
 	}
-	return k.book.WithCopy(func(copied *os.File) error {
-		defer ownnode.RemoveTree(k.node.Path(ownnode.SnapshotFolder))
-		paths, err := k.snapshot(ctx)
-		if err != nil {
-			return err
-		}
-		paths[k.book.Party.String()+bookSuffix] = copied.Name()
-		return pack(w, h, to, paths)
-	})
+	made, err := k.stamp(s)
+	if err == nil {
+		err = k.book.WithCopy(func(copied *os.File) error {
+			defer ownnode.RemoveTree(k.node.Path(ownnode.SnapshotFolder))
+			paths, err := k.snapshot(ctx)
+			if err != nil {
+				return err
+			}
+			paths[k.book.Party.String()+bookSuffix] = copied.Name()
+			h := Header{Fingerprint: k.client.LedgerID().Fingerprint(), Made: made}
+			return use(made, func(w io.Writer) error { return pack(w, h, to, paths) })
+		})
+	}
+	if fault.CodeOf(err) == book.BadBook {
+		k.damaged.Store(true)
+	}
+	return k.withCure(*s, err)
 }
 
 // recipients returns the business's recovery keys, so a backup needs no passphrase and this computer cannot open it.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -59,15 +60,25 @@ func (v *startVisit) openSample() (string, error) {
 	return "", v.host.openPage(a)
 }
 
-// restoreAlone brings a shop back from its backup file in one step, since that replaces nothing.
+// restoreAlone brings a shop back from its backup folder or file in one step, since that replaces nothing.
 func (v *startVisit) restoreAlone() (string, error) {
 	key, err := v.newKeyOptions()
 	if err := cmp.Or(err, v.host.mayLeave()); err != nil {
 		return "", err
 	}
+	request := enroll.RecoveryRequest{
+		Sheet: enroll.RecoverySheet{Key: v.Value(enroll.FieldRecoveryKey)}, Key: key, Today: v.Value("today"),
+		Backup: strings.Trim(v.Value("folder"), `"'`),
+	}
+	if request.Backup != "" {
+		if _, err := os.Stat(request.Backup); err != nil {
+			return "", fault.New(fault.Invalid, "folder", "there is no folder %s; plug in its drive, and paste its whole path", request.Backup)
+		}
+		return v.recoverWith(request)
+	}
 	upload, _, err := v.r.FormFile("backup")
 	if err != nil {
-		return "", fault.New(fault.Missing, "backup", "choose your backup file")
+		return "", fault.New(fault.Missing, "backup", "paste the path of your backup folder, or choose a backup file")
 	}
 	defer upload.Close()
 	file, err := os.CreateTemp("", "custody-backup-") // it is encrypted
@@ -79,6 +90,6 @@ func (v *startVisit) restoreAlone() (string, error) {
 	if err := errors.Join(err, file.Close()); err != nil {
 		return "", err
 	}
-	sheet := enroll.RecoverySheet{Key: v.Value(enroll.FieldRecoveryKey)}
-	return v.recoverWith(enroll.RecoveryRequest{Sheet: sheet, Key: key, Backup: file.Name(), Today: v.Value("today")})
+	request.Backup = file.Name()
+	return v.recoverWith(request)
 }

@@ -87,7 +87,7 @@ func (v *startVisit) recoverWith(request enroll.RecoveryRequest) (string, error)
 func recoveryNotes(r *enroll.Recovered, compromised bool) []string {
 	notes := []string{"Canceled: " + telling.Count(len(r.Revoked), "old key") + "."}
 	notes = append(notes, r.Notes("2 January 2006, 15:04", compromised)...)
-	if r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
+	if !r.SelfKept && r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
 		notes = append(notes, "Importing your stock list again brings prices and numbers back.")
 	}
 	return notes

@@ -13,6 +13,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -39,6 +41,8 @@ type bookResult struct {
 	Book    string         `json:"book"`
 	Deleted []book.Mention `json:"deleted,omitempty"`
 	Done    string         `json:"done"`
+	// OlderBackups may still have a deleted name.
+	OlderBackups []shopbackup.Generation `json:"older_backups,omitempty"`
 }
 
 func (r *bookResult) Text(w io.Writer) { fmt.Fprintln(w, r.Done) }
@@ -86,7 +90,7 @@ func backUpBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 
 func restoreBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 	if a.OwnNode() != nil {
-		return nil, errors.New("a shop on its own brings its backup back with 'custody recover --backup FILE'")
+		return nil, errors.New("a shop on its own brings its backup back with 'custody recover --backup FOLDER'")
 	}
 	file, err := os.Open(path)
 	if err != nil {
@@ -133,34 +137,46 @@ func mergeBook(a *cli.App, b *book.Book, path string) (*bookResult, error) {
 }
 
 func forgetCommand(a *cli.App) *cobra.Command {
-	var yes bool
+	var yes, deleteBackups bool
 	cmd := bookCommand(a, "forget NAME", "Delete a customer's or contact's name, and every remark that has it", func(a *cli.App, b *book.Book, name string) (*bookResult, error) {
-		mentions, err := b.Mentions(name)
-		if err != nil || len(mentions) == 0 {
-			return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", name)}, err
+		if deleteBackups && a.OwnNode() == nil {
+			return nil, fault.New(fault.Invalid, "delete-backups", "only a shop on its own has a backup folder; leave it out")
 		}
-		if !yes {
-			if err := confirmForget(a, mentions); err != nil {
-				return nil, err
-			}
+		result, err := forget(a, b, name, yes)
+		if err != nil || a.OwnNode() == nil || len(result.Deleted) == 0 && !deleteBackups {
+			return result, err
 		}
-		old, err := b.OldFiles()
-		if err != nil {
-			return nil, err
-		}
-		elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
-		if err := b.Forget(mentions); err != nil {
-			return nil, err
-		}
-		done := fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)
-		if objects, _ := b.Objects(); len(objects) > 0 {
-			resealBook(a)
-			done += " It leaves your other computers when they sync, and the encrypted backup at your association's node some days later."
-		}
-		return &bookResult{Deleted: mentions, Done: done}, nil
+		return result, forgetInBackups(a, result, !yes && a.Interactive(), deleteBackups)
 	})
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	cmd.Flags().BoolVar(&deleteBackups, "delete-backups", false, "for a shop on its own: also delete the older backups in its folder")
 	return cmd
+}
+
+func forget(a *cli.App, b *book.Book, name string, yes bool) (*bookResult, error) {
+	mentions, err := b.Mentions(name)
+	if err != nil || len(mentions) == 0 {
+		return &bookResult{Done: fmt.Sprintf("Your private book does not name %q.", name)}, err
+	}
+	if !yes {
+		if err := confirmForget(a, mentions); err != nil {
+			return nil, err
+		}
+	}
+	old, err := b.OldFiles()
+	if err != nil {
+		return nil, err
+	}
+	elsewhere := telling.List(append([]string{"your backups", "your spreadsheets"}, old...), "and")
+	if err := b.Forget(mentions); err != nil {
+		return nil, err
+	}
+	done := fmt.Sprintf("Deleted %s. The name may still be in %s.", telling.Count(len(mentions), "value"), elsewhere)
+	if objects, _ := b.Objects(); len(objects) > 0 {
+		resealBook(a)
+		done += " It leaves your other computers when they sync, and the encrypted backup at your association's node some days later."
+	}
+	return &bookResult{Deleted: mentions, Done: done}, nil
 }
 
 func confirmForget(a *cli.App, mentions []book.Mention) error {

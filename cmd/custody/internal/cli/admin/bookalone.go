@@ -6,19 +6,22 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 const ownBackupHelp = `Write a copy of the book, encrypted with the passphrase of your key; 'age -d' opens it too.
 
-A shop on its own gets one file with all its records, which only the recovery sheet opens.
-If it names an existing folder, the backup there is kept up to date after each change.
-'custody recover --backup FILE' brings it back.`
+A shop on its own gets a file with all its records, which only the recovery sheet opens.
+If it names an existing folder, a backup goes there after each change, and some older ones are kept.
+'custody recover --backup FOLDER' brings the newest good one back.`
 
 // backUpAlone writes one backup to a file, or has backups go to a folder.
 func backUpAlone(a *cli.App, path string) (*bookResult, error) {
@@ -40,25 +43,62 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 	if err := s.OwnBackup.SetFolder(a.Context(), path); err != nil {
 		return nil, err
 	}
-	status := s.OwnBackup.Status()
-	for _, w := range dealer.BackupWarnings(status) {
-		a.Warn(errors.New(w.Message))
+	status := s.OwnBackup.Inspect()
+	for _, sentence := range cli.Advised(dealer.BackupWarnings(status)) {
+		a.Warn(errors.New(sentence))
 	}
 	return &bookResult{Done: status.File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
 }
 
-type ownBackupStatus shopbackup.Status
+type ownBackupStatus struct {
+	shopbackup.Status
+	MissingSales []string `json:"missing_sales,omitempty"`
+}
 
 func (s ownBackupStatus) Text(w io.Writer) {
 	if s.File != "" {
-		fmt.Fprintf(w, "Last backup: %s, in %s\n", s.BackedUp.Local().Format("2006-01-02 15:04"), s.File)
+		fmt.Fprintf(w, "Last backup: %s, in %s\n", s.BackedUp.Local().Format(momentLayout), s.File)
 		if s.Unsent {
 			fmt.Fprintln(w, "Some changes have no backup yet.")
 		}
 	}
-	for _, line := range cli.Advised(dealer.BackupWarnings(shopbackup.Status(s))) {
+	if len(s.Older) > 0 {
+		fmt.Fprintf(w, "The folder has %s, back to %s.\n",
+			telling.Count(len(s.Older), "other backup"), s.Older[len(s.Older)-1].Made.Local().Format(momentLayout))
+	}
+	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.MissingSales)...)) {
 		fmt.Fprintln(w, line)
 	}
+}
+
+func printOwnBackupStatus(a *cli.App, s *business.Service) error {
+	status := ownBackupStatus{Status: s.OwnBackup.Inspect()}
+	if status.Stop != nil {
+		_ = s.SyncLedger(a.Context()) // the stop is worth printing without the sales
+	}
+	missing, err := s.MissingSales()
+	if status.MissingSales = missing; status.Stop != nil {
+		err = nil
+	}
+	return a.Show(status, err)
+}
+
+// goOnAlone is 'custody book status --dismiss' for a shop on its own.
+func goOnAlone(a *cli.App, s *business.Service) error {
+	accepted, err := s.OwnBackup.GoOn(a.Context())
+	if err != nil {
+		return err
+	}
+	if accepted && s.Storage.Absent() {
+		if s, err = a.ReopenShop(); err != nil {
+			return err
+		}
+		a.Warn(errors.New("your private book is new and empty; enter your name with 'custody business', and import your stock list again"))
+	}
+	if err := s.SyncBook(a.Context()); err != nil {
+		return err
+	}
+	return printOwnBackupStatus(a, s)
 }
 
 // syncAlone is 'custody book sync' for a shop on its own.
@@ -69,8 +109,63 @@ func syncAlone(a *cli.App, s *business.Service, off bool) error {
 	case s.OwnBackup.Status().Folder == "":
 		return fault.New(shopbackup.None, "", "no backup folder is chosen")
 	}
-	if err := s.OwnBackup.Update(a.Context()); err != nil {
+	replaced, err := s.OwnBackup.Verify(a.Context())
+	if err != nil {
 		return err
 	}
+	if replaced {
+		a.Warn(errors.New("the last backup was damaged, and is written again; if that repeats, choose another drive"))
+	}
 	return printBookStatus(a, s)
+}
+
+// forgetInBackups brings the backup up to date after a name was deleted, and offers to delete the older ones.
+func forgetInBackups(a *cli.App, result *bookResult, ask, deleteOlder bool) error {
+	s, err := a.OwnShop()
+	if err != nil || s.OwnBackup == nil || s.OwnBackup.Status().Folder == "" {
+		return err
+	}
+	if err := s.OwnBackup.Update(a.Context()); err != nil {
+		if deleteOlder {
+			return fmt.Errorf("the name is not in your book, but no backup was deleted: %w", err)
+		}
+		result.Done += fmt.Sprintf("\nYour backups may still have it, because no new one was written: %v.\n"+
+			"Once that works, run this again with --delete-backups.", err)
+		return nil
+	}
+	older := s.OwnBackup.Inspect().Older
+	if ask && !deleteOlder && len(older) > 0 {
+		fmt.Fprint(a.Err, "The name is not in your book or your newest backup. It may be in these:\n", generationLines(older))
+		if deleteOlder, err = a.Agrees(a.Context(), "Delete these older backups? You can then go back only to the newest."); err != nil {
+			return err
+		}
+	}
+	next := "Run this again with --delete-backups to delete them."
+	if deleteOlder {
+		if err := s.OwnBackup.DeleteOlder(a.Context()); err != nil {
+			return err
+		}
+		left := s.OwnBackup.Inspect().Older
+		result.Done += "\nDeleted " + telling.Count(max(0, len(older)-len(left)), "older backup") + "."
+		older = left
+		next = "They may have records that your book lacks, so delete them yourself if you no longer need them."
+	}
+	if result.OlderBackups = older; len(older) > 0 {
+		result.Done += "\nThe name may be in these older backups:\n" + generationLines(older) + next
+	}
+	return nil
+}
+
+const momentLayout = "2006-01-02 15:04"
+
+func generationLines(all []shopbackup.Generation) string {
+	var lines strings.Builder
+	for _, g := range all {
+		note := ""
+		if g.Damaged {
+			note = "  (damaged)"
+		}
+		fmt.Fprintf(&lines, "  %s  %s%s\n", g.Made.Local().Format(momentLayout), words.OneLine(g.Path), note)
+	}
+	return lines.String()
 }

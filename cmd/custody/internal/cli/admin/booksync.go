@@ -61,7 +61,7 @@ func (s bookStatus) Text(w io.Writer) {
 
 func printBookStatus(a *cli.App, s *business.Service) error {
 	if s.OwnBackup != nil {
-		return a.Print(ownBackupStatus(s.OwnBackup.Status()))
+		return printOwnBackupStatus(a, s)
 	}
 	status, err := s.BookStatus()
 	return a.Show(bookStatus(status), err)
@@ -73,6 +73,9 @@ func bookStatusCommand(a *cli.App) *cobra.Command {
 		Use:   "status",
 		Short: "Say when the book was last backed up and synced",
 		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+			if dismiss && s.OwnBackup != nil {
+				return goOnAlone(a, s)
+			}
 			if dismiss {
 				if err := s.Storage.DismissMissing(); err != nil {
 					return err
@@ -81,7 +84,7 @@ func bookStatusCommand(a *cli.App) *cobra.Command {
 			return printBookStatus(a, s)
 		}),
 	}
-	cmd.Flags().BoolVar(&dismiss, "dismiss", false, "end the notice that a recovery could not read all of the backup")
+	cmd.Flags().BoolVar(&dismiss, "dismiss", false, "go on with a book that is incomplete, older or missing, and end the notice")
 	return cmd
 }
 
@@ -96,7 +99,7 @@ It is encrypted: only your computers and your recovery sheet open it.
 Other commands do the same by themselves, but for a few seconds at most. This one waits
 until all is done, which can take long after you have added many photos or a computer.
 
-For a shop on its own, this only updates the file in its backup folder.`,
+For a shop on its own, this checks the book and the newest backup, and writes a new one if needed.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
 			if s.OwnBackup != nil {
 				return syncAlone(a, s, off)

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -21,7 +22,7 @@ const sheetBytesMax = 64 << 10
 // Recover is 'custody recover'.
 func Recover(a *cli.App) *cobra.Command {
 	var request enroll.RecoveryRequest
-	var reprint bool
+	var reprint, list bool
 	r := &revocation{}
 	cmd := &cobra.Command{
 		Use:   "recover [SHEET]",
@@ -33,10 +34,14 @@ The sheet stays valid. A separate party id has a sheet of its own: recover it se
 
 Your goods are on the ledger. The private book, with prices, names, sales, photos and documents,
 comes back from its encrypted backup at the nodes of your present and former associations.
-A shop on its own names its backup file with --backup; that replaces nothing on this computer.
+A shop on its own names its backup with --backup: a file, or the folder for the newest good one there.
+That replaces nothing on this computer.
 
 ` + revocationHelp,
 		RunE: func(_ *cobra.Command, args []string) error {
+			if list {
+				return listBackups(a, request.Backup)
+			}
 			plan, err := readSheet(a, request, args)
 			if err != nil {
 				return withExitCode(err)
@@ -49,7 +54,8 @@ A shop on its own names its backup file with --backup; that replaces nothing on 
 	}
 	cmd.Flags().StringSliceVar(&request.Keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
 	cmd.Flags().BoolVar(&reprint, "reprint", false, "change no key; show the sheet again with today's addresses, to print")
-	cmd.Flags().StringVar(&request.Backup, "backup", "", "for a shop on its own: the backup `file` to bring back")
+	cmd.Flags().StringVar(&request.Backup, "backup", "", "for a shop on its own: the backup `folder` or file to bring back")
+	cmd.Flags().BoolVar(&list, "list", false, "change nothing; list and check the backups in the folder that --backup names")
 	cmd.Flags().StringVar(&request.Today, "today", "", "for a shop on its own, after a long pause: today's `date`, such as 2026-03-01")
 	r.addFlags(cmd)
 	cmd.MarkFlagsMutuallyExclusive("reprint", "backup")
@@ -57,6 +63,22 @@ A shop on its own names its backup file with --backup; that replaces nothing on 
 	cmd.MarkFlagsMutuallyExclusive("reprint", "compromised")
 	cli.WorkFactorFlag(cmd, &request.Key.WorkFactor)
 	return cli.Everyday(cmd)
+}
+
+type backupList struct {
+	Generations []shopbackup.Generation `json:"generations"`
+}
+
+func (l backupList) Text(w io.Writer) {
+	fmt.Fprintf(w, "The folder has %s.\n%s", telling.Count(len(l.Generations), "backup"), generationLines(l.Generations))
+}
+
+func listBackups(a *cli.App, folder string) error {
+	if folder == "" {
+		return fault.New(fault.Missing, "backup", "name the folder to list")
+	}
+	all, err := shopbackup.List(folder)
+	return a.Show(backupList{append([]shopbackup.Generation{}, all...)}, err)
 }
 
 func readSheet(a *cli.App, request enroll.RecoveryRequest, args []string) (_ *enroll.RecoveryPlan, err error) {
@@ -159,8 +181,12 @@ func (r *recovered) Text(w io.Writer) {
 	for _, note := range r.Notes("2006-01-02 15:04", r.compromised) {
 		fmt.Fprintln(w, note)
 	}
-	if r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
+	if !r.SelfKept && r.BackupProblem == "" && !r.BookKept && r.Backup.Objects == 0 {
 		fmt.Fprintln(w, "Prices and names were in your private book: 'custody book merge FILE' brings a copy back,\nand so does importing your stock list again.")
+	}
+	if len(r.Generations) > 1 {
+		backupList{r.Generations}.Text(w)
+		fmt.Fprintln(w, "To go back to an older one, name its file with --backup.")
 	}
 	if r.SelfKept {
 		fmt.Fprintln(w, "Put the sheet back in the safe.")

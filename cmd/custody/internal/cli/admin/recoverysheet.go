@@ -19,7 +19,7 @@ a forgotten passphrase, and nothing else opens your backup. Show it to nobody.
   fingerprint    %s
 
 For a new passphrase, type 'custody recover', and answer from this sheet.
-On a new computer you need your backup too: type 'custody recover --backup FILE'.
+On a new computer you need your backup too: type 'custody recover --backup FOLDER'.
 `
 
 // businessSheetText returns a recovery sheet as it is printed and saved.

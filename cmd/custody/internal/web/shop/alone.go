@@ -20,6 +20,9 @@ var aloneForms = []*form{
 		Fields: []site.Field{{Name: "folder", Label: "Folder", Required: true, Wide: true}},
 		Note: "Take one that outlives this computer: on a USB drive, or in your OneDrive, iCloud Drive or Dropbox. Paste its path here. " +
 			"On Windows, right-click the folder and choose Copy as path. On a Mac, select it and press Option-Command-C."},
+	{Name: "go-on", Title: "Go on with the records as they are", Button: "Go on", run: goOn,
+		Note: "Do this only if you cannot bring back your backup. Sales and payments that this computer lacks stay missing, " +
+			"and sold goods may show as in stock. The backups that have them stay in your folder."},
 	{Name: "today", Title: "Enter today's date", Button: "Go on", run: confirmToday,
 		Fields: []site.Field{{Name: "today", Label: "Today's date", Example: "2026-03-01", Required: true}},
 		Note:   "Take it from a calendar or your phone, not from this computer."},
@@ -34,7 +37,23 @@ func setBackupFolder(t *task) error {
 		return fault.At("folder", err)
 	}
 	t.Text = "Your records are backed up in " + keeper.Status().File + ". That file is kept up to date."
-	t.Notices = site.WarningTexts(dealer.BackupWarnings(keeper.Status()))
+	t.Notices = site.WarningTexts(dealer.BackupWarnings(keeper.Inspect()))
+	return nil
+}
+
+func goOn(t *task) error {
+	keeper := t.Dealer.OwnBackup
+	if keeper == nil {
+		return fault.New(fault.Invalid, "", "only a shop that keeps its records alone has a backup folder")
+	}
+	if _, err := keeper.GoOn(t.Ctx); err != nil {
+		return err
+	}
+	t.Text = "You go on with the records as they are."
+	if t.Dealer.Storage.Absent() {
+		t.Text = "You have a new, empty private book. Quit and open the program again. Then fill in Letterhead, and import your stock list."
+	}
+	t.ToBackup = true
 	return nil
 }
 

@@ -76,8 +76,7 @@ type backupPage struct {
 func (v *visit) showBackup() (err error) {
 	v.Sync(site.PagePatience)
 	if keeper := v.Dealer.OwnBackup; keeper != nil {
-		status := keeper.Status()
-		return v.Render("own-backup", "Backup", ownBackupPage{status, dealer.BackupWarnings(status)})
+		return v.Render("own-backup", "Backup", ownBackupPage{keeper.Inspect(), v.Dealer.OwnBackupWarnings()})
 	}
 	p := backupPage{Reading: v.backup.Read(), Nodes: dealer.NodeAddresses(v.Dealer.Client.Members())}
 	if p.Status, err = v.Dealer.BookStatus(); err != nil {

@@ -19,12 +19,15 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-const checkTheStone = "Check the stone against its report."
+const (
+	bringBackOrGoOn = "Choose Backup under Settings to bring back your backup, or to go on without it."
+	checkTheStone   = "Check the stone against its report."
+)
 
 // NextSteps says what to do on the page after an error or warning. See reader.go for steps that depend on the reader.
 var NextSteps = map[fault.Code]string{
 	book.BadBook:       "If the file is damaged, restore it from your backup.",
-	account.BadKeyFile: "If it is lost, you need your recovery sheet.",
+	account.BadKeyFile: "If it is lost or damaged, you need your recovery sheet.",
 	account.OldRules:   "Leave that out, or ask your association for the new rules.",
 
 	enroll.JoinRefused:               "Call it. If it sends a new invitation, join with that.",
@@ -55,11 +58,16 @@ var NextSteps = map[fault.Code]string{
 	papers.UnusablePhoto:  "Choose a JPEG or PNG under Change name, price or photo.",
 	papers.LabelCount:     "Try other words.",
 
-	account.ClockJumped:   "If the clock is wrong, set it. If it is right, choose Enter today's date at the top of this page.",
-	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
-	account.RecordsClosed: "If they are damaged, bring back your backup under Change business or recover.",
-	enroll.AlreadyStarted: "Choose it under All ways to start.",
-	shopbackup.Failed:     "Plug in its drive or free some space there, or choose another folder.",
+	account.ClockJumped:    "If the clock is wrong, set it. If it is right, choose Enter today's date at the top of this page.",
+	account.NoRoom:         "Your records are safe. Free 300 MB or more, and try again.",
+	account.RecordsClosed:  "If they are damaged, bring back your backup under Change business or recover.",
+	enroll.AlreadyStarted:  "Choose it under All ways to start.",
+	shopbackup.Failed:      "Plug in its drive or free some space there, or choose another folder.",
+	shopbackup.TooLarge:    "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
+	shopbackup.Newer:       bringBackOrGoOn,
+	shopbackup.BookOlder:   bringBackOrGoOn,
+	book.Missing:           bringBackOrGoOn,
+	shopbackup.BookDamaged: "Choose Backup under Settings to bring back your backup.",
 
 	dealer.TextReworded:   "Correct it where you entered it.",
 	dealer.BookIncomplete: "To go on with the book as it is, choose Backup under Settings.",

@@ -1,0 +1,254 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+)
+
+const loneSheet = "recovery-corner-shop.txt"
+
+// backedUpShop is a shop on its own that has sold D-101 and chosen a backup folder.
+type backedUpShop struct {
+	*loneComputer
+	drive string
+	book  string
+}
+
+func newBackedUpShop(t *testing.T) backedUpShop {
+	t.Parallel()
+	c := backedUpShop{loneComputer: newLoneComputer(t), drive: filepath.Join(t.TempDir(), "drive")}
+	for _, args := range readmeCommands(t)[:2] {
+		c.run(args...)
+	}
+	c.run("sell", "D-101", "--to=Customer A", "--price=6200USD", "--yes")
+	sure(0, os.Mkdir(c.drive, 0o700))
+	c.run("book", "backup", c.drive)
+	c.book = strings.TrimSpace(c.run("book", "path"))
+	return c
+}
+
+// files returns the content of the backup folder.
+func (c backedUpShop) files() map[string]string {
+	files := map[string]string{}
+	for _, path := range sure(filepath.Glob(filepath.Join(c.drive, "*"))) {
+		files[path] = string(sure(os.ReadFile(path)))
+	}
+	return files
+}
+
+func (c backedUpShop) wantFiles(want map[string]string) {
+	c.t.Helper()
+	got := c.files()
+	if !maps.Equal(got, want) {
+		c.t.Errorf("the backup folder has changed: %q", slices.Collect(maps.Keys(got)))
+	}
+}
+
+// warns runs a command that must succeed with a coded warning, and returns its output.
+func (c *loneComputer) warns(code fault.Code, args ...string) string {
+	c.t.Helper()
+	output := c.run(append(args, "-o", "json")...)
+	wantText(c.t, output, `"`+string(code)+`"`)
+	return output
+}
+
+func (c *loneComputer) restore(from string) (result enroll.Recovered) {
+	c.t.Helper()
+	sure(0, json.Unmarshal([]byte(c.run("recover", loneSheet, "--backup", from, "--work-factor=4", "-o", "json")), &result))
+	return result
+}
+
+func editFile(path string, edit func([]byte)) {
+	content := sure(os.ReadFile(path))
+	edit(content)
+	sure(0, os.WriteFile(path, content, 0o600))
+}
+
+func flipByte(content []byte) { content[len(content)/2] ^= 1 }
+
+func TestAloneMissingBook(t *testing.T) {
+	c := newBackedUpShop(t)
+	good, before := c.backup().File, c.files()
+	sure(0, os.Remove(c.book))
+	wantText(t, c.warns(book.Missing, "list"), good)
+	wantText(t, c.run("inbox"), good)
+	c.fails(book.Missing, "sell", "D-102")
+	c.fails(book.Missing, "import", "stock.csv", "--nature=natural", "--currency=USD", "--yes")
+	c.fails(book.Missing, "book", "sync")
+	if _, err := os.Stat(c.book); err == nil {
+		t.Error("a new book was made without being asked for")
+	}
+	c.wantFiles(before)
+
+	c.run("book", "status", "--dismiss")
+	c.run("business", "--name=Corner Shop")
+	if status := c.backup(); status.File == good || status.Unsent || status.Problem != "" || c.files()[good] != before[good] {
+		t.Errorf("after going on with a new book: %+v", status)
+	}
+}
+
+func TestAloneOlderBook(t *testing.T) {
+	c := newBackedUpShop(t)
+	older := sure(os.ReadFile(c.book))
+	c.run("sell", "D-102", "--to=Customer B")
+	before := c.files()
+	sure(0, os.Rename(c.drive, c.drive+"-unplugged"))
+	sure(0, os.WriteFile(c.book, older, 0o600))
+	c.fails(shopbackup.BookOlder, "sell", "D-103")
+	c.warns(shopbackup.BookOlder, "pay", "D-101", "card", "10USD")
+	sure(0, os.Rename(c.drive+"-unplugged", c.drive))
+	c.fails(shopbackup.BookOlder, "book", "sync")
+	c.wantFiles(before)
+	var status struct {
+		MissingSales []string `json:"missing_sales"`
+	}
+	sure(0, json.Unmarshal([]byte(c.run("book", "status", "-o", "json")), &status))
+	if !slices.Equal(status.MissingSales, []string{"D-102"}) {
+		t.Errorf("the book lacks the sales %q, want D-102", status.MissingSales)
+	}
+	c.restore(c.drive)
+	wantText(t, c.run("sales"), "Customer B")
+}
+
+func TestAloneRolledBackComputer(t *testing.T) {
+	c := newBackedUpShop(t)
+	stopOwnNodes(c.home)
+	older := newLoneComputer(t)
+	sure(0, exec.Command("cp", "-Rp", c.home+"/.", older.home).Run())
+	c.run("sell", "D-102", "--to=Customer B")
+	before := c.files()
+	wantText(t, older.run("inbox"), c.backup().File)
+	older.fails(shopbackup.Newer, "sell", "D-102")
+	c.wantFiles(before)
+	older.run("book", "status", "--dismiss")
+	older.run("sell", "D-103")
+}
+
+func TestAloneDamagedFiles(t *testing.T) {
+	c := newBackedUpShop(t)
+	good, before := c.backup().File, c.files()
+	sound := sure(os.ReadFile(c.book))
+	const pageBytes = 4096
+	for _, page := range []int{0, 1 + bytes.Index(sound[pageBytes:], []byte("Customer A"))/pageBytes} {
+		editFile(c.book, func(content []byte) { clear(content[page*pageBytes:][:pageBytes]) })
+		c.fails(shopbackup.BookDamaged, "book", "sync")
+		output, err := c.try("sell", "D-102")
+		if wantText(t, output, "recover --backup "+good); err == nil {
+			t.Errorf("sold with a damaged page %d", page)
+		}
+		c.wantFiles(before)
+		sure(0, os.WriteFile(c.book, sound, 0o600))
+	}
+	c.run("book", "sync")
+
+	editFile(filepath.Join(filepath.Dir(c.book), "key"), func(content []byte) {
+		content[bytes.Index(content, []byte("BEGIN AGE"))+60] = '!'
+	})
+	c.fails(account.BadKeyFile, "sell", "D-102")
+
+	stopOwnNodes(c.home)
+	for _, path := range sure(filepath.Glob(ownNodes(c.home)[0].Path(ownnode.DataFolder + "/ledger/MANIFEST-*"))) {
+		sure(0, os.Remove(path))
+	}
+	if output, _ := c.try("list"); strings.Contains(output, "`custodyd") || !strings.Contains(output, "recover --backup") {
+		t.Errorf("a damaged ledger gives:\n%s", output)
+	}
+}
+
+func TestAloneGenerations(t *testing.T) {
+	c := newBackedUpShop(t)
+	first, before := c.backup().File, c.files()
+	for _, command := range []string{"inbox", "list", "sales", "gaps", "book sync"} {
+		c.run(strings.Fields(command)...)
+	}
+	c.wantFiles(before)
+
+	c.run("sell", "D-102", "--to=Customer B")
+	status := c.backup()
+	if status.File != first || len(status.Older) != 1 || c.files()[status.Older[0].Path] != before[first] {
+		t.Fatalf("after a sale: %+v", status)
+	}
+	editFile(first, flipByte)
+	c.run("book", "sync")
+	if all := sure(shopbackup.List(c.drive)); len(all) != 2 || all[0].Damaged || all[1].Damaged {
+		t.Errorf("after the check of a damaged backup: %+v", all)
+	}
+
+	editFile(first, flipByte)
+	wantText(t, c.run("recover", "--list", "--backup", c.drive, "-o", "json"), `"damaged": true`)
+	unfinished := c.restore(c.drive)
+	if unfinished.RestoredFrom != status.Older[0].Path || !unfinished.Generations[0].Damaged {
+		t.Errorf("restored %+v", unfinished)
+	}
+	c.run("book", "backup", c.drive)
+	c.run("sell", "D-102") // the damaged file is no reason to stop
+
+	// As if that restore had been killed before it had a key.
+	sure(0, os.Rename(unfinished.KeyFile, filepath.Join(filepath.Dir(unfinished.KeyFile), "restoring")))
+	if again := c.restore(c.drive); again.EarlierProfile != "corner-shop" || len(ownNodes(c.home)) != 2 {
+		t.Errorf("restored %+v beside %v", again, ownNodes(c.home))
+	}
+}
+
+func TestAloneMissingDrive(t *testing.T) {
+	c := newBackedUpShop(t)
+	file := c.backup().File
+	sure(0, os.Rename(c.drive, c.drive+"-unmounted"))
+	c.warns(shopbackup.Failed, "sell", "D-102", "--to=Customer B")
+	sure(0, os.Mkdir(c.drive, 0o700))
+	c.warns(shopbackup.Failed, "pay", "D-101", "card", "10USD")
+	c.wantFiles(nil)
+
+	sure(0, os.Remove(c.drive))
+	sure(0, os.Rename(c.drive+"-unmounted", c.drive))
+	placeholder := filepath.Join(c.drive, "."+filepath.Base(file)+".icloud")
+	sure(0, os.Rename(file, placeholder))
+	c.run("book", "sync")
+	if files := c.files(); len(files) != 2 || files[placeholder] == "" {
+		t.Errorf("with a placeholder, the folder has %q", slices.Collect(maps.Keys(files)))
+	}
+}
+
+func TestAloneForget(t *testing.T) {
+	c := newBackedUpShop(t)
+	leftover := filepath.Join(filepath.Dir(c.book), "."+filepath.Base(c.book)+".1234567")
+	sure(0, os.WriteFile(leftover, sure(os.ReadFile(c.book)), 0o600))
+	output := c.run("book", "forget", "Customer A", "--yes")
+	if found := filesWithText(c.home, "Customer A"); found != nil {
+		t.Errorf("the name is still in %q", found)
+	}
+	older := c.backup().Older
+	if len(older) != 1 || !strings.Contains(output, older[0].Path) {
+		t.Fatalf("the older backups are %+v, but the command says:\n%s", older, output)
+	}
+	c.run("book", "forget", "Customer A", "--delete-backups")
+	if restored := c.restore(c.drive); len(restored.Generations) != 1 || strings.Contains(c.run("sales"), "Customer A") {
+		t.Errorf("the name came back from %+v", restored)
+	}
+}
+
+func filesWithText(dir, text string) (paths []string) {
+	sure(0, filepath.WalkDir(dir, func(path string, _ os.DirEntry, _ error) error {
+		if content, _ := os.ReadFile(path); bytes.Contains(content, []byte(text)) {
+			paths = append(paths, path)
+		}
+		return nil
+	}))
+	return paths
+}

@@ -1,0 +1,27 @@
+package cli
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+)
+
+const (
+	recoverBackup = "'custody recover --backup $backup' brings it back, with your recovery sheet."
+	recoverCopy   = "If you have a backup file, 'custody recover --backup FILE' brings it back."
+	goOnWithout   = " To go on without it, run 'custody book status --dismiss'."
+)
+
+var backupAdvice = advice{
+	shopbackup.None:     "Choose a folder on another drive with 'custody book backup FOLDER'.",
+	shopbackup.Failed:   "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses a folder again.",
+	shopbackup.TooLarge: "Choose a drive in the format exFAT, NTFS or APFS with 'custody book backup FOLDER'.",
+	shopbackup.Stale:    "Run 'custody book sync'.",
+
+	shopbackup.Newer:                 recoverBackup + goOnWithout,
+	shopbackup.BookOlder:             recoverBackup + goOnWithout,
+	shopbackup.BookOlder + "/none":   recoverCopy + goOnWithout,
+	book.Missing:                     recoverBackup + goOnWithout,
+	book.Missing + "/none":           recoverCopy + goOnWithout,
+	shopbackup.BookDamaged:           recoverBackup,
+	shopbackup.BookDamaged + "/none": recoverCopy + " If not, move the book away and keep it, and run 'custody book status --dismiss'.",
+}

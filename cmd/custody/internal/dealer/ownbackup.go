@@ -1,0 +1,76 @@
+package dealer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// SalesMissing is the code of the warning about sales that only the ledger has.
+const SalesMissing fault.Code = "sales-missing"
+
+// OwnBackupWarnings returns what is wrong with the book or the backup of a shop on its own.
+func (s *Service) OwnBackupWarnings() []Warning {
+	status := s.OwnBackup.Inspect()
+	if status.Stop == nil {
+		return BackupWarnings(status)
+	}
+	missing, _ := s.MissingSales() // the stop says that the book is damaged
+	return append(BackupWarnings(status), MissingSalesWarnings(missing)...)
+}
+
+// BackupWarnings words the status of a shop that backs up by itself.
+func BackupWarnings(status shopbackup.Status) []Warning {
+	var w Warning
+	last := "The last backup is from " + format.ISODay(status.BackedUp)
+	switch {
+	case status.Sample:
+		return nil
+	case status.Stop != nil:
+		w = Warning{Code: status.Stop.Code, Values: status.Stop.Values,
+			Message: telling.Capital(words.OneLine(status.Problem)) + ". Until that is settled, nothing is signed or backed up."}
+	case status.Folder == "":
+		w = Warning{Code: shopbackup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer."}
+	case status.Problem != "":
+		w = Warning{Code: status.ProblemCode, Message: "Your backup failed: " + words.OneLine(status.Problem) + "."}
+		if !status.BackedUp.IsZero() {
+			w.Message += " " + last + "."
+		}
+	case status.Overdue:
+		w = Warning{Code: shopbackup.Stale, Message: last + ", and lacks later changes."}
+	default:
+		return nil
+	}
+	return []Warning{w}
+}
+
+// MissingSales returns the stock numbers, or else the ids, of the goods that the ledger shows as sold to a customer
+// while the book has no such sale. It reads the book's copy of the ledger.
+func (s *Service) MissingSales() (names []string, err error) {
+	rows, err := s.Book.Rows(book.GoneUnsold())
+	for _, row := range rows {
+		outside := row.View.GetCustody().GetOutside()
+		if outside.GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && s.IsMe(outside.GetReleasedBy()) && len(row.View.Within) == 0 {
+			names = append(names, cmp.Or(row.Stock, row.ID.String()))
+		}
+	}
+	slices.Sort(names)
+	return names, err
+}
+
+// MissingSalesWarnings words the result of MissingSales.
+func MissingSalesWarnings(names []string) []Warning {
+	if len(names) == 0 {
+		return nil
+	}
+	const shownMax = 10
+	return []Warning{{Code: SalesMissing, Message: "Your records show " + telling.Count(len(names), "sale") +
+		" without customer, price or payments in your private book: " + words.OneLine(words.Some(names, shownMax, "and")) + "."}}
+}
