@@ -145,7 +145,7 @@ func (t *call) note(n *node, a answer, written bool) {
 		}
 		t.promises[n.place] = a.promise
 	}
-	cause := NodeError{Node: n.address, Err: a.err()}
+	cause := NodeError{Node: n.address, Err: a.err(), Answered: a.reached}
 	for i := range t.causes {
 		if t.causes[i].Node == n.address {
 			t.causes[i] = cause

@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -67,6 +68,8 @@ func (e *Refused) Is(target error) bool {
 type NodeError struct {
 	Node string // address
 	Err  error
+	// Answered says that the node was reached, and could not serve the call, as without a majority.
+	Answered bool
 }
 
 func (e NodeError) Error() string { return e.Node + ": " + e.Err.Error() }
@@ -92,6 +95,11 @@ func (e *Unreachable) Error() string {
 		b.WriteString(cause.Error())
 	}
 	return b.String()
+}
+
+// Answered reports whether any node was reached, so that the caller's connection is not at fault.
+func (e *Unreachable) Answered() bool {
+	return slices.ContainsFunc(e.Causes, func(cause NodeError) bool { return cause.Answered })
 }
 
 // Is matches ErrUnreachable.

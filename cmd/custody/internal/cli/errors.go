@@ -128,6 +128,7 @@ func (a *App) explain(err error) errorReport {
 		err = a.shop.LossCheck.ExplainLoss(a.items[0], err)
 	}
 	f := a.reportOf(err)
+	a.explainBook(&f)
 	if f.Field == "file" && a.running != nil && a.running.Flags().Lookup(f.Field) == nil { // it is an argument
 		if cause, ok := strings.CutPrefix(f.Message, "--file"); ok {
 			f.Message = "the file" + cause
@@ -144,10 +145,10 @@ func (a *App) explain(err error) errorReport {
 		}
 	}
 	if f.Exit == ExitUnreachable && errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled) {
-		f.Hint += " If it stays so, call " + a.ownAssociation() + "; 'custody status' has the details." +
-			" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
 		if a.OwnNode() != nil || account.NodeFault(err) != nil {
 			f.explainAlone(err)
+		} else {
+			a.explainOutage(&f, err)
 		}
 	}
 	if errors.Is(err, client.ErrOutcomeUnknown) && a.shop != nil {

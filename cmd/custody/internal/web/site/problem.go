@@ -43,6 +43,7 @@ func ProblemOf(reader words.Reader, err error) Problem {
 	if own := account.NodeFault(err); own != nil && !errors.Is(err, client.ErrOutcomeUnknown) {
 		err = own
 	}
+	outage, isOutage := errors.AsType[*client.Unreachable](err)
 	switch {
 	case errors.Is(err, client.ErrTampered), errors.Is(err, client.ErrOtherHistory):
 		return Problem{
@@ -62,6 +63,8 @@ func ProblemOf(reader words.Reader, err error) Problem {
 	case fault.CodeOf(err) == proof.NoSummary:
 		cause := reader.Choose("too few associations answer", "your records cannot be read")
 		return Problem{Text: "The goods are not checked, because " + cause + " just now.", Next: "Try again later."}
+	case isOutage && outage.Answered() && reader == words.Member:
+		return Problem{Text: "Too few associations answer just now.", Next: "Your connection works. Try again later. If it stays so, call your association."}
 	case errors.Is(err, client.ErrUnreachable):
 		return unreachable[reader]
 	case book.IsFull(err):
