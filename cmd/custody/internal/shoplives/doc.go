@@ -2,6 +2,9 @@
 // through the exported services against a real node with closed reads, between kills, outages, restores and changes
 // of keys. A model of what they were told is compared with their books and with the ledger.
 //
+// Shops on their own live apart, with a real custodyd: books are deleted, damaged and rolled back, and drives unplugged.
+// Every sale that was ever in a good backup must stay restorable. The quick run leaves them out.
+//
 // To search a new operation, add a row to operations or mishaps. A row arranges what it needs, so each one that
 // returns has done its work. A seed fixes the steps; ids, timing and the moment of a kill differ between runs.
 package shoplives

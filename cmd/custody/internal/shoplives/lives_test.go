@@ -39,7 +39,7 @@ const (
 func TestShopLives(t *testing.T) {
 	switch {
 	case *oneSeed != 0:
-		live(t, *oneSeed, *steps)
+		liveBoth(t, *oneSeed)
 	case *search > 0:
 		end := time.Now().Add(*search)
 		var workers sync.WaitGroup
@@ -47,16 +47,29 @@ func TestShopLives(t *testing.T) {
 			workers.Go(func() {
 				for time.Now().Before(end) && !t.Failed() {
 					seed := 1 + rand.Uint64N(1e9)
-					t.Run(fmt.Sprint(seed), func(t *testing.T) { live(t, seed, *steps) })
+					t.Run(fmt.Sprint(seed), func(t *testing.T) { liveBoth(t, seed) })
 				}
 			})
 		}
 		workers.Wait()
 	case suitetest.Long():
-		liveFixedSeeds(t)
+		t.Run("members", liveFixedSeeds)
+		t.Run("alone", func(t *testing.T) {
+			for seed := range uint64(fixedSeeds) {
+				t.Run(fmt.Sprint(seed+1), func(t *testing.T) {
+					t.Parallel()
+					liveAlone(t, seed+1, 0)
+				})
+			}
+		})
 	default:
 		live(t, shortSeed, shortSteps)
 	}
+}
+
+func liveBoth(t *testing.T, seed uint64) {
+	t.Run("members", func(t *testing.T) { live(t, seed, *steps) })
+	t.Run("alone", func(t *testing.T) { liveAlone(t, seed, *steps) })
 }
 
 func liveFixedSeeds(t *testing.T) {

@@ -14,22 +14,26 @@ var withMistakes = flag.Bool("mistakes", false, "take out one fix after another,
 
 var mistakes = []struct {
 	name    string
+	lives   string // the subtest
 	finding string // a pattern, so that another failure does not count
 	edits   []mistaketest.Edit
 }{
-	{"two sales of one memo piece share an id", `has (the acknowledged sale|payment) .* times`, []mistaketest.Edit{
+	{"two sales of one memo piece share an id", "members", `has (the acknowledged sale|payment) .* times`, []mistaketest.Edit{
 		{File: "cmd/custody/internal/retail/waitingsale.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = offer; _ = rand.Read"},
 	}},
-	{"a book misses a loss without a record", `reported as lost: false|differ:`, []mistaketest.Edit{{
+	{"a book misses a loss without a record", "members", `reported as lost: false|differ:`, []mistaketest.Edit{{
 		File: "cmd/custody/internal/dealer/lossfind.go",
 		Old:  "changed := !intact || len(lost) > 0 || synced > next.Size", New: "changed := len(lost) < 0",
 	}}},
-	{"goods from a large lot have no proof", `cannot declare|leaves out`, []mistaketest.Edit{
+	{"goods from a large lot have no proof", "members", `cannot declare|leaves out`, []mistaketest.Edit{
 		{File: "node/api/sight.go", Old: "c.kind != access.Member || len(items) < 2", New: "true"},
 		{
 			File: "cmd/custody/internal/proof/bundle.go",
 			Old:  "if refusesItem(err) { // too large", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
 		},
+	}},
+	{"any book counts as descended from a backup", "alone", `was in a good backup, and cannot be restored`, []mistaketest.Edit{
+		{File: "cmd/custody/internal/book/stamp.go", Old: `return value != "", err`, New: `return value != "" || true, err`},
 	}},
 }
 
@@ -43,7 +47,7 @@ func TestMistakes(t *testing.T) {
 			}
 			finding := regexp.MustCompile(`seed \d+: .*(` + m.finding + `).*`)
 			for i := range fixedSeeds {
-				run := exec.Command("go", "test", overlay, "-vet=off", "-run=^TestShopLives$", ".", fmt.Sprint("-seed=", i+1))
+				run := exec.Command("go", "test", overlay, "-vet=off", "-run=^TestShopLives$/"+m.lives, ".", fmt.Sprint("-seed=", i+1))
 				output, _ := run.CombinedOutput()
 				if found := finding.Find(output); found != nil {
 					t.Logf("%.200s", found)
