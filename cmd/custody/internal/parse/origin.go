@@ -101,6 +101,8 @@ var (
 	denials     = strings.Fields("no not non never without except")
 	determiners = strings.Fields("the this these our its their all each every")
 	copulas     = strings.Fields("is are was were comes come")
+	varieties   = strings.Fields("fire boulder star rainbow imperial mm")
+	periods     = strings.Fields("antique vintage victorian edwardian imperial") // a country after them is where the piece was made
 	asides      = strings.Fields(", / ( ) of ethically responsibly sustainably stone stones")
 )
 
@@ -238,7 +240,7 @@ func (p passage) qualifierAt(i int) (length int) {
 		return 0
 	}
 	word := p.word(i)
-	if p.tokens[i].isNumber || massUnits().byKey[word] != "" || word == "mm" || len(word) == 1 && p.tokens[i].isWord && word != "s" {
+	if p.tokens[i].isNumber || massUnits().byKey[word] != "" || slices.Contains(varieties, word) || len(word) == 1 && p.tokens[i].isWord && word != "s" {
 		return 1
 	}
 	for _, t := range []*table{colours(), shapes(), clarities(), treatments(), harmless(), kinds()} {
@@ -278,7 +280,7 @@ func (p passage) attach(m mention) {
 		p.give(before, m, p.typed || m.link == mined || before.ComesFrom(m.places))
 	case after != nil && (m.link != madeIn && m.link != sourced || !isCountry):
 		isBetween := before != nil && p.consistsOf(before.to, m.from) // "ruby Burma 2 ct sapphire"
-		p.give(after, m, m.link == mined || !isBetween && after.ComesFrom(m.places))
+		p.give(after, m, m.link == mined || !isBetween && !slices.Contains(periods, p.word(m.from-1)) && after.ComesFrom(m.places))
 	case before == nil || m.link < bare:
 	case m.link == mined:
 		p.give(before, m, len(p.stones) == 1 && p.consistsOf(before.to, m.from, articles, asides))
