@@ -35,6 +35,8 @@ func TestReleased(t *testing.T) {
 	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
 	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
 	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
+	t.Run("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
+	t.Run("350d5ede/alone", func(t *testing.T) { releasedAlone(t, "350d5ede") })
 }
 
 // released is an unpacked archive, in which today's custody is run.
@@ -42,7 +44,8 @@ type released struct {
 	releasedtest.Results
 	t    testing.TB
 	dir  string
-	node string // what CUSTODY_NODE is
+	node string   // what CUSTODY_NODE is
+	env  []string // overrides the environment of custody
 	// auditState is verified.state as the release wrote it; nil if the archive has none.
 	auditState []byte
 }
@@ -77,7 +80,7 @@ func (r *released) exits(input string, arguments ...string) (code int, output, e
 	command.Dir, command.Stdin, command.Stdout, command.Stderr = r.dir, strings.NewReader(input), &stdout, &stderr
 	command.Env = append(os.Environ(), "CUSTODY_GENESIS=genesis.json", "CUSTODY_PASSPHRASE_FILE=passphrase", "CUSTODY_NODE="+r.node)
 	// Each run goes on from the same ledger in its own way. A home that remembered another run would see a fork.
-	command.Env = append(command.Env, "CUSTODY_HOME="+r.dir)
+	command.Env = append(append(command.Env, "CUSTODY_HOME="+r.dir), r.env...)
 	err := command.Run()
 	if command.ProcessState == nil {
 		r.t.Fatal(err)
