@@ -38,6 +38,8 @@ type Auditor struct {
 	// Apply, if set, stands in for State.Apply: it gets each verified block once, in
 	// order, and must apply it to State.
 	Apply func(rules.Block)
+
+	resumed bool // Run was called before, and has read the copies
 }
 
 // Report is the outcome of an audit.
@@ -63,6 +65,8 @@ type SourceReport struct {
 	// Behind tells that the source is shorter than what was verified before, or has
 	// an older final checkpoint, while another one is not.
 	Behind bool `json:"behind,omitempty"`
+	// Unread is the number of first entries that were verified before, and not read from this source again.
+	Unread uint64 `json:"unread,omitempty"`
 	// Err is the world's: the source could not be read to its end.
 	Err error `json:"-"`
 
@@ -124,6 +128,7 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 		}
 	}
 	run.checkpoints()
+	run.readCopies(ctx)
 	run.prove(ctx)
 	run.remember()
 	run.report.Head = a.State.TreeHead()
@@ -287,7 +292,7 @@ func (a *auditRun) common(ctx context.Context, source Source, head TreeHead, w *
 		}
 	}
 	note()
-	err := a.entries(ctx, source, a.start.Size, to, func(entry []byte) error {
+	err := readEntries(ctx, source, a.start.Size, to, func(entry []byte) error {
 		if err := w.append(ctx, merkle.LeafHash(entry)); err != nil {
 			return err
 		}
@@ -329,7 +334,7 @@ func (a *auditRun) genesis(ctx context.Context, source Source) error {
 	if err != nil {
 		return err
 	}
-	return a.entries(ctx, source, 0, 1, func(entry []byte) error {
+	return readEntries(ctx, source, 0, 1, func(entry []byte) error {
 		if string(entry) == string(want) {
 			return nil
 		}
@@ -342,8 +347,8 @@ func (a *auditRun) genesis(ctx context.Context, source Source) error {
 	})
 }
 
-// entries reads a range of which none may be missing.
-func (a *auditRun) entries(ctx context.Context, source Source, from, to uint64, yield func([]byte) error) error {
+// readEntries reads a range of which none may be missing.
+func readEntries(ctx context.Context, source Source, from, to uint64, yield func([]byte) error) error {
 	if from >= to {
 		return nil
 	}

@@ -36,7 +36,7 @@ func (a *auditRun) differing(ctx context.Context, source Source, head TreeHead, 
 
 func (a *auditRun) leaves(ctx context.Context, source Source, from, to uint64) ([]merkle.Hash, error) {
 	leaves := make([]merkle.Hash, 0, to-from)
-	err := a.entries(ctx, source, from, to, func(entry []byte) error {
+	err := readEntries(ctx, source, from, to, func(entry []byte) error {
 		leaves = append(leaves, merkle.LeafHash(entry))
 		return nil
 	})
@@ -97,7 +97,7 @@ func (w *window) first(want *item) *Finding {
 
 func (a *auditRun) items(ctx context.Context, source Source, replayer *Replayer, from, to uint64) ([]item, error) {
 	var raws []Raw
-	err := a.entries(ctx, source, from, to, func(entry []byte) error {
+	err := readEntries(ctx, source, from, to, func(entry []byte) error {
 		raws = append(raws, Raw{Entry: entry})
 		return nil
 	})

@@ -104,6 +104,9 @@ type Finding struct {
 	// one; else NoEvidence says why it does not. Set by the Auditor.
 	Evidence   *evidence.Evidence `json:"-"`
 	NoEvidence string             `json:"no_evidence,omitempty"`
+	// Damaged reports that the source lacks files or contradicts its own head. Kind and Reason then only tell how
+	// that showed, and accuse no signer. Set by the Auditor.
+	Damaged bool `json:"damaged,omitempty"`
 }
 
 // Error names the index, the kind and what was expected against what was found.

@@ -31,7 +31,7 @@ func (a *auditRun) fillLeeways(ctx context.Context, source Source) error {
 		parts: map[ledger.EventID]bool{},
 	}
 	var tree merkle.Frontier
-	err := a.entries(ctx, source, 0, s.head.Size, func(raw []byte) error {
+	err := readEntries(ctx, source, 0, s.head.Size, func(raw []byte) error {
 		tree.Append(merkle.LeafHash(raw), nil)
 		found.replay(raw)
 		a.progress(source, tree.Size(), s.head.Size, false)

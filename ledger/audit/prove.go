@@ -27,9 +27,14 @@ func (a *auditRun) prove(ctx context.Context) {
 		if r.Finding == nil {
 			continue
 		}
+		if r.Finding.Damaged {
+			r.Finding.NoEvidence = nobodySigned
+			continue
+		}
 		e, err := a.evidenceOf(ctx, a.Sources[i], r)
 		if r.Finding.Evidence = e; e == nil {
 			r.Finding.NoEvidence = err.Error()
+			blameSource(ctx, a.Sources[i], r)
 		}
 	}
 }
@@ -306,7 +311,7 @@ func (a *auditRun) sightings(ctx context.Context, source Source, indexes []uint6
 	if err != nil {
 		return nil, err
 	}
-	if err := a.entries(ctx, source, start.Size(), to, p.add); err != nil {
+	if err := readEntries(ctx, source, start.Size(), to, p.add); err != nil {
 		return nil, fmt.Errorf("read %s again for evidence: %w", source.Name(), err)
 	}
 	return p.seen, nil

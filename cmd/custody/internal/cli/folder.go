@@ -59,6 +59,9 @@ func OpenDataFolder(path string, id ledger.LedgerID) (*DataFolder, error) {
 // Close returns when the folder is no longer locked.
 func (f *DataFolder) Close() error { return errors.Join(f.input.Close(), f.process.Wait()) }
 
+// IsCopy implements audit.Copy.
+func (f *DataFolder) IsCopy() {}
+
 func (f *DataFolder) Name() string { return "folder " + f.path }
 
 func (f *DataFolder) Head(context.Context) (audit.TreeHead, error) {
@@ -115,5 +118,5 @@ func (f *DataFolder) errorOf(fault *contract.FolderFault) error {
 	case fault.Entry < 0:
 		return &ExitError{Code: ExitTampered, Err: fmt.Errorf("%s: %s: %s", f.Name(), dataDamaged, fault.Message)}
 	}
-	return &ExitError{Code: ExitTampered, Err: &audit.Finding{Source: f.Name(), Index: uint64(fault.Entry), Kind: dataDamaged, Message: fault.Message}}
+	return &ExitError{Code: ExitTampered, Err: &audit.Finding{Source: f.Name(), Index: uint64(fault.Entry), Kind: dataDamaged, Message: fault.Message, Damaged: true}}
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -92,6 +93,9 @@ func Export(ctx context.Context, c ExportConfig) (ExportResult, error) {
 		return ExportResult{}, fmt.Errorf("%s: %w", c.Folder, err)
 	}
 	result := ExportResult{Before: before.Size, Size: before.Size, Root: before.Root}
+	if err := checkExported(ctx, c.Folder, before); err != nil {
+		return result, fmt.Errorf("%s: %w", c.Folder, err)
+	}
 	if before.Size > 0 && before.Origin != note.Origin {
 		if err := f.survives(ctx, c.Source, min(before.Size, note.Size), before); err != nil {
 			return result, err
@@ -119,8 +123,7 @@ type folder struct {
 }
 
 // claim checks that the folder may be written to: empty, or an export of this
-// ledger whose checkpoint and tiles fit. It gives the head of the checkpoint, of
-// size 0 if there is none yet.
+// ledger. It gives the head of the checkpoint, of size 0 if there is none yet.
 func (f *folder) claim(genesis []byte, origin string) (checkpoint.Checkpoint, error) {
 	var none checkpoint.Checkpoint
 	own, err := f.read(tile.GenesisPath, ledger.GenesisBytesMax)
@@ -149,14 +152,28 @@ func (f *folder) claim(genesis []byte, origin string) (checkpoint.Checkpoint, er
 	if g, err := ledger.DecodeGenesis(genesis); note.Origin != origin && (err != nil || !g.HasOrigin(note.Origin)) {
 		return none, fmt.Errorf("%w: its checkpoint is of log %s", ErrForeign, note.Origin)
 	}
-	computed, err := merkle.RootAt(f.reader(note.Size), note.Size)
-	if err != nil {
-		return none, fmt.Errorf("%w: its tiles of size %d: %w", ErrDamaged, note.Size, err)
-	}
-	if computed != note.Root {
-		return none, fmt.Errorf("%w: its tiles give root %v for size %d, its checkpoint says %v", ErrDamaged, computed, note.Size, note.Root)
-	}
 	return note.Checkpoint, nil
+}
+
+// checkExported reads every entry and tile under the folder's checkpoint.
+func checkExported(ctx context.Context, path string, head checkpoint.Checkpoint) error {
+	if head.Size == 0 {
+		return nil
+	}
+	folder, err := audit.OpenTiles(path)
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	tiles := &folder.Tiles // the caller has compared the genesis
+	own, err := tiles.Head(ctx)
+	if err == nil {
+		err = audit.CheckHashes(ctx, tiles, own)
+	}
+	if _, found := errors.AsType[*audit.Finding](err); found {
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return err
 }
 
 func (f *folder) empty() error {

@@ -40,7 +40,8 @@ or a copy of it, while no node runs on it; --dir a folder with tiles, as
 
 With --state the audit goes on from a file that an earlier audit wrote, and writes
 it again if nothing was found. A ledger or a checkpoint that does not continue what
-was verified then, or is older, is refused. Keep the file where nobody else can
+was verified then, or is older, is refused. Folders are read in full even so; nodes
+and servers only from there on. Keep the file where nobody else can
 change it. If a recovery has lost entries of it, the audit says so, begins at entry 0
 again, and keeps the old file beside the new one.
 

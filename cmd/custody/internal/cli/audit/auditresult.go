@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -43,6 +44,7 @@ type sourceResult struct {
 	Final   *audit.SignedReport `json:"final,omitempty"`
 	Own     *audit.SignedReport `json:"own,omitempty"`
 	Behind  bool                `json:"behind,omitempty"`
+	Unread  uint64              `json:"unread,omitempty"` // first entries, which only an earlier audit read
 	Finding *audit.Finding      `json:"finding,omitempty"`
 	// Evidence is the file that shows the finding to others.
 	Evidence string `json:"evidence_file,omitempty"`
@@ -57,7 +59,7 @@ func newAuditResult(report *audit.Report, state *audit.State, folder string) (*a
 		Final: report.Final, Items: state.Items(), Recoveries: state.Recoveries(), kept: folder != "",
 	}
 	for _, s := range report.Sources {
-		line := sourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Finding: s.Finding}
+		line := sourceResult{Name: s.Name, Size: s.Head.Size, Root: s.Head.Root, Final: s.Final, Own: s.Own, Behind: s.Behind, Unread: s.Unread, Finding: s.Finding}
 		var tampered *client.Tampered
 		if errors.As(s.Err, &tampered) && line.Finding == nil {
 			line.Finding = &audit.Finding{Source: s.Name, Index: tampered.Index, Kind: answerContradicts, Message: tampered.Error()}
@@ -132,6 +134,9 @@ func (r *auditResult) Text(w io.Writer) {
 
 func (s sourceResult) text(w io.Writer, kept bool) {
 	switch {
+	case s.Finding != nil && s.Finding.Damaged:
+		fmt.Fprintf(w, "%s: does not hold: it is damaged or was altered, which is no fault of the businesses in it\n", s.Name)
+		return
 	case s.Finding != nil:
 		fmt.Fprintf(w, "%s: does not hold\n", s.Name)
 		switch {
@@ -150,6 +155,9 @@ func (s sourceResult) text(w io.Writer, kept bool) {
 		fmt.Fprintf(w, "%s: %d entries, behind what was verified before; nothing to compare\n", s.Name, s.Size)
 	default:
 		fmt.Fprintf(w, "%s: %d entries, root %s\n", s.Name, s.Size, s.Root)
+	}
+	if s.Unread > 0 {
+		fmt.Fprintf(w, "  not read again: entries 0 to %d; an audit without --state reads them\n", s.Unread-1)
 	}
 	if s.Final != nil {
 		fmt.Fprintf(w, "  final: %d entries, cosigned by %s\n", s.Final.Size, cosigners(s.Final))
@@ -179,16 +187,34 @@ func (r *auditResult) verified() string {
 	return fmt.Sprintf("entries %d to %d verified, those before them earlier", r.From, r.Size-1)
 }
 
+// replaceCopy is the next step for a damaged export.
+const replaceCopy = "Export into a new folder, and do not use this one to recover a ledger."
+
+// nextStep says what to do about the finding.
+func (s sourceResult) nextStep() string {
+	switch f := s.Finding; {
+	case f.Evidence != nil:
+		return "Send the evidence to all associations."
+	case f.Damaged:
+		return replaceCopy + " For a node or its data folder, tell its association instead."
+	case f.Kind == audit.CheckpointInvalid || f.Kind == audit.GenesisDiffers || f.Kind == audit.NotFinal:
+		return "Check that the genesis file is of this ledger. If it is, the source is damaged: export into a new folder, or tell the node's association."
+	}
+	return "Keep the source and the state file, audit the other nodes, and tell all associations."
+}
+
 // verdict gives the findings as an error, which decides the exit code.
 func (r *auditResult) verdict() error {
 	if r.findings > 0 {
 		var all []error
+		var steps []string
 		for _, s := range r.Sources {
 			if s.Finding != nil {
 				all = append(all, s.Finding)
+				steps = words.AppendOnce(steps, s.nextStep())
 			}
 		}
-		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...))}
+		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: %w", errors.Join(all...)), Hint: strings.Join(steps, " ")}
 	}
 	if r.unread == nil {
 		return nil

@@ -24,11 +24,9 @@ func Export(a *cli.App) *cobra.Command {
 checkpoint, and the tiles of C2SP tlog-tiles with all hashes and entries. The tree is
 computed again from the entries and must give the signed root, or nothing counts.
 
-A folder that was exported before is extended; one that is of another ledger, whose
-newest tiles do not fit its checkpoint, or that holds another history, is refused. The
-older tiles are taken as they are: 'custody audit --dir DIR' verifies all of them. An
-interrupted export is resumed. The entries hold every member's trade: keep the
-folder accordingly.`,
+A folder that was exported before is read again in full, and extended. One that is
+damaged, of another ledger or of another history is refused. An interrupted export
+is resumed. The entries hold every member's trade: keep the folder accordingly.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runExport(cmd.Context(), a, args[0], data) },
 	}
 	cmd.Flags().StringVar(&data, "data", "", "take it from the data `folder` of a node that is not running, instead of from a node")
@@ -91,7 +89,7 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 	case errors.Is(err, proof.ErrInconsistent):
 		return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: "Keep the folder: with its checkpoint it is evidence. 'custody audit' finds out more."}
 	case errors.Is(err, proof.ErrDamaged):
-		return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: "Export into an empty folder."}
+		return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: replaceCopy}
 	case err != nil:
 		return err
 	}
