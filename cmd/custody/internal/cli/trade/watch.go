@@ -1,16 +1,11 @@
 package trade
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
-	"os"
-	"os/exec"
-	"runtime"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,7 +37,7 @@ repeated update has the same "key".
 standard input, and CUSTODY_TEXT, CUSTODY_ITEM and CUSTODY_KIND (waiting, late, contested,
 to-call, out, borrowed, repair, sent, remarked or other) in its environment. A command that
 fails is run again, after a second at first and then less often; later updates wait for it,
-up to --attempts runs.
+up to --attempts runs. After those it is kept, and the next watch delivers it first.
 
 The position is kept on this computer, for each command of --exec. The next watch goes on
 from there, so no update is missed. One that was interrupted comes again.`,
@@ -60,7 +55,7 @@ from there, so no update is missed. One that was interrupted comes again.`,
 	}
 	cmd.Flags().Uint64Var(&w.next, "from", 0, "`entry` to begin at, as 'custody history' numbers them; default: where the last watch ended, else the next one")
 	cmd.Flags().BoolVar(&w.fresh, "from-now", false, "skip what happened since the last watch")
-	cmd.Flags().UintVar(&w.attempts, "attempts", 5, "give up on an update after this `number` of runs of the command; 0 for never")
+	cmd.Flags().UintVar(&w.attempts, "attempts", 5, "leave an update for the next watch after this `number` of runs of the command; 0 for never")
 	cmd.MarkFlagsMutuallyExclusive("from", "from-now")
 	cmd.Flags().StringVar(&w.command, "exec", "", "shell `command` to run for each update")
 	cli.FlagAliases(cmd, "exec", "run")
@@ -69,9 +64,6 @@ from there, so no update is missed. One that was interrupted comes again.`,
 
 // watchAgainAfter is how long a watcher waits when no node could be reached.
 const watchAgainAfter = time.Second
-
-// A failed command is retried after a wait that doubles.
-const retryFirst, retryMax = time.Second, 5 * time.Minute
 
 // inboxEvery is how often the inbox is looked at: a memo becomes late without any entry.
 const inboxEvery = 2 * time.Second
@@ -91,6 +83,8 @@ type watcher struct {
 	covered uint64              // size of the ledger that inbox reflects
 	inbox   []inboxLine         // as it is
 	told    map[string]toldLine // as it was printed, by item
+
+	undelivered []handoff // oldest first
 }
 
 func (w *watcher) run(ctx context.Context, fromNow bool) error {
@@ -101,14 +95,17 @@ func (w *watcher) run(ctx context.Context, fromNow bool) error {
 	if fromNow {
 		w.next = w.covered
 	}
-	if fromNow && !w.fresh {
-		if err := w.resume(); err != nil {
+	if !w.fresh {
+		if err := w.resume(fromNow); err != nil {
 			return err
 		}
 	}
 	w.save()
 	if w.app.Output != "json" {
 		fmt.Fprintf(w.app.Err, "Watching from entry %d on, until Ctrl-C.\n", w.next)
+	}
+	if err := w.redeliver(); err != nil {
+		return err
 	}
 	if fromNow {
 		before := w.next // entries that were missed tell the rest
@@ -312,51 +309,11 @@ func (w *watcher) tell(update watched) error {
 	if err != nil {
 		return err
 	}
-	printed := text
-	if w.app.Output == "json" {
-		printed = string(object)
-	}
-	if _, err = fmt.Fprintln(w.app.Out, printed); err == nil && w.command != "" && !update.Own {
-		return w.deliver(update, text, object)
+	d := newHandoff(update, text, object)
+	if err = w.print(d); err == nil && w.command != "" && !update.Own {
+		return w.deliver(d)
 	}
 	return err
-}
-
-// deliver runs the command until it succeeds or has had its attempts. It fails only if the watch is stopped.
-func (w *watcher) deliver(update watched, text string, object []byte) error {
-	for attempt, wait := uint(1), retryFirst; ; attempt, wait = attempt+1, min(2*wait, retryMax) {
-		switch err := w.execute(update, text, object); {
-		case err == nil:
-			return nil
-		case w.stop.Err() != nil:
-			return w.stop.Err()
-		case attempt == w.attempts:
-			w.app.Warn(fmt.Errorf("the command of --exec failed (%w); try it by itself. Watching goes on", err))
-			return nil
-		default:
-			w.app.Warn(fmt.Errorf("the command of --exec failed (%w); it is run again in %v, and later updates wait", err, wait))
-		}
-		select {
-		case <-time.After(wait):
-		case <-w.stop.Done():
-			return w.stop.Err()
-		}
-	}
-}
-
-// execute puts nothing into the command line, so that no name can become a command.
-func (w *watcher) execute(update watched, text string, object []byte) error {
-	process := exec.CommandContext(w.stop, "sh", "-c", w.command)
-	if runtime.GOOS == "windows" {
-		process = exec.CommandContext(w.stop, "powershell", "-NoProfile", "-Command", w.command)
-	}
-	kind := "other"
-	if update.Inbox != nil {
-		kind = string(update.Inbox.Kind)
-	}
-	process.Env = append(os.Environ(), "CUSTODY_TEXT="+text, "CUSTODY_ITEM="+strings.Join(update.Items, " "), "CUSTODY_KIND="+kind)
-	process.Stdin, process.Stdout, process.Stderr = bytes.NewReader(append(object, '\n')), w.app.Err, w.app.Err
-	return process.Run()
 }
 
 // watched is one update. Its event is empty if only the inbox has changed.

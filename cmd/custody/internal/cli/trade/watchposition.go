@@ -12,6 +12,8 @@ import (
 type watchPosition struct {
 	Next uint64              `json:"next"`
 	Told map[string]toldLine `json:"told"` // by item
+
+	Undelivered []handoff `json:"undelivered,omitempty"`
 }
 
 // toldLine is a line of the inbox as it was printed.
@@ -37,14 +39,18 @@ func (w *watcher) setting() book.Setting {
 	return book.Setting(fmt.Sprintf("watch %x", sha256.Sum256([]byte(w.command))))
 }
 
-// resume goes back to the saved position, if there is one.
-func (w *watcher) resume() error {
+// resume takes over the undelivered updates of the last watch and, with position, goes back to where it ended.
+func (w *watcher) resume(position bool) error {
 	text, err := w.shop.Settings.Position(w.setting())
 	if text == "" || err != nil {
 		return err
 	}
 	var saved watchPosition
-	if err := json.Unmarshal([]byte(text), &saved); err != nil {
+	err = json.Unmarshal([]byte(text), &saved)
+	if w.undelivered = saved.Undelivered; !position {
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf("the saved position cannot be read (%w); say --from-now or --from", err)
 	}
 	w.next = min(saved.Next, w.covered)       // a recovery can shorten the ledger
@@ -56,7 +62,7 @@ func (w *watcher) resume() error {
 
 // save is called after an update was delivered, so that a crash repeats it at worst.
 func (w *watcher) save() {
-	text, _ := json.Marshal(watchPosition{w.next, w.told}) // strings and a number
+	text, _ := json.Marshal(watchPosition{w.next, w.told, w.undelivered}) // strings, a number and valid JSON
 	if string(text) == w.saved || w.shop.Storage.Absent() {
 		return
 	}

@@ -34,7 +34,7 @@ func TestWatchResumesAndRetries(t *testing.T) {
 	}
 	// The command fails at its first run for each item.
 	command := `cd '` + shop.folder + `'; mkdir "$CUSTODY_ITEM" 2>/dev/null && exit 1; echo "$CUSTODY_ITEM" >> delivered`
-	watchUntil := func(item string) (told []string) {
+	watchUntil := func(item string, flags ...string) (told []string) {
 		ctx, interrupt := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer interrupt()
 		code, stderr := shop.run(ctx, writing(func(line []byte) {
@@ -45,7 +45,7 @@ func TestWatchResumesAndRetries(t *testing.T) {
 			if told = append(told, update.Items...); strings.Contains(string(line), item) {
 				interrupt()
 			}
-		}), "watch", "-o", "json", "--exec", command)
+		}), append([]string{"watch", "-o", "json", "--exec", command}, flags...)...)
 		if code != cli.ExitDone || ctx.Err() != context.Canceled {
 			t.Fatalf("waiting for %s: %v, exit code %d: %s", item, ctx.Err(), code, stderr)
 		}
@@ -65,5 +65,16 @@ func TestWatchResumesAndRetries(t *testing.T) {
 	delivered, _ := os.ReadFile(shop.path("delivered"))
 	if want := first + "\n" + second + "\n"; !strings.HasPrefix(string(delivered), want) || strings.Count(string(delivered), first) != 1 {
 		t.Errorf("delivered\n%sexpected\n%s", delivered, want)
+	}
+
+	// With one attempt the command fails, and the watch goes on. The next one delivers that update, once.
+	skipped, last := offer(), offer()
+	watchUntil(last, "--attempts", "1")
+	for range 2 {
+		watchUntil(last)
+		delivered, _ = os.ReadFile(shop.path("delivered"))
+		if got := strings.Count(string(delivered), skipped); got != 1 {
+			t.Errorf("the update that failed was delivered %d times", got)
+		}
 	}
 }
