@@ -48,7 +48,7 @@ type Details struct {
 	Summary *summary.Summary
 }
 
-// Certificate describes one item to its buyer.
+// Certificate describes one item to its buyer. Of a lot of equal pieces, it describes one piece.
 type Certificate struct {
 	Title    string              `json:"title"`
 	Sale     string              `json:"sale,omitempty"`
@@ -98,7 +98,7 @@ func New(item *provenance.Item, d Details) *Certificate {
 // OfSummary makes the certificate of d.Summary, which a quorum has signed. soldAt is when the sale to the customer
 // was recorded, in Unix milliseconds, or 0.
 func OfSummary(d Details, soldAt uint64) *Certificate {
-	s := d.Summary
+	s := d.Summary.OnePiece()
 	concerns := s.Concerns.Public()
 	c := &Certificate{
 		Title: telling.NameOf(s, d.Name), Sale: sale(d, soldAt), Origin: telling.OriginOf(s), Origins: telling.OriginRows(s), Link: d.Link,
@@ -121,6 +121,9 @@ func OfSummary(d Details, soldAt uint64) *Certificate {
 		atMost(telling.Names{InWords: true}.CorrectionsOf(s), "corrections"),
 		atMost(telling.Sentences(concerns.Filter(onOtherGoods)), "notes on related goods"),
 	)
+	if s != d.Summary {
+		c.Notes = append(c.Notes, fmt.Sprintf("This describes one of %d equal pieces, which share a record. Its weights are their average.", d.Summary.Matter.Count))
+	}
 	if telling.RestsOnSeller(s) || slices.ContainsFunc(telling.StonesOf(s), gradedBySeller) {
 		c.Seller = telling.SellerNote
 	}
@@ -218,7 +221,7 @@ func (c *Certificate) Text(w io.Writer) {
 
 // HTML writes one page for A4, Letter and phones that needs nothing else. Many concerns make it longer.
 func (c *Certificate) HTML(w io.Writer) error {
-	s := c.details.Summary
+	s := c.details.Summary.OnePiece()
 	main := slices.Concat(telling.StonesOf(s), s.Parts)[0]
 	shape := main.Description.GetShape()
 	pictures := slices.Compact([]look.Picture{look.Drawn(main.Matter, shape, ""), look.Drawn(main.Matter, shape, c.details.Name)})

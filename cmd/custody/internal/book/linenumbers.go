@@ -56,6 +56,13 @@ func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset 
 	}
 }
 
+// HasLostLine reports whether a line was removed from a piece. It is true if the book cannot tell.
+func (b *Book) HasLostLine(piece ledger.ItemID) bool {
+	var removed RemovedLines
+	_, err := b.DecodeNote(linesRemoved, piece.String(), &removed)
+	return len(removed) > 0 || err != nil
+}
+
 // LineNumbers has what CopyLineNumbers noted.
 type LineNumbers struct {
 	removed map[string]RemovedLines

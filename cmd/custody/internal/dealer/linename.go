@@ -49,14 +49,29 @@ func PaperName(s *Service, row *book.Row) string {
 			item = whole.Copy
 		}
 	}
-	var parts []summary.Part
+	goods := &summary.Summary{Matter: telling.MatterOf(item.Goods)}
+	goods.Matter.Incomplete = item.Goods.GetBillIncomplete()
+	var chains []summary.Chain
+	if s.Book.HasLostLine(row.ID) { // any line may be its replacement
+		chains = []summary.Chain{{Acquired: []string{summary.Added}}}
+	}
 	for open := []*Fetched{s.WithParts(item, 0)}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
-		parts = append(parts, statedPart(telling.MatterOf(open[0].Goods), open[0].Goods.GetOrigin()))
-		for _, line := range open[0].Goods.GetBill() {
-			parts = append(parts, statedPart(telling.MatterOf(line), line.Origin))
+		g := open[0].Goods
+		whole := statedPart(telling.MatterOf(g), g.GetOrigin())
+		whole.Description = g.GetDescription()
+		for _, id := range g.GetOutsideIds() {
+			whole.Numbers = append(whole.Numbers, rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
+		}
+		if goods.Parts = append(goods.Parts, whole); open[0].ID == row.ID {
+			goods.Numbers = whole.Numbers
+		}
+		for i, line := range g.GetBill() {
+			p := statedPart(telling.MatterOf(line), line.Origin)
+			p.Line, p.Description, p.Chains = i+1, line.Description, chains
+			goods.Parts = append(goods.Parts, p)
 		}
 	}
-	return format.PaperName(row.Name, parts)
+	return format.PaperName(row.Name, goods)
 }
 
 // statedPart omits unknown origins, which a later document may have filled in.

@@ -72,12 +72,13 @@ var (
 		`(?i)\b((ear)?ring|band|necklace|pendant|chain|bracelet|bangle|anklet|brooch|charm|stud|hoop|strand|watch|cufflink)s?\b`)
 )
 
-// PaperName returns the shop's name for goods if their parts bear out its stones, karat and places. Otherwise it returns
-// only the kind of piece, such as "ring", or "".
-func PaperName(name string, parts []summary.Part) string {
+// PaperName returns the shop's name for goods if their record bears out its stones, figures, karat and places. Otherwise
+// it returns only the kind of piece, such as "ring", or "".
+func PaperName(name string, goods *summary.Summary) string {
 	name = words.OneLine(name)
+	parts := goods.Parts
 	if claims := diamondCut.ReplaceAllString(name, ""); stonesHold(claims, parts) && metalsHold(claims, parts) &&
-		placesHold(claims, parts) {
+		placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
 		return name
 	}
 	if kinds := kindOfPiece.FindAllString(name, -1); kinds != nil {

@@ -103,7 +103,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 	if link.claim, err = s.claimOfPiece(ctx, item, link.record.Summary, number); err != nil {
 		return link, err
 	}
-	if name := format.PaperName(link.piece, link.claim.Parts); name != link.piece {
+	if name := format.PaperName(link.piece, link.claim.Summary); name != link.piece {
 		link.warnings = append(link.warnings, dealer.Warning{Code: NameNotPrinted, Message: fmt.Sprintf(
 			"the record does not bear out %.80q, so that name is not printed; correct the name or the record", link.piece)})
 		link.piece = name

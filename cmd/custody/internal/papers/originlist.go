@@ -47,7 +47,7 @@ type ProductOrigin struct {
 
 func newProductOrigin(l *dealer.Line, c claim) ProductOrigin {
 	s := c.Summary
-	name := format.PaperName(l.Name, s.Parts)
+	name := format.PaperName(l.Name, s)
 	concerns := s.Concerns.Public()
 	p := ProductOrigin{
 		SKU: l.Stock, Name: words.Join(", ", name, l.Specs()), Item: l.ID.String(), Origin: telling.OriginOf(s),

@@ -104,7 +104,7 @@ func (p *Printout) AddBook(s *Service) error {
 			}
 			p.stockNumbers[item.ID] = cmp.Or(label.Stock, p.stockNumbers[subject.ID])
 			if item.Matter.Form == custodyv1.Form_FORM_PIECE {
-				p.pieces[item.ID] = format.PaperName(label.Name, p.summaries.Of(item).Parts)
+				p.pieces[item.ID] = format.PaperName(label.Name, p.summaries.Of(item))
 			}
 		}
 	}

@@ -179,7 +179,7 @@ func (p *itemPage) addSummary(r *proof.Summarized) {
 		p.Facts = certificate.FactsOf(s)
 	}
 	if isPiece {
-		p.Heading = telling.NameOf(s, format.PaperName(p.Name, s.Parts))
+		p.Heading = telling.NameOf(s, format.PaperName(p.Name, s))
 		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
 	}
 	p.Origin = telling.OriginOf(s)
