@@ -72,6 +72,7 @@ type Screener struct {
 	lists     *Watchlist // nil if there are none
 	partners  Partners
 	parties   []ledger.PartyID // see WithParties
+	declared  Declared         // see WithDeclared
 	// partnerListed reports whether a list may name one of partners.Parties.
 	partnerListed func() bool
 }

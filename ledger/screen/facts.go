@@ -67,6 +67,7 @@ type Facts struct {
 	Former []Former // the records that amendments replaced
 
 	former   bool     // these are the facts of a Former
+	miscoded bool     // the goods contradict HSCode
 	someFrom []string // the countries beside an unknown Kind
 
 	// These say what a summary leaves out.

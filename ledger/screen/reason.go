@@ -142,6 +142,8 @@ func (s *Screener) reason(f *Facts, j *judged, verdict Verdict, face box, wide b
 	}
 	switch {
 	case j.narrowed != maybe:
+	case !j.allowsHS(f.HSCode) && f.miscoded:
+		say("its customs code %s would exempt it, but does not fit its description", f.HSCode)
 	case !j.allowsHS(f.HSCode):
 		say("the rule covers its customs code as it was before a correction")
 	case f.Nature == 0:

@@ -23,7 +23,16 @@ const screenFullRecord = "; have the full record screened"
 // goods are undetermined, with a reason that has NeedsEntries set.
 func (s *Screener) Summary(item ledger.ItemID, goods *summary.Summary, at, asOf uint64, suppliers ...string) Result {
 	asOf = cmp.Or(asOf, s.policy.AsOf, at)
-	result := s.goods(item, goods, Range{asOf, asOf}, nil, slices.Concat(suppliers, s.partners.Suppliers[item]))
+	judge := func(goods *summary.Summary) Result {
+		return s.goods(item, goods, Range{asOf, asOf}, nil, slices.Concat(suppliers, s.partners.Suppliers[item]))
+	}
+	goods = goods.WithPlaces(s.declared.MadeIn, s.declared.ExportedFrom)
+	result := judge(goods)
+	if code := s.declared.HSCode; len(code) >= 6 && goods.Matter.Form != custodyv1.Form_FORM_PIECE {
+		if declared := judge(withTariff(goods, code[:6])); declared.Verdict > result.Verdict {
+			result = declared
+		}
+	}
 	if !goods.Concerns.Has(summary.NotChecked) {
 		result.AdvisedUntil = at
 	}
@@ -31,6 +40,25 @@ func (s *Screener) Summary(item ledger.ItemID, goods *summary.Summary, at, asOf 
 		result.Verdict = Undetermined
 	}
 	return result
+}
+
+// Declared is what a declarant adds to the record of goods for customs. Each field may be empty.
+type Declared struct{ MadeIn, ExportedFrom, HSCode string }
+
+// WithDeclared returns a screener whose Summary also counts a declarant's word. That word can only worsen a verdict.
+func (s *Screener) WithDeclared(d Declared) *Screener {
+	with := *s
+	with.declared = d
+	return &with
+}
+
+func withTariff(goods *summary.Summary, code string) *summary.Summary {
+	with := *goods
+	with.Parts = slices.Clone(goods.Parts)
+	for i := range with.Parts {
+		with.Parts[i].Screening.Tariff.Code = code
+	}
+	return &with
 }
 
 // goods screens a summary. record has the entries of each part, or is nil.
@@ -170,6 +198,9 @@ func (s *Screener) factsOf(part summary.Part, o summary.Origin, concerns summary
 	}
 	f.addConcerns(concerns)
 	f.setGoods(part.Matter, o, part.LargestStone(o), past.Tariff)
+	if f.miscoded = part.ContradictsTariff(f.HSCode); f.miscoded {
+		f.EarlierHS = append(slices.Clip(f.EarlierHS), "") // it is also judged without a code
+	}
 	f.months = &past.Dates
 	f.addFormer(part, o)
 	return f

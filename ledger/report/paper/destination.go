@@ -15,7 +15,7 @@ const halfCarat = 100_000
 
 // KindsFor returns the statements that goods need to enter "US", "EU" or "UK", in the order of Kinds. Any other
 // destination, such as "customer", needs none. hsCode is the declarant's tariff code, or "" for the recorded one.
-// A stone of unknown weight or nature gets every statement that it may need.
+// A stone of unknown weight or nature gets every statement that it may need, and a code that contradicts it removes none.
 func KindsFor(destination string, s *summary.Summary, hsCode string) (kinds []Kind) {
 	code := strings.NewReplacer(".", "", " ", "").Replace(cmp.Or(hsCode, s.HSCode))
 	for _, kind := range Kinds {
@@ -48,6 +48,9 @@ func (k Kind) Lists(m rules.Matter) bool {
 }
 
 func (k Kind) needed(p summary.Part, hsCode string) bool {
+	if p.ContradictsTariff(hsCode) {
+		hsCode = ""
+	}
 	switch {
 	case !k.Lists(p.Matter):
 		return false

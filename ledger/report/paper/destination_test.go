@@ -29,6 +29,8 @@ func madeUp(edits ...edit) *summary.Summary {
 
 func asSet(p *summary.Part)     { p.Screening.Set = true }
 func asRough(p *summary.Part)   { p.Matter.Stage = custodyv1.Stage_STAGE_ROUGH }
+func asBulk(p *summary.Part)    { p.Matter.Form = custodyv1.Form_FORM_BULK }
+func asGraded(p *summary.Part)  { p.Description = &custodyv1.Description{Clarity: "VS1"} }
 func asRussian(p *summary.Part) { p.Origins[0].Countries = "RU" }
 func asOld(p *summary.Part)     { p.Origins[0].Kind = custodyv1.OriginKind_ORIGIN_KIND_GRANDFATHERED }
 
@@ -42,15 +44,18 @@ func TestKindsFor(t *testing.T) {
 		goods    *summary.Summary
 		hs, want string
 	}{
-		"half a carat": {madeUp(), "", "[[us-loose] [eu-origin] [uk-origin] []]"},
-		"lighter":      {madeUp(func(p *summary.Part) { p.Matter.Mass-- }), "", "[[] [] [] []]"},
-		"unweighed":    {madeUp(func(p *summary.Part) { p.Matter.Mass = 0 }), "", "[[us-loose] [eu-origin] [uk-origin] []]"},
-		"set":          {madeUp(asSet), "711319", "[[us-jewelry] [] [] []]"},
-		"rough":        {madeUp(asRough), "", "[[us-loose] [] [uk-origin] []]"},
-		"unsorted":     {madeUp(asRough), "7102.10.0000", "[[us-jewelry] [] [uk-origin] []]"},
-		"industrial":   {madeUp(asRough), "710221", "[[] [] [] []]"},
-		"grown":        {madeUp(asGrown), "", "[[] [] [uk-grown] []]"},
-		"old stock":    {madeUp(asOld), "", "[[us-grandfathered] [eu-origin] [uk-origin] []]"},
+		"half a carat":               {madeUp(), "", "[[us-loose] [eu-origin] [uk-origin] []]"},
+		"lighter":                    {madeUp(func(p *summary.Part) { p.Matter.Mass-- }), "", "[[] [] [] []]"},
+		"unweighed":                  {madeUp(func(p *summary.Part) { p.Matter.Mass = 0 }), "", "[[us-loose] [eu-origin] [uk-origin] []]"},
+		"set":                        {madeUp(asSet), "711319", "[[us-jewelry] [] [] []]"},
+		"rough":                      {madeUp(asRough), "", "[[us-loose] [] [uk-origin] []]"},
+		"unsorted":                   {madeUp(asRough, asBulk), "7102.10.0000", "[[us-jewelry] [] [uk-origin] []]"},
+		"one stone, called unsorted": {madeUp(asRough), "7102.10.0000", "[[us-loose] [] [uk-origin] []]"},
+		"graded, called industrial":  {madeUp(asGraded), "710229", "[[us-loose] [eu-origin] [uk-origin] []]"},
+		"grown, called industrial":   {madeUp(asGrown), "710229", "[[] [] [uk-grown] []]"},
+		"industrial":                 {madeUp(asRough), "710221", "[[] [] [] []]"},
+		"grown":                      {madeUp(asGrown), "", "[[] [] [uk-grown] []]"},
+		"old stock":                  {madeUp(asOld), "", "[[us-grandfathered] [eu-origin] [uk-origin] []]"},
 	} {
 		var got [][]Kind
 		for _, to := range []string{"US", "EU", "UK", "customer"} {

@@ -78,7 +78,7 @@ var (
 		MaybeRussian:       "may be mined in Russia; the record says {}",
 		GrownInRussia:      "the record names Russia as a country where it was grown",
 		OnceRussian:        "a document or an earlier record names Russia as its origin",
-		ExportedFromRussia: "the record names Russia as customs origin or country of export",
+		ExportedFromRussia: "Russia is named as its customs origin or country of export",
 		ImportedToRussia:   "the record says that it was taken into Russia",
 		ProcessedInRussia:  "the record says that it was worked on in Russia",
 		BusinessInRussia:   "a business in Russia made or owned it, or what it was made of",

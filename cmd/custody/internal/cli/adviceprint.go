@@ -25,6 +25,7 @@ var printAdvice = advice{
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it with 'custody attest'.",
 	papers.StatementUnofficial:   "Ask your customs broker whether it will do.",
+	papers.StatementWaived:       "Check the code: diamonds for jewelry are 7102.31 or 7102.39.",
 	papers.RuleFlags:             "Ask your customs broker or a lawyer before these goods go there.",
 	papers.RuleUndecided:         "Get the missing facts from your supplier, or ask your customs broker.",
 	papers.OriginMissing:         "You may say so. 'custody ask' writes a request to a supplier outside the ledger.",
@@ -39,7 +40,8 @@ var printAdvice = advice{
 	declaration.Ended:       "; leave it out, or declare what was made of it",
 	declaration.TooLarge:    "; declare the goods in several parts, with --list or --supplier",
 
-	proof.NoSummary: "The goods are not checked, because too few associations sign summaries just now. Try again later.",
+	proof.NodesOutdated: "Ask your association to upgrade its node. Until then, declare without --for.",
+	proof.NoSummary:     "The goods are not checked, because too few associations sign summaries just now. Try again later.",
 	proof.Confidential: "'custody show ITEM' has the origin and the earlier owners by role, and 'custody bundle ITEM --summary -o FILE' saves that " +
 		"as the associations signed it. For the full history, ask your association.",
 	proof.OwnersProve: "You have or had these goods without owning them. Ask the owner for the proof, a file that 'custody bundle ITEM -o FILE' writes: ${owners:text}.",

@@ -47,7 +47,7 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	for _, item := range items {
 		item.addOwnWord(own)
 		if item.signed != nil {
-			if err := item.addStatements(item.signed.Body, own.For); err != nil {
+			if err := item.addStatements(item.WithPlaces(item.signed.Body), own.For); err != nil {
 				return nil, err
 			}
 		} else if own.For != "" {
@@ -104,6 +104,7 @@ func (item *Item) addOwnWord(own Declarant) {
 	said := own.Items[item.ID]
 	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name), Line: said.Line, HSCode: oneLine(said.HSCode), MadeIn: oneLine(said.MadeIn)}
 	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
+	item.exportedFrom = oneLine(own.Shipment.ExportedFrom)
 	owned := slices.Contains(item.owners, own.Party)
 	if item.signed != nil {
 		owned = !own.NotOwned[item.ID]

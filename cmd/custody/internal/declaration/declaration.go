@@ -107,6 +107,7 @@ type Item struct {
 	route             string  // in words
 	corrections       []Cause
 	endsAtSale        bool
+	exportedFrom      string // the declarant's word
 	againstStatements []Cause
 	statements        []itemStatement
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -154,7 +155,7 @@ func (l *Line) Quantity() string {
 func (l *Line) Manufactured() bool { return l.matter.Stage != custodyv1.Stage_STAGE_ROUGH }
 
 // TariffMisfits reports whether the declarant's code is plainly for other goods: jewelry for loose stones, loose
-// materials for jewelry, or silver for gold.
+// materials for jewelry, silver for gold, or industrial stones for gems.
 func (l *Line) TariffMisfits() bool {
 	code := l.HSCode.Own
 	has := func(metals ...string) bool {
@@ -171,5 +172,12 @@ func (l *Line) TariffMisfits() bool {
 	case l.matter.Form == custodyv1.Form_FORM_PIECE:
 		return code >= "7102" && code < "7112" // strung pearls and scrap have codes outside this range
 	}
-	return telling.IsStone(l.matter.Material) && code >= "7106"
+	return l.first.goods.Parts[0].ContradictsTariff(code)
+}
+
+// TariffWaivesStatement reports whether the line would need a statement at a destination, but for its tariff code.
+func (l *Line) TariffWaivesStatement(to Destination) bool {
+	uncoded := *l.first.goods
+	uncoded.HSCode = ""
+	return len(l.first.statements) == 0 && len(paper.KindsFor(string(to), &uncoded, "")) > 0
 }

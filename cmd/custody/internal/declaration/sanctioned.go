@@ -12,7 +12,8 @@ import (
 // The check page has the same list.
 var sanctioned = []string{"BY", "CU", "IR", "KP", "MM", "RU", "VE"}
 
-// sanctionedCountries returns a line for each of those among the item's origins, routes and earlier owners.
+// sanctionedCountries returns a line for each of those among the item's origins, routes and earlier owners,
+// and in the declarant's word on it.
 func (item *Item) sanctionedCountries() (list []Cause) {
 	named := item.Route.Countries()
 	for _, m := range item.Materials {
@@ -27,9 +28,12 @@ func (item *Item) sanctionedCountries() (list []Cause) {
 		if slices.Contains(named, country) {
 			list = append(list, Cause{Text: "The record names " + telling.Country(country) + " in the origin, route or earlier owners."})
 		}
+		if country == item.Own.MadeIn || country == item.exportedFrom {
+			list = append(list, Cause{Text: "The declarant names " + telling.Country(country) + " as the country of manufacture or export."})
+		}
 	}
 	return list
 }
 
-// Sanctioned lists the items whose record names a country under trade sanctions.
+// Sanctioned lists the items for which a country under trade sanctions is named.
 func (o *Overview) Sanctioned() Causes { return o.sanctioned }

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -65,6 +66,16 @@ func (item *Item) Goods() (signed.Subject, *summary.Summary) {
 		return item.signed.Subject, item.goods
 	}
 	return signed.Subject{Item: item.id}, item.goods
+}
+
+// Declared returns the declarant's word on the item that screening counts.
+func (item *Item) Declared() screen.Declared {
+	return screen.Declared{MadeIn: item.Own.MadeIn, ExportedFrom: item.exportedFrom, HSCode: item.Own.HSCode}
+}
+
+// WithPlaces adds the declarant's countries to a summary of the item.
+func (item *Item) WithPlaces(s *summary.Summary) *summary.Summary {
+	return s.WithPlaces(item.Own.MadeIn, item.exportedFrom)
 }
 
 // Summarized reports whether the proof has the item's signed summary, and so its later news.

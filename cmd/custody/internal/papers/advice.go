@@ -26,6 +26,7 @@ const (
 	StatementContradicted fault.Code = "statement-contradicted"
 	StatementUnsupported  fault.Code = "statement-unsupported"
 	StatementUnofficial   fault.Code = "statement-unofficial"
+	StatementWaived       fault.Code = "statement-waived"
 	RuleFlags             fault.Code = "rule-flags"
 	RuleUndecided         fault.Code = "rule-undetermined"
 	OriginMissing         fault.Code = "origin-missing"
@@ -87,17 +88,18 @@ func (d *Declared) addNote(code fault.Code, text string, items ...string) {
 
 // screen runs the destination's rules. Goods without one may go anywhere, so it reports what any of the rules flag.
 func (s *Service) screen(ctx context.Context, d *Declared) error {
-	labels := make(map[string]string, len(d.Items))
+	items := make(map[string]*declaration.Item, len(d.Items))
 	for _, item := range d.Items {
-		labels[item.ID] = item.Label
+		items[item.ID] = item
 	}
-	label := func(id ledger.ItemID) string { return labels[id.String()] }
-	goods := slices.DeleteFunc(d.SignedSummaries(), func(s *signed.Summary) bool { return label(s.Item) == "" })
+	label := func(id ledger.ItemID) string { return items[id.String()].Label }
+	word := func(id ledger.ItemID) screen.Declared { return items[id.String()].Declared() }
+	goods := slices.DeleteFunc(d.SignedSummaries(), func(s *signed.Summary) bool { return items[s.Item.String()] == nil })
 	for _, to := range declaration.Destinations {
 		if !to.IsCustoms() || d.Declarant.For.IsCustoms() && to != d.Declarant.For {
 			continue
 		}
-		result, err := s.screening.ScreenDeclared(ctx, strings.ToLower(string(to)), goods, label)
+		result, err := s.screening.ScreenDeclared(ctx, strings.ToLower(string(to)), goods, label, word)
 		if err != nil {
 			return err
 		}
@@ -208,6 +210,8 @@ func (d *Declared) adviseOnEntry() {
 	lines(ManufactureMissing, "The country of manufacture is missing.", func(l *declaration.Line) bool {
 		return l.MadeIn.Value() == "" && l.Manufactured()
 	})
+	lines(StatementWaived, "There is no statement, because the tariff code is for industrial diamonds.",
+		func(l *declaration.Line) bool { return l.TariffWaivesStatement(own.For) })
 	lines(RecordDiffers, "Your tariff code is for other goods than the record describes.", (*declaration.Line).TariffMisfits)
 	lines(RecordDiffers, "Your tariff code or country of manufacture is not the recorded one. The document shows both.",
 		func(l *declaration.Line) bool { return l.HSCode.Differs() || l.MadeIn.Differs() })

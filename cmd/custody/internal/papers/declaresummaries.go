@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -73,12 +74,17 @@ func (s *Service) fetchSummarized(
 	}
 	found := map[ledger.ItemID]*signed.Summary{}
 	var unfit []proof.Omission
+	var checkSigning sync.Once
+	var unsigned error
 	keep := func(r *proof.Summarized) error {
 		if l, listed := chosen.lines[r.Item]; listed && r.Signed != nil && !isOfLine(r.Signed, l) {
 			return fault.New(DeclarationOutdated, "", "the offers of %s have changed; answer them, or declare again", s.core.ItemName(r.Item))
 		}
 		why := declaration.CheckLive(r.Item, r.Summary.Status)
 		if r.Signed == nil {
+			if checkSigning.Do(func() { unsigned = proof.CheckSigning(ctx, s.core.Client, r.Item) }); unsigned != nil {
+				return unsigned
+			}
 			why = &client.Refused{Reason: ledger.TooLarge, Message: "the associations sign no summary of item " + r.Item.String()}
 		} else if slices.Contains(unrelated, r.Item) {
 			why = &client.Refused{Reason: client.ReasonNotPermitted, Message: "you never owned item " + r.Item.String() + ", and do not have it"}

@@ -137,6 +137,19 @@ func SignedSummaries(ctx context.Context, c *client.Client, ids ...ledger.ItemID
 	return nil, fault.New(NoSummary, "", "too few associations sign summaries just now: %w", err)
 }
 
+// CheckSigning tells why SignedSummaries gave none of an item. It returns nil if the nodes do sign summaries.
+func CheckSigning(ctx context.Context, c *client.Client, item ledger.ItemID) error {
+	limited, cancel := context.WithTimeout(ctx, summariesTimeout)
+	defer cancel()
+	switch _, err := c.Summaries(limited, item); {
+	case errors.Is(err, client.ErrNoSummaries):
+		return fault.New(NodesOutdated, "", "this needs summaries that the associations sign, and too many of them run an older release: %w", err)
+	case err != nil:
+		return fault.New(NoSummary, "", "too few associations sign summaries just now: %w", err)
+	}
+	return nil
+}
+
 // IsConfidential reports whether a node refused because it would show other businesses' trade.
 func IsConfidential(err error) bool {
 	return errors.Is(err, &client.Refused{Reason: client.ReasonConfidential})

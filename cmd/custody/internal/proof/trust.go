@@ -15,10 +15,11 @@ import (
 
 // Codes of errors.
 const (
-	NoTrust      fault.Code = "no-trust"
-	NoSummary    fault.Code = "no-summary"
-	Confidential fault.Code = "confidential" // only associations and auditors get the entries
-	OwnersProve  fault.Code = "owners-prove" // only the owners get a proof; value "owners"
+	NoTrust       fault.Code = "no-trust"
+	NoSummary     fault.Code = "no-summary"
+	NodesOutdated fault.Code = "nodes-outdated"
+	Confidential  fault.Code = "confidential" // only associations and auditors get the entries
+	OwnersProve   fault.Code = "owners-prove" // only the owners get a proof; value "owners"
 )
 
 // Trust is what somebody verifies with: a policy file or the genesis, and perhaps

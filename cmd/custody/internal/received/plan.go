@@ -114,6 +114,7 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 
 func (r *planner) planLine(ctx context.Context, item *declaration.Item) (*Line, error) {
 	subject, goods := item.Goods()
+	goods = item.WithPlaces(goods)
 	l := &Line{
 		Stock: words.OneLine(item.Label), What: item.What, Origins: originsOf(item), Outcome: ToRegister,
 		Concerns: telling.Concerns(goods.Concerns.Public().Adverse()), identity: r.declaration.Ledger + " " + item.ID,
@@ -194,7 +195,7 @@ func (d *Declaration) checkSold(item *declaration.Item) error {
 
 func (r *planner) planRegistration(ctx context.Context, l *Line, item *declaration.Item) error {
 	_, declared := item.Goods()
-	goods, err := restate.Of(declared, r.filer)
+	goods, err := restate.Of(item.WithPlaces(declared), r.filer)
 	if err != nil {
 		return err
 	}

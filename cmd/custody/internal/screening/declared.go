@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
@@ -13,6 +14,7 @@ import (
 // The result has no Items, to save memory.
 func (s *Service) ScreenDeclared(
 	ctx context.Context, rules string, goods []*signed.Summary, label func(ledger.ItemID) string,
+	word func(ledger.ItemID) screen.Declared,
 ) (*Screening, error) {
 	policy, err := watchlist.Rules{Name: rules}.Parse()
 	if err != nil {
@@ -37,7 +39,7 @@ func (s *Service) ScreenDeclared(
 			return nil, err
 		}
 		p := partners[g.Item]
-		result := with.WithParties(p.parties...).Summary(g.Item, g.Body, g.At, 0, p.suppliers...)
+		result := with.WithParties(p.parties...).WithDeclared(word(g.Item)).Summary(g.Item, g.Body, g.At, 0, p.suppliers...)
 		result.Include(noted[g.Item])
 		t.add(ScreenedItem{Label: label(g.Item), Report: with.Report(result, nil)})
 	}

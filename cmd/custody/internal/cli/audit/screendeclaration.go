@@ -54,8 +54,12 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 	if f.moves && p.Bundles() == 0 {
 		return cli.Usage(cmd, "--moves needs the entries, and this declaration has summaries: ask the declarant's association for a bundle")
 	}
+	declared := map[string]screen.Declared{}
+	for _, item := range p.Items {
+		declared[item.ID] = item.Declared()
+	}
 	for _, s := range p.Summaries() {
-		results[s.Item.String()] = with.Summary(s.Item, s.Body, s.At, f.asOf)
+		results[s.Item.String()] = with.WithDeclared(declared[s.Item.String()]).Summary(s.Item, s.Body, s.At, f.asOf)
 	}
 	var items []screening.ScreenedItem
 	for _, item := range p.Items {

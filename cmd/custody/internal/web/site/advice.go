@@ -92,6 +92,7 @@ var NextSteps = map[fault.Code]string{
 	papers.ExportMissing:         "Enter it below.",
 	papers.LetterheadMissing:     "Enter them under Letterhead.",
 	papers.RecordDiffers:         "Check which is right.",
+	papers.StatementWaived:       "Check the code: diamonds for jewelry are 7102.31 or 7102.39.",
 
 	dealer.NothingToDeclare: "Add your goods first.",
 	declaration.Ended:       "Leave it out, or declare what was made of it.",
