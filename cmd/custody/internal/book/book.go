@@ -128,10 +128,11 @@ func connect(path string) (*Book, error) {
 		"&_pragma=fullfsync(on)" + // without it, macOS leaves a commit in the drive's cache
 		"&_pragma=recursive_triggers(on)" + // so that a replaced row counts as deleted
 		"&_pragma=secure_delete(on)&_pragma=cache_size(-12000)"
-	db, err := sql.Open("sqlite", "file:"+url.PathEscape(path)+options)
+	connector, err := sqlite.NewConnector("file:" + url.PathEscape(path) + options)
 	if err != nil {
 		return nil, err
 	}
+	db := sql.OpenDB(cachingConnector{connector})
 	db.SetMaxOpenConns(1)
 	return &Book{Path: path, db: db}, nil
 }
@@ -201,7 +202,6 @@ func IsBusy(err error) bool {
 // Tx is a set of changes. After the first that fails the others do nothing, and Update reports it.
 type Tx struct {
 	tx       *sql.Tx
-	prepared map[string]*sql.Stmt
 	began    int64 // unix seconds; SQLite would make a system call for each row
 	err      error
 	rehearse func(query string) // if set, it receives the statements, and none is run
@@ -232,7 +232,7 @@ func (b *Book) transact(change func(*Tx) error) error {
 		return b.failed(err)
 	}
 	defer tx.Rollback() // nothing after a commit
-	t := &Tx{tx: tx, began: time.Now().Unix(), prepared: map[string]*sql.Stmt{}}
+	t := &Tx{tx: tx, began: time.Now().Unix()}
 	if err := change(t); err != nil || t.err != nil {
 		return b.failed(cmp.Or(err, t.err))
 	}
@@ -244,11 +244,8 @@ func (t *Tx) exec(query string, args ...any) {
 		t.rehearse(query)
 		return
 	}
-	if t.err == nil && t.prepared[query] == nil {
-		t.prepared[query], t.err = t.tx.Prepare(query)
-	}
 	if t.err == nil {
-		_, t.err = t.prepared[query].Exec(args...)
+		_, t.err = t.tx.Exec(query, args...)
 	}
 }
 

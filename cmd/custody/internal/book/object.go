@@ -4,16 +4,31 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
+	_ "embed"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"sync"
 	"time"
 )
 
 // unpackedBytesMax bounds the book within one object.
 const unpackedBytesMax = 256 << 20
+
+//go:embed object.sqlite.gz
+var emptyObjectFile []byte
+
+// emptyObject returns a book without rows, which spares each object the migrations. A test keeps the file current.
+var emptyObject = sync.OnceValue(func() []byte {
+	r, err := gzip.NewReader(bytes.NewReader(emptyObjectFile))
+	if err != nil {
+		panic(err)
+	}
+	content, _ := io.ReadAll(r) // from memory
+	return content
+})
 
 // ObjectState says what the book has done with an object.
 type ObjectState string
@@ -73,7 +88,7 @@ func (b *Book) Pack(name string, readers []string, limit int) (content []byte, e
 		return nil, err
 	}
 	err = withTemporary(b.Path, func(plain *os.File) error {
-		if err := prepareOther(plain.Name(), b.Owner); err != nil {
+		if _, err := plain.WriteAt(emptyObject(), 0); err != nil {
 			return err
 		}
 		if err := b.withOther(plain.Name(), b.Derive, func(t *Tx) { t.pack(name, strings.Join(readers, " "), limit) }); err != nil {
@@ -93,6 +108,7 @@ func (t *Tx) pack(name, readers string, limit int) {
 	const object = `(SELECT id FROM main.objects WHERE name = ?1)`
 	const rowOverhead = 32
 	t.exec(`INSERT INTO main.objects (name, state, readers) VALUES (?, ?, ?)`, name, string(Packed), readers)
+	t.exec(`INSERT INTO other.owner SELECT * FROM main.owner`)
 	total := 0
 	for _, table := range t.mergedTables() {
 		if table.bulky() && total > 0 {
