@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/strict"
@@ -107,6 +107,10 @@ func DecodeGenesis(file []byte) (*Genesis, error) {
 	if err := strict.JSON(file, &g); err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrGenesis, err)
 	}
+	id := GenesisID(file)
+	if last := lastValid.Load(); last != nil && *last == id {
+		return &g, nil
+	}
 	if err := g.validate(); err != nil {
 		return nil, err
 	}
@@ -121,8 +125,13 @@ func DecodeGenesis(file []byte) (*Genesis, error) {
 		}
 		return nil, fmt.Errorf("%w: not in the one permitted form from byte %d on (order of fields, spacing, or a field that stands twice)", ErrGenesis, at)
 	}
+	lastValid.Store(&id)
 	return &g, nil
 }
+
+// lastValid is the id of the last file that DecodeGenesis accepted. A program decodes its genesis many times, and
+// checking each key costs as much as a signature.
+var lastValid atomic.Pointer[LedgerID]
 
 // GenesisID gives the ledger id that a genesis file founds.
 func GenesisID(file []byte) LedgerID { return sha256.Sum256(file) }
@@ -134,18 +143,24 @@ func (id LedgerID) Fingerprint() string {
 	return strings.Join([]string{text[0:5], text[5:10], text[10:15], text[15:20], text[20:25]}, "-")
 }
 
-var (
-	ledgerName = regexp.MustCompile(`^[a-z0-9]([a-z0-9./-]{0,98}[a-z0-9])?$`)
-	shortName  = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?$`)
-	nodeName   = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$`)
-	hex16      = regexp.MustCompile(`^[0-9a-f]{16}$`)
-	hex64      = regexp.MustCompile(`^[0-9a-f]{64}$`)
-)
+// isName reports whether s has 1 to bytesMax lower-case letters and digits, with any of inner between them.
+func isName(s, inner string, bytesMax int) bool {
+	const alphabet = "abcdefghijklmnopqrstuvwxyz0123456789"
+	return s != "" && len(s) <= bytesMax && strings.Trim(s, inner) == s && strings.Trim(s, alphabet+inner) == ""
+}
+
+func isLedgerName(s string) bool { return isName(s, "./-", 100) }
+func isShortName(s string) bool  { return isName(s, ".-", 64) }
+func isNodeName(s string) bool   { return isName(s, "-", 32) }
+
+func isHex(s string, digits int) bool {
+	return len(s) == digits && strings.Trim(s, "0123456789abcdef") == ""
+}
 
 func (g *Genesis) validate() error {
 	v := genesisCheck{keys: map[string]string{}}
 	v.format(g)
-	v.require(ledgerName.MatchString(g.Name), "name %.110q: expected lower-case letters, digits, dots, slashes and hyphens", g.Name)
+	v.require(isLedgerName(g.Name), "name %.110q: expected lower-case letters, digits, dots, slashes and hyphens", g.Name)
 	v.require(g.CreatedMs > 0 && g.CreatedMs <= timeMax, "created_ms %d is not a time", g.CreatedMs)
 	v.require(len(g.Associations) > 0 && len(g.Associations) <= AssociationsMax, "%d associations, expected 1 to %d", len(g.Associations), AssociationsMax)
 	v.require(len(g.Nodes) > 0 && len(g.Nodes) <= NodesMax, "%d nodes, expected 1 to %d", len(g.Nodes), NodesMax)
@@ -209,7 +224,7 @@ func (v *genesisCheck) recoveryKey(a Association, format string) {
 }
 
 func (v *genesisCheck) association(a Association) {
-	v.require(shortName.MatchString(a.Name), "association name %.70q: expected lower-case letters, digits, dots and hyphens", a.Name)
+	v.require(isShortName(a.Name), "association name %.70q: expected lower-case letters, digits, dots and hyphens", a.Name)
 	v.require(IsCountry(a.Country), "association %s: country %.10q is not an ISO 3166-1 alpha-2 code", a.Name, a.Country)
 	v.require(len(a.GovernanceKeys) > 0 && len(a.GovernanceKeys) <= GovernanceKeysMax, "association %s: %d governance keys, expected 1 to %d", a.Name, len(a.GovernanceKeys), GovernanceKeysMax)
 	for _, key := range a.GovernanceKeys {
@@ -218,11 +233,11 @@ func (v *genesisCheck) association(a Association) {
 }
 
 func (v *genesisCheck) node(n Node) {
-	v.require(nodeName.MatchString(n.ID), "node id %.40q: expected 1 to 32 lower-case letters, digits and hyphens", n.ID)
+	v.require(isNodeName(n.ID), "node id %.40q: expected 1 to 32 lower-case letters, digits and hyphens", n.ID)
 	v.require(isHostPort(n.PeerAddress), "node %s: peer_address %.80q is not host:port", n.ID, n.PeerAddress)
 	v.require(isHostPort(n.ClientAddress), "node %s: client_address %.80q is not host:port", n.ID, n.ClientAddress)
-	v.require(hex16.MatchString(n.Incarnation), "node %s: incarnation %.40q is not 16 hexadecimal digits", n.ID, n.Incarnation)
-	v.require(hex64.MatchString(n.TLSKeySHA256), "node %s: tls_key_sha256 is not 64 hexadecimal digits", n.ID)
+	v.require(isHex(n.Incarnation, 16), "node %s: incarnation %.40q is not 16 hexadecimal digits", n.ID, n.Incarnation)
+	v.require(isHex(n.TLSKeySHA256, 64), "node %s: tls_key_sha256 is not 64 hexadecimal digits", n.ID)
 	v.unique("node "+n.ID+", TLS key", n.TLSKeySHA256)
 	v.key("node "+n.ID+", log key", n.LogKey)
 	v.key("node "+n.ID+", cosigner key", n.CosignerKey)
@@ -263,7 +278,7 @@ func isHostPort(s string) bool {
 	}
 	host, port, ok := strings.Cut(s, ":")
 	n, err := strconv.ParseUint(port, 10, 16)
-	return ok && err == nil && n > 0 && shortName.MatchString(host)
+	return ok && err == nil && n > 0 && isShortName(host)
 }
 
 // AssociationID gives the party id of a founding association.

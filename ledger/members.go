@@ -118,7 +118,7 @@ func (n PolicyNode) Record() *custodyv1.NodeRecord {
 
 // ParseNodeRecord demands of a record what a genesis demands of a node.
 func ParseNodeRecord(r *custodyv1.NodeRecord) (n PolicyNode, err error) {
-	if !nodeName.MatchString(r.GetId()) {
+	if !isNodeName(r.GetId()) {
 		return n, fmt.Errorf("node id %.40q: expected lower-case letters and digits, with hyphens between them", r.GetId())
 	}
 	n = PolicyNode{ID: r.Id, Association: r.Association, Duty: r.Duty}
@@ -150,7 +150,7 @@ func ParseEndpoint(e *custodyv1.NodeEndpoint) (Endpoint, error) {
 }
 
 // IsAssociationName tells whether a genesis could have an association of this name.
-func IsAssociationName(name string) bool { return shortName.MatchString(name) }
+func IsAssociationName(name string) bool { return isShortName(name) }
 
 // Member gives a node of a genesis, or of a public part, as a row of the table of members.
 func (n Node) Member() (PolicyNode, error) {

@@ -1,6 +1,6 @@
 package contract
 
-import "regexp"
+import "strings"
 
 // Limits of MailService.
 const (
@@ -11,7 +11,9 @@ const (
 	MailPageMax        = 1000
 )
 
-var bookObjectName = regexp.MustCompile(`^[a-zA-Z0-9._/-]{1,128}$`)
+const bookObjectBytes = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/-"
 
 // IsBookObjectName reports whether a node accepts name for a book object.
-func IsBookObjectName(name string) bool { return bookObjectName.MatchString(name) }
+func IsBookObjectName(name string) bool {
+	return name != "" && len(name) <= 128 && strings.Trim(name, bookObjectBytes) == ""
+}
