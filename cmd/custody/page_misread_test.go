@@ -44,7 +44,7 @@ func TestPageCorrectsMisreadOrigins(t *testing.T) {
 	shop.comesTo("Correct them")
 	shop.Inspect("misread-origins")
 	shop.Click("Check the origin")
-	shop.press("[name=right]")
+	shop.pick("I know that the recorded origin is true", "yes")
 	shop.Click("Continue", "Today", "Correct them", "Show them")
 	shop.Shows("India")
 	shop.Click("Yes")
