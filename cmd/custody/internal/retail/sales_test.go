@@ -37,7 +37,7 @@ func TestFreeTextIsNotZero(t *testing.T) {
 	cell, _ := retail.AmountCells("4 500 net")
 	WantEqual(t, "exported", cell, "4 500 net")
 	for _, country := range []string{"BE", "US"} {
-		WantEqual(t, "flags in "+country, len(retail.Flags([]book.Trade{text, paid}, country)), 1)
-		WantEqual(t, "flags without it", len(retail.Flags([]book.Trade{paid}, country)), 0)
+		WantEqual(t, "flags in "+country, len(retail.Flags([]book.Trade{text, paid}, country, "")), 1)
+		WantEqual(t, "flags without it", len(retail.Flags([]book.Trade{paid}, country, "")), 0)
 	}
 }

@@ -68,7 +68,13 @@ type attention struct {
 	Text string `json:"text"`
 }
 
-const attentionHeading = "ATTENTION: there are concerns about the goods."
+// attentionHeading does not call a self-kept record genuine: anybody can make one.
+func attentionHeading(ledgerName string) string {
+	if selfkept.Is(ledgerName) {
+		return "ATTENTION: there are concerns about the goods."
+	}
+	return "ATTENTION: the record is genuine, but there are concerns about the goods."
+}
 
 // attentionMax bounds the warnings at the top; each item has its own further down. Stops have no bound.
 const attentionMax = 10
@@ -258,7 +264,7 @@ func (r *bundleResult) writeAttention(w io.Writer) {
 	if len(adverse) == 0 {
 		return
 	}
-	fmt.Fprintln(w, attentionHeading)
+	fmt.Fprintln(w, attentionHeading(r.Name))
 	shown := min(len(adverse), len(adverse.AtLeast(summary.Stop))+attentionMax)
 	for _, c := range adverse[:shown] {
 		fmt.Fprintf(w, "  item %.8s: %s\n", c.Item, c.Ranked())

@@ -111,7 +111,7 @@ func (r *summaryResult) findAttention() {
 
 func (r *summaryResult) Text(w io.Writer) {
 	if len(r.Attention) > 0 {
-		fmt.Fprintln(w, attentionHeading)
+		fmt.Fprintln(w, attentionHeading(r.Name))
 		for _, a := range r.Attention {
 			fmt.Fprintf(w, "  item %.8s: %s\n", a.Item, a.Text)
 		}
