@@ -45,15 +45,18 @@ func billOf(g *registration) []*custodyv1.BillLine {
 }
 
 // Bill lists the materials of jewelry or metal so that an import reads them again. It returns "" for other goods.
-func Bill(g *custodyv1.ItemRegister) string { return exact.bill(g) }
+func Bill(g *custodyv1.ItemRegister) string { return exact.bill(g, telling.WeightUnknown) }
 
-// ShortBill is Bill for a person: it rounds grams, and does not say which weights and origins are unknown.
-func ShortBill(g *custodyv1.ItemRegister) string { return forPeople.bill(g) }
+// ShortBill is Bill for a person: it rounds grams, and does not say which origins are unknown.
+// A part without a weight is marked with unweighed, which may be empty.
+func ShortBill(g *custodyv1.ItemRegister, unweighed string) string {
+	return forPeople.bill(g, unweighed)
+}
 
-func (s style) bill(g *custodyv1.ItemRegister) string {
+func (s style) bill(g *custodyv1.ItemRegister, unweighed string) string {
 	var parts []string
 	for _, line := range billOf(g) {
-		parts = append(parts, s.billLine(line))
+		parts = append(parts, s.billLine(line, unweighed))
 	}
 	if g.BillIncomplete {
 		parts = append(parts, parse.MoreParts)
@@ -101,7 +104,7 @@ func materialName(l *custodyv1.BillLine) (name string, fineness uint64) {
 	return words.Of(metal), fineness
 }
 
-func (s style) billLine(l *custodyv1.BillLine) string {
+func (s style) billLine(l *custodyv1.BillLine, unweighed string) string {
 	name, fineness := materialName(l)
 	weight, count := "", ""
 	if l.Mass.GetMicrograms() != 0 {
@@ -116,8 +119,8 @@ func (s style) billLine(l *custodyv1.BillLine) string {
 	}
 	stage := strings.TrimPrefix(words.Of(l.Stage), "polished")
 	parts := []string{words.Join(" ", count, stage, words.InFull(l.Nature), name, weight)}
-	if weight == "" && s != forPeople {
-		parts = append(parts, "weight unknown")
+	if weight == "" {
+		parts = append(parts, unweighed)
 	}
 	if l.NatureUnknown {
 		parts = append(parts, "nature unknown")

@@ -13,12 +13,12 @@ func TestStylesKeepNames(t *testing.T) {
 	source := []*custodyv1.OriginComponent{{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: []string{"PE"}, Producer: producer}}
 	gold := &custodyv1.ItemRegister{Material: custodyv1.Material_MATERIAL_METAL, Mass: &custodyv1.Mass{Micrograms: 4_976_556}, Origin: source}
 	origin := origins(gold.Material, source)
-	for _, text := range []string{Bill(gold), ShortBill(gold), origin.exact, origin.forPrograms, origin.forPeople} {
+	for _, text := range []string{Bill(gold), ShortBill(gold, ""), origin.exact, origin.forPrograms, origin.forPeople} {
 		if !strings.Contains(text, producer) {
 			t.Errorf("%q lacks %q", text, producer)
 		}
 	}
-	if exact, short := Bill(gold), ShortBill(gold); !strings.Contains(exact, "4.976556 g") || !strings.Contains(short, "3.2 dwt (4.98 g)") {
+	if exact, short := Bill(gold), ShortBill(gold, ""); !strings.Contains(exact, "4.976556 g") || !strings.Contains(short, "3.2 dwt (4.98 g)") {
 		t.Errorf("the weights are %q and %q", exact, short)
 	}
 }

@@ -247,7 +247,7 @@ func (i *Import) Rows(limit int) (rows []ImportRow) {
 	for row := range i.List.Rows() {
 		shown := ImportRow{
 			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
-			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(row.Register),
+			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(row.Register, telling.WeightUnknown),
 		}
 		if day := row.Purchase.Day; !day.IsZero() {
 			shown.Bought = day.Format(time.DateOnly)

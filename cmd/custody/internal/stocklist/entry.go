@@ -49,7 +49,7 @@ func (e *Entry) fill(r *reading) {
 		e.Problem = words.Join(": ", p.Header, words.Join(", ", words.After("found ", p.Got), "expected "+p.Expected))
 	default:
 		e.Bill = format.Bill(r.Register)
-		e.ShortBill = format.ShortBill(r.Register)
+		e.ShortBill = format.ShortBill(r.Register, "")
 		e.Pieces = r.Register.GetCount()
 	}
 }
