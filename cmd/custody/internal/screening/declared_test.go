@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
@@ -34,12 +35,13 @@ func TestScreenDeclared(t *testing.T) {
 		goods = append(goods, Must(s.FreshSummary(t.Context(), nil, item.Item)).Signed)
 	}
 	offline := m.Offline(s).Screening
-	us := Must(offline.ScreenDeclared(t.Context(), "us", goods, ledger.ItemID.String))
+	noWord := func(ledger.ItemID) screen.Declared { return screen.Declared{} }
+	us := Must(offline.ScreenDeclared(t.Context(), "us", goods, ledger.ItemID.String, noWord))
 	WantEqual(t, "clear, undetermined, flagged", fmt.Sprint(us.Totals.Clear, us.Totals.Undetermined, us.Totals.Flagged), "1 2 3")
 	if len(us.Causes) != 4 || len(us.Unconfirmed) != 1 || us.Reviewed == "" {
 		t.Errorf("causes %v, unconfirmed %v, reviewed %q", us.Causes, us.Unconfirmed, us.Reviewed)
 	}
-	eu := Must(offline.ScreenDeclared(t.Context(), "eu", goods, ledger.ItemID.String))
+	eu := Must(offline.ScreenDeclared(t.Context(), "eu", goods, ledger.ItemID.String, noWord))
 	if eu.Totals.Flagged != 1 || len(eu.NotCovered) != 1 {
 		t.Errorf("%v Not covered: %v, want the alloy metal", eu.Totals, eu.NotCovered)
 	}
