@@ -113,10 +113,10 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 		p.plans = append(p.plans, line)
 	}
 	if len(accepted) == 0 {
-		p.say("Decline", "Declined", sh.Title()+": "+linesText(declined))
+		p.say("Decline", "Declined", sh.Title()+": "+s.linesText(declined))
 		return p, nil
 	}
-	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
+	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
 	var numbers []string
 	for _, l := range accepted {
 		if l.NextStock != "" {

@@ -81,7 +81,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	if r.Kind != ScrapShipment && r.Kind != ServiceShipment {
 		p.warnOfPrices(p.Lines, custodyv1.Mode_MODE_SALE)
 	}
-	p.say("Record", "Recorded", p.Title()+" in "+telling.Country(p.NonMember.Country)+": "+linesText(p.Lines))
+	p.say("Record", "Recorded", p.Title()+" in "+telling.Country(p.NonMember.Country)+": "+s.linesText(p.Lines))
 	return p, nil
 }
 

@@ -205,7 +205,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
 	p.warnOfPrices(sh.Lines, terms.Mode)
-	p.say("Send", "Sent", sh.Title()+": "+linesText(sh.Lines))
+	p.say("Send", "Sent", sh.Title()+": "+s.linesText(sh.Lines))
 	revealed, err := s.firstOfferWarnings(ctx, plans[0])
 	p.Warnings = append(p.Warnings, revealed...)
 	return p, err
@@ -218,9 +218,9 @@ func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
 	return fieldMemoNumber
 }
 
-func linesText(lines []*ShipmentLine) string {
+func (s *Service) linesText(lines []*ShipmentLine) string {
 	return words.Join(", ", telling.Count(len(lines), "line"),
-		strings.Join(totalOfLines(lines), " and "), money.NotInTotal(sumOfLines(lines)))
+		dealer.Signs(s.core).Totals(totalOfLines(lines)), money.NotInTotal(sumOfLines(lines)))
 }
 
 func labelsOf(lines []*ShipmentLine) string {

@@ -29,6 +29,6 @@ func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*Shipm
 		line.SetBody(&custodyv1.Withdraw{Item: line.Ref(), Offer: open[i].Offer[:]})
 	}
 	p := &ShipmentPlan{service: s, Shipment: sh, plans: plans}
-	p.say("Withdraw", "Withdrew", sh.Title()+": "+linesText(open))
+	p.say("Withdraw", "Withdrew", sh.Title()+": "+s.linesText(open))
 	return p, err
 }
