@@ -96,7 +96,7 @@ func (s *Service) rewordedTexts() ([]Warning, error) {
 			words.Some(places[w.Values["text"]], rewordedPlacesShown, "and"), words.OneLine(w.Values["text"]), words.OneLine(w.Values["typed"]))
 	}
 	if len(warnings) == 0 {
-		_ = s.Book.Update(func(t *book.Tx) error { // else the next call looks again
+		_ = s.Book.UpdateCopy(func(t *book.Tx) error { // else the next call looks again
 			t.SetSetting(book.NoneReworded, "true")
 			return nil
 		})
