@@ -19,7 +19,7 @@ const SalesMissing fault.Code = "sales-missing"
 // OwnBackupWarnings returns what is wrong with the book or the backup of a shop on its own.
 func (s *Service) OwnBackupWarnings() []Warning {
 	status := s.OwnBackup.Inspect()
-	if status.Stop == nil {
+	if status.Stop == nil || s.Book.Absent() {
 		return BackupWarnings(status)
 	}
 	missing, _ := s.MissingSales() // the stop says that the book is damaged

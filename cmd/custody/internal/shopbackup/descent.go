@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -13,8 +14,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 )
 
-// pageCheckInterval is how long a program that stays open trusts its last reading of the whole book.
-const pageCheckInterval = 10 * time.Minute
+// pageCheckInterval is how long a reading of the whole book counts, unless the file changes between two commands.
+const pageCheckInterval = time.Hour
 
 // Check returns the reason why nothing may be signed or backed up, or nil. That reason has the code book.Missing,
 // BookDamaged, BookOlder or Newer, and the value "backup" names the file or folder to recover with. Without any,
@@ -66,6 +67,15 @@ func (k *Keeper) checkPages() error {
 		k.pagesChecked.Store(new(k.now()))
 	}
 	return err
+}
+
+// fileVersion changes with each write to the book's file. Opening that to read its counter would drop SQLite's locks.
+func (k *Keeper) fileVersion() string {
+	info, err := os.Stat(k.book.Path)
+	if err != nil {
+		return "none"
+	}
+	return fmt.Sprint(info.Size(), info.ModTime().UnixNano())
 }
 
 // checkAge fails unless the book descends from the one that this computer used last.

@@ -56,7 +56,11 @@ func New(a *account.Account, b *book.Book, c *client.Client) *Keeper {
 		return nil
 	}
 	profile := cmp.Or(a.Profile, &account.Profile{Name: "shop"})
-	return &Keeper{account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
+	k := &Keeper{account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
+	if s := loadState(own.Dir); s.CheckedFile == k.fileVersion() {
+		k.pagesChecked.Store(&s.Checked)
+	}
+	return k
 }
 
 // SetFolder writes a backup into a folder and, if that works, has later ones go there.
@@ -155,6 +159,10 @@ func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 	s := before
 	err := do(&s)
 	s.Damaged = k.damaged.Load()
+	if checked := k.pagesChecked.Load(); checked != nil && (!checked.Equal(s.Checked) || s.CheckedFile != k.fileVersion()) {
+		s.Checked = *checked
+		s.CheckedFile = k.fileVersion()
+	}
 	if reflect.DeepEqual(s, before) {
 		return err
 	}
@@ -267,6 +275,7 @@ func (k *Keeper) withBackup(ctx context.Context, s *state, use func(made time.Ti
 	made, err := k.stamp(s)
 	if err == nil {
 		err = k.book.WithCopy(func(copied *os.File) error {
+			k.pagesChecked.Store(new(k.now()))
 			defer ownnode.RemoveTree(k.node.Path(ownnode.SnapshotFolder))
 			paths, err := k.snapshot(ctx)
 			if err != nil {

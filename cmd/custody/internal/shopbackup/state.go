@@ -33,6 +33,9 @@ type state struct {
 	Stamped string    `json:"stamped,omitempty"` // the book's revision at that time
 	Serial  uint64    `json:"serial,omitempty"`  // of the book's changes; earlier releases noted this instead of a stamp
 	Damaged bool      `json:"damaged,omitzero"`  // the book was, when it was last read in full
+	// Checked is when it was last found sound, and CheckedFile is its Keeper.fileVersion after the last command since.
+	Checked     time.Time `json:"checked,omitzero"`
+	CheckedFile string    `json:"checked_file,omitempty"`
 
 	Book    string `json:"book,omitempty"` // the revision in the last backup
 	Entries uint64 `json:"entries,omitempty"`
