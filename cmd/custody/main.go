@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -22,6 +23,8 @@ import (
 )
 
 func main() {
+	// Most commands then end before their first garbage collection. The pages are never touched, and take no memory.
+	heapFloor := make([]byte, 12<<20)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The second signal ends a program that the first one could not: one that
 	// waits for a pipe to be opened, say.
@@ -43,6 +46,7 @@ func main() {
 	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}
 	code := a.Run(ctx, os.Args[1:], commands(a)...)
 	stop()
+	runtime.KeepAlive(heapFloor)
 	os.Exit(code)
 }
 

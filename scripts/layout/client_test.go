@@ -41,7 +41,7 @@ var clientLayers = [][]string{
 	{"money"},
 	{"parse"},
 	{"sheet", "tag", "words"},
-	{"fault", "meter", "wire"},
+	{"fault", "lazyregexp", "meter", "wire"},
 }
 
 var commandLineLibraries = []string{"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"}

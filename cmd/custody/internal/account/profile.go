@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -92,7 +92,7 @@ func (p *Profile) Discreet(folder string) *Profile {
 // ProfileDir returns the folder of a profile, which need not exist.
 func ProfileDir(folder, name string) string { return filepath.Join(folder, profilesDir, name) }
 
-var nameForm = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N}._-]*$`)
+var nameForm = lazyregexp.New(`^[\p{L}\p{N}][\p{L}\p{N}._-]*$`)
 
 // CreateProfile makes a profile's folder. An error wraps fs.ErrExist if the name is taken. A folder
 // that an interrupted Create left without a profile is reused.

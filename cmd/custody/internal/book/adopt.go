@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -31,7 +31,7 @@ var notAdopted = []Kind{
 }
 
 // anyID matches an id as text, and as a JSON array of bytes.
-var anyID = regexp.MustCompile(`[0-9A-Za-z]{33,}|\[[0-9,]{39,}\]`)
+var anyID = lazyregexp.New(`[0-9A-Za-z]{33,}|\[[0-9,]{39,}\]`)
 
 // Adopt copies what the business's book of another ledger has on the translated goods, and all that is about no goods.
 // It can be repeated, and keeps the edits that were made in this book.

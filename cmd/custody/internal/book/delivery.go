@@ -3,9 +3,9 @@ package book
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -92,7 +92,7 @@ func (all *Deliveries) Items(product ledger.ItemID) []ledger.ItemID {
 	return items
 }
 
-var partSuffixes = regexp.MustCompile(`^(\.\d+)*$`)
+var partSuffixes = lazyregexp.New(`^(\.\d+)*$`)
 
 // IsNumberOf reports whether a stock number is a product's, or that of a piece taken out of it, such as C-1.2.
 func IsNumberOf(stock, product string) bool {

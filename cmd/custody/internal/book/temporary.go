@@ -3,10 +3,11 @@ package book
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/gofrs/flock"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // withTemporary gives use an empty file beside path that only its user can read.
@@ -24,7 +25,7 @@ func withTemporary(path string, use func(*os.File) error) error {
 	return use(file)
 }
 
-var temporarySuffix = regexp.MustCompile(`^\d+(-journal)?$`)
+var temporarySuffix = lazyregexp.New(`^\d+(-journal)?$`)
 
 // temporaryLock is shared by all who have a temporary file beside path.
 func temporaryLock(path string) *flock.Flock { return flock.New(path + ".copies.lock") }

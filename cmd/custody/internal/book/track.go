@@ -3,9 +3,10 @@ package book
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // table is a table that merging carries.
@@ -15,7 +16,7 @@ type table struct {
 }
 
 var (
-	otherTable  = regexp.MustCompile(`\bother\.(\w+)`)
+	otherTable  = lazyregexp.New(`\bother\.(\w+)`)
 	localColumn = []string{"items.state", "items.entry", "items.goods"}
 )
 

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -54,7 +54,7 @@ func usageOf(flag *pflag.Flag) string {
 	return usage
 }
 
-var lastFlags = regexp.MustCompile(`\[([^\]]*)\][^\[]*$`)
+var lastFlags = lazyregexp.New(`\[([^\]]*)\][^\[]*$`)
 
 // checkFlags runs before cobra's own checks, which name flags but not what they take.
 func checkFlags(cmd *cobra.Command) error {
@@ -87,7 +87,7 @@ func checkFlags(cmd *cobra.Command) error {
 	return Usage(cmd, "something is missing; add %s", telling.List(missing, conjunction))
 }
 
-var outputFlag = regexp.MustCompile(`^(?:-y?o=?|--output=?)(json|text|)$`)
+var outputFlag = lazyregexp.New(`^(?:-y?o=?|--output=?)(json|text|)$`)
 
 // typedOutput returns the value of --output, or "". Parsing stops at a wrong flag, and may not have reached it.
 func typedOutput(args []string) (output string) {

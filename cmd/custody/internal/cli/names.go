@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -50,7 +50,7 @@ func (a *App) ShowsIDs() bool {
 
 func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.naming == byID }
 
-var anyID = regexp.MustCompile(`[0-9A-Z]{33}`)
+var anyID = lazyregexp.New(`[0-9A-Z]{33}`)
 
 // Named replaces the ids in a text for people with names.
 func (a *App) Named(text string) string {

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -33,7 +33,7 @@ func (c Card) String() string {
 	return strings.TrimRight(fmt.Sprintf("custody-card:%s:%s:%s:%s", c.Party, url.QueryEscape(c.Name), url.QueryEscape(c.Telephone), c.Ledger), ":")
 }
 
-var cardInText = regexp.MustCompile(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]*)(?::([0-9a-f]{8}))?)?`)
+var cardInText = lazyregexp.New(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]*)(?::([0-9a-f]{8}))?)?`)
 
 // Cards returns the first intact card of each party in a text, such as an e-mail.
 func Cards(text string) (cards []Card) {

@@ -3,11 +3,11 @@ package dealer
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -162,7 +162,7 @@ func (s *Service) Claims(ctx context.Context, text string) (found []Duplicate, e
 	return found, nil
 }
 
-var bareReport = regexp.MustCompile(`^(?i:LG)?\d{7,14}$`)
+var bareReport = lazyregexp.New(`^(?i:LG)?\d{7,14}$`)
 
 // ReportNumbers reads "GIA 2141438171" or "AnyLab:123". A bare number may be of any large laboratory.
 func ReportNumbers(text string) (numbers []*custodyv1.OutsideId) {

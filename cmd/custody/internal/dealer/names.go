@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -119,7 +120,7 @@ func shorten(id string, others []string) string {
 const idLength = 33
 
 // idInText leaves out ids that are part of a link or of a file's name.
-var idInText = regexp.MustCompile(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
+var idInText = lazyregexp.New(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
 
 // Named replaces the ids of items and parties in a text with what the shop calls them.
 func (s *Service) Named(text string) string {

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -43,10 +43,10 @@ const (
 
 var (
 	crockford = strings.NewReplacer("O", "0", "I", "1", "L", "1")
-	idDigits  = regexp.MustCompile(`^[0-9A-Z]+$`)
+	idDigits  = lazyregexp.New(`^[0-9A-Z]+$`)
 )
 
-var idLike = regexp.MustCompile(`^[0-9A-Za-z-]+$`)
+var idLike = lazyregexp.New(`^[0-9A-Za-z-]+$`)
 
 // DamagedID tells whether text that is no id was probably meant as one.
 func DamagedID(text string) bool { return len(text) >= nearlyID && idLike.MatchString(text) }

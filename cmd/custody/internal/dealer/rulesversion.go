@@ -2,20 +2,20 @@ package dealer
 
 import (
 	"context"
-	"regexp"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protopath"
 	"google.golang.org/protobuf/reflect/protorange"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var serialOfVersion1 = regexp.MustCompile(`^[A-Z0-9]*$`)
+var serialOfVersion1 = lazyregexp.New(`^[A-Z0-9]*$`)
 
 // FitRules adapts an event body to the rules in force, or refuses what they cannot record.
 // It asks a node only if the version matters.

@@ -4,14 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 const jsonDepthMax = 32
 
-var jsonName = regexp.MustCompile(`^([a-z0-9_.]*|[0-9A-Z]{33})$`)
+var jsonName = lazyregexp.New(`^([a-z0-9_.]*|[0-9A-Z]{33})$`)
 
 // decodeJSON decodes the subset of JSON that all parsers read alike (SPEC.md 23.2). Package json alone would merge
 // repeated names and ignore their case.

@@ -7,9 +7,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
@@ -116,7 +116,7 @@ func (m manifest) inputs() ([]byte, error) {
 // manifestStart returns the first bytes of a manifest.
 func manifestStart(format string) []byte { return []byte(`{"format":"` + format + `",`) }
 
-var manifestEnd = regexp.MustCompile(`^,"release":"[^"]{1,100}","files":\{[^{}]*\}\}$`)
+var manifestEnd = lazyregexp.New(`^,"release":"[^"]{1,100}","files":\{[^{}]*\}\}$`)
 
 // inputsOf returns the inputs of a file in manifestFormat, as its writer spelled them. It returns nil if the file
 // does not begin and end as SPEC.md 23.3 requires.

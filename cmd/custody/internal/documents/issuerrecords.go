@@ -5,11 +5,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +28,7 @@ var verdictWords = map[string]custodyv1.ReviewOutcome{
 }
 
 // spreadsheetNumber matches what a spreadsheet makes of a long number.
-var spreadsheetNumber = regexp.MustCompile(`^\d+([.,]0{1,2}|([.,]\d+)?[eE]\+\d+)$`)
+var spreadsheetNumber = lazyregexp.New(`^\d+([.,]0{1,2}|([.,]\d+)?[eE]\+\d+)$`)
 
 // ReadIssuerRecords reads the visible rows of a CSV file or workbook with the column verdict, and number or event.
 // The columns sha256 and countries are optional. A row without a verdict is left out.

@@ -2,7 +2,6 @@ package format
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"golang.org/x/text/currency"
 	"golang.org/x/text/language"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -36,7 +36,7 @@ var (
 		"US": "$", "PR": "$", "GU": "$", "VI": "$", "AS": "$", "MP": "$", "CA": "$", "MX": "$", "AU": "$", "NZ": "$",
 		"SG": "$", "HK": "$", "GB": "£", "IE": "€", "IL": "₪", "TH": "฿",
 	}
-	standardAmount = regexp.MustCompile(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct|/g| each)?$`)
+	standardAmount = lazyregexp.New(`^(\d+)(\.\d\d?)? ([A-Z]{3})(/ct|/g| each)?$`)
 )
 
 // Paper returns the size that the country's printers hold.

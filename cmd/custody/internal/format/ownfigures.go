@@ -2,11 +2,11 @@ package format
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -17,11 +17,11 @@ import (
 const clarityPattern = `(?:FL|IF|VVS[12]?|VS[12]?|SI[123]?|I[123])`
 
 var (
-	namedCarats  = regexp.MustCompile(`(?i)(?:(\d+)[ -])??(?:(\d+)/(\d+)|(\d*[.,]\d+|\d+)) ?-?(ct ?t?w|cts?|ctdw|tcw|[td]?[td]w|carats?)\b`)
-	namedGrades  = regexp.MustCompile(`(?:\b([D-Z](?:[-/]?[D-Z])?)[ ,/-]{0,2}|\b)(` + clarityPattern + `(?:[-/]` + clarityPattern + `)?)\b`)
-	namedColor   = regexp.MustCompile(`\b([D-Z](?:[-/][D-Z])?) (?i:colou?r)\b|\b(?i:colou?r):? ([D-Z](?:[-/][D-Z])?)\b`)
-	namedReport  = regexp.MustCompile(`(?i)\b(?:GIA|IGI|HRD|AGS|GCAL|EGL)[ #:.-]*(?:no\.? ?)?((?:LG)?\d{6,})\b`)
-	britishKarat = regexp.MustCompile(`(?i)^(9|10|14|15|18|22|24) ?-?(ct|carat)$`)
+	namedCarats  = lazyregexp.New(`(?i)(?:(\d+)[ -])??(?:(\d+)/(\d+)|(\d*[.,]\d+|\d+)) ?-?(ct ?t?w|cts?|ctdw|tcw|[td]?[td]w|carats?)\b`)
+	namedGrades  = lazyregexp.New(`(?:\b([D-Z](?:[-/]?[D-Z])?)[ ,/-]{0,2}|\b)(` + clarityPattern + `(?:[-/]` + clarityPattern + `)?)\b`)
+	namedColor   = lazyregexp.New(`\b([D-Z](?:[-/][D-Z])?) (?i:colou?r)\b|\b(?i:colou?r):? ([D-Z](?:[-/][D-Z])?)\b`)
+	namedReport  = lazyregexp.New(`(?i)\b(?:GIA|IGI|HRD|AGS|GCAL|EGL)[ #:.-]*(?:no\.? ?)?((?:LG)?\d{6,})\b`)
+	britishKarat = lazyregexp.New(`(?i)^(9|10|14|15|18|22|24) ?-?(ct|carat)$`)
 )
 
 // figuresHold checks the carats, grades and report numbers in the name of one piece. Where the record is silent they

@@ -2,10 +2,10 @@ package format
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -14,7 +14,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-var goldColor = regexp.MustCompile(`(?i)\b\d\d? ?kt?([ywr])g?\b|\b(yellow|white|rose) gold\b|\b\d\d? ?kt? (yellow|white|rose)(?:$|[",;\n])|` +
+var goldColor = lazyregexp.New(`(?i)\b\d\d? ?kt?([ywr])g?\b|\b(yellow|white|rose) gold\b|\b\d\d? ?kt? (yellow|white|rose)(?:$|[",;\n])|` +
 	`(?:metal|gold) colou?r":"(yellow|white|rose)"`)
 
 // Specs returns the short facts of a piece: "3 pieces · 14K yellow · 3.6 dwt each". The ledger has no color of gold,
@@ -64,11 +64,11 @@ func colorOfGold(notes string) (color string) {
 }
 
 var (
-	saysNatural  = regexp.MustCompile(`(?i)\b(natural|nat|genuine|real|mined)\b`)
-	saysUnheated = regexp.MustCompile(`(?i)\b(un(heated|treated)|no[ -]heat)\b`)
-	saysDiamond  = regexp.MustCompile(`(?i)\b(diamonds?|dia)\b`)
-	diamondCut   = regexp.MustCompile(`(?i)\b(diamond|dia)[ -]cut\b`)
-	kindOfPiece  = regexp.MustCompile(
+	saysNatural  = lazyregexp.New(`(?i)\b(natural|nat|genuine|real|mined)\b`)
+	saysUnheated = lazyregexp.New(`(?i)\b(un(heated|treated)|no[ -]heat)\b`)
+	saysDiamond  = lazyregexp.New(`(?i)\b(diamonds?|dia)\b`)
+	diamondCut   = lazyregexp.New(`(?i)\b(diamond|dia)[ -]cut\b`)
+	kindOfPiece  = lazyregexp.New(
 		`(?i)\b((ear)?ring|band|necklace|pendant|chain|bracelet|bangle|anklet|brooch|charm|stud|hoop|strand|watch|cufflink)s?\b`)
 )
 
@@ -129,7 +129,7 @@ func metalsHold(name string, parts []summary.Part) bool {
 	})
 }
 
-var beforeMetal = regexp.MustCompile(`(?i)(\pL{4,}) (?:\d+ ?kt? )?(gold|silver|platinum)\b`)
+var beforeMetal = lazyregexp.New(`(?i)(\pL{4,}) (?:\d+ ?kt? )?(gold|silver|platinum)\b`)
 
 // placesHold checks names such as "Montana sapphire". A place before a metal may be where the piece was made, so only
 // another recorded country counts against it.

@@ -2,8 +2,9 @@ package format
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // MetalUnit is the unit in which a shop weighs metal and jewelry.
@@ -16,7 +17,7 @@ const (
 )
 
 var (
-	metalWeight = regexp.MustCompile(`\b(\d+(?:\.\d+)?) (g|dwt|ozt)\b(?: \([\d.]+ g\))?`)
+	metalWeight = lazyregexp.New(`\b(\d+(?:\.\d+)?) (g|dwt|ozt)\b(?: \([\d.]+ g\))?`)
 	gramsPer    = map[string]float64{"g": 1, "dwt": 1.55517384, "ozt": 31.1034768}
 )
 

@@ -4,10 +4,10 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -26,8 +26,8 @@ type Edit struct {
 type Part struct{ Material, Weight, Origin string }
 
 var (
-	weightInPart = regexp.MustCompile(`(?i) (\d*[.,/]?\d+ ?(?:g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?))(,|$)`)
-	originInPart = regexp.MustCompile(`(?i), (?:from (.+)|(recycled|(?:mined|farmed|grown) in .+))$`)
+	weightInPart = lazyregexp.New(`(?i) (\d*[.,/]?\d+ ?(?:g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?))(,|$)`)
+	originInPart = lazyregexp.New(`(?i), (?:from (.+)|(recycled|(?:mined|farmed|grown) in .+))$`)
 )
 
 // EditOf splits materials as stocklist writes them.

@@ -3,12 +3,12 @@ package grid
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -25,7 +25,7 @@ const (
 
 // rowCode has the row's id, a digest of its source, and one of its materials unless those were edited before.
 // The letter keeps a spreadsheet from taking it for a number.
-var rowCode = regexp.MustCompile(`^r([0-9a-f]{20})-([0-9a-f]{8})-([0-9a-f]{8}|edited)$`)
+var rowCode = lazyregexp.New(`^r([0-9a-f]{20})-([0-9a-f]{8})-([0-9a-f]{8}|edited)$`)
 
 // sourceDigest ignores what saving in another encoding may change.
 func sourceDigest(text string) string {

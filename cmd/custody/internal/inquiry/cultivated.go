@@ -2,10 +2,10 @@ package inquiry
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -16,7 +16,7 @@ const (
 	LabGrown = "laboratory-grown "
 )
 
-var cultivatedIn = regexp.MustCompile(`(?i)^\s*(farmed|cultured|(?:lab(?:oratory)?[ -])?grown) in\s+(.+)`)
+var cultivatedIn = lazyregexp.New(`(?i)^\s*(farmed|cultured|(?:lab(?:oratory)?[ -])?grown) in\s+(.+)`)
 
 func isPearl(material string) bool { return strings.HasSuffix(material, "pearl") }
 

@@ -11,9 +11,10 @@ package inquiry
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // Reference identifies a row of a request.
@@ -31,7 +32,7 @@ const (
 
 func (r Reference) String() string { return fmt.Sprintf("Q-%s-%s-%d", r.Shop, r.Request, r.Row) }
 
-var referencePattern = regexp.MustCompile(`^Q-([0-9A-Z]{4})-([0-9A-F]{8})-([1-9][0-9]{0,6})$`)
+var referencePattern = lazyregexp.New(`^Q-([0-9A-Z]{4})-([0-9A-F]{8})-([1-9][0-9]{0,6})$`)
 
 // parseReference returns the zero Reference if text is none.
 func parseReference(text string) Reference {

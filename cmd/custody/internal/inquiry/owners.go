@@ -1,10 +1,10 @@
 package inquiry
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -16,8 +16,8 @@ const OwnersExample = "miner in Botswana; cutter in India"
 const OwnersMax = 12
 
 var (
-	betweenOwners  = regexp.MustCompile(`(?i)[;,]? +(?:and )?then |[;,→]|-?>`)
-	roleAndCountry = regexp.MustCompile(`(?i)^(?:an? )?((?:pearl )?[a-z]+)(?: in (?:the )?(.+)| ?\((.+)\)| ?: ?(.+))$`)
+	betweenOwners  = lazyregexp.New(`(?i)[;,]? +(?:and )?then |[;,→]|-?>`)
+	roleAndCountry = lazyregexp.New(`(?i)^(?:an? )?((?:pearl )?[a-z]+)(?: in (?:the )?(.+)| ?\((.+)\)| ?: ?(.+))$`)
 	// roles has the roles of a summary by the trade's words. The ledger has none for a farm or a grower.
 	roles = map[string]string{
 		"miner": "miner", "mine": "miner", "cutter": "cutter", "polisher": "cutter",

@@ -2,13 +2,13 @@ package inquiry
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -58,7 +58,7 @@ var (
 	unknownWords = []string{"unknown", "notknown", "dontknow", "donotknow", "wedonotknow", "notapplicable", "none"}
 	// unmined have an ISO 3166-1 code, and neither mines nor gem gravel.
 	unmined   = []string{"AQ", "BV", "GI", "HM", "MC", "VA"}
-	refinerID = regexp.MustCompile(`^CID[0-9]{6}$`)
+	refinerID = lazyregexp.New(`^CID[0-9]{6}$`)
 )
 
 // isUnknown reports whether a cell says nothing. NA alone is Namibia's code too, so Parse asks about it.
@@ -155,7 +155,7 @@ func parseCountries(field, text string) ([]string, error) {
 	return codes, nil
 }
 
-var betweenCountries = regexp.MustCompile(`[/;,()&|]| (or|and|-) `)
+var betweenCountries = lazyregexp.New(`[/;,()&|]| (or|and|-) `)
 
 // isCongo reports whether text is the name that two countries share.
 func isCongo(text string) bool { return parse.Key(text) == "congo" }

@@ -3,16 +3,16 @@ package money
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 var (
-	standard = regexp.MustCompile(`^\d{1,13}(\.\d\d?)? ([A-Z]{3})$`)
+	standard = lazyregexp.New(`^\d{1,13}(\.\d\d?)? ([A-Z]{3})$`)
 	// In these currencies, 4.500 may well be four and a half.
 	threeDecimals = []string{"BHD", "IQD", "JOD", "KWD", "LYD", "OMR", "TND"}
 )

@@ -3,11 +3,11 @@ package orderfile
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -91,8 +91,8 @@ var orderColumns = map[column]string{
 }
 
 var (
-	statusHeader      = regexp.MustCompile(`status|statut|^estadodel|^(order|sale|payment)state$`)
-	otherStatusHeader = regexp.MustCompile(`tax|stock|ship|fulfil|deliver|customer|product|sync|export|mail|date`)
+	statusHeader      = lazyregexp.New(`status|statut|^estadodel|^(order|sale|payment)state$`)
+	otherStatusHeader = lazyregexp.New(`tax|stock|ship|fulfil|deliver|customer|product|sync|export|mail|date`)
 )
 
 // chooseOrderColumns applies the file's profile, and then the user's choices.

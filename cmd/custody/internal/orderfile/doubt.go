@@ -2,10 +2,10 @@ package orderfile
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -19,11 +19,11 @@ const (
 	qualifiers  = `(is|was|has|date|time|of|at|on|order|item|items|line|sale|qty|quantity|amount|amt|total|reason|flag|id|yn)*`
 )
 
-func oneOf(patterns ...string) *regexp.Regexp {
-	return regexp.MustCompile(`^(` + strings.Join(patterns, "|") + `)$`)
+func oneOf(patterns ...string) *lazyregexp.Regexp {
+	return lazyregexp.New(`^(` + strings.Join(patterns, "|") + `)$`)
 }
 
-func flagHeader(patterns ...string) *regexp.Regexp {
+func flagHeader(patterns ...string) *lazyregexp.Regexp {
 	return oneOf(qualifiers + `(` + strings.Join(patterns, "|") + `)` + qualifiers)
 }
 
@@ -34,13 +34,13 @@ var (
 		`balance|(balance|amount)(due|owed|owing)|outstanding(balance)?`)
 	typeHeader = oneOf(`(order|sales?|transaction|trans|txn|doc|document|invoice|receipt|record|entry)?(type|kind|typ|tipo)`,
 		`state|stage|estado|etat|stato|sts|result`)
-	nameHeader = regexp.MustCompile(`name|title|product|categor|brand|collection|style|variat|engrav|address|street|mail|policy|terms`)
-	noteHeader = regexp.MustCompile(`note|comment|remark`)
+	nameHeader = lazyregexp.New(`name|title|product|categor|brand|collection|style|variat|engrav|address|street|mail|policy|terms`)
+	noteHeader = lazyregexp.New(`note|comment|remark`)
 
 	voidWord     = oneOf(voidWords)
 	refundWord   = oneOf(refundWords)
 	unpaidWord   = oneOf(unpaidWords)
-	unpaidPhrase = regexp.MustCompile(`\b((not|never) (yet )?(paid|completed|sold)|awaiting payment|(payment|card) (failed|declined|pending))\b`)
+	unpaidPhrase = lazyregexp.New(`\b((not|never) (yet )?(paid|completed|sold)|awaiting payment|(payment|card) (failed|declined|pending))\b`)
 	negation     = oneOf(`no|not|non|never|if|unless|be|nicht`)
 	otherType    = oneOf(`(on)?(memo|consignment|approval|appro|loan|hold)(out|in)?|estimate|quotation|proforma|reserved|reservation`,
 		`repair|appraisal|transfer|rental|deposit|test|pendiente|pendente|enattente|offen`)

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/csv"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -26,7 +26,7 @@ var productColumns = map[column]string{
 
 var metafields = []string{"Origin (product.metafields.custom.origin)", "Origin link (product.metafields.custom.origin_link)"}
 
-var metafieldHeader = regexp.MustCompile(`(?i)\bcustom\.origin(_link)?($|[) ])`)
+var metafieldHeader = lazyregexp.New(`(?i)\bcustom\.origin(_link)?($|[) ])`)
 
 // Origin is what a product page says of a SKU.
 type Origin struct{ Text, Link string }

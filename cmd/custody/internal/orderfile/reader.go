@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math/bits"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -144,9 +144,9 @@ func (r *reader) day(l *Line, text string) string {
 }
 
 var (
-	shortened = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`) // by a spreadsheet
-	quantity  = regexp.MustCompile(`^(\d{1,6})(?:[.,](?:0{1,2}|0{4,}))?$`)
-	clock     = regexp.MustCompile(`(?i)(?:^|,?\s+|T)(\d{1,2}):(\d\d)(:\d\d)?(?:\.\d+)?\s*([ap]m)?`)
+	shortened = lazyregexp.New(`^\d[.,]\d+E\+\d+$`) // by a spreadsheet
+	quantity  = lazyregexp.New(`^(\d{1,6})(?:[.,](?:0{1,2}|0{4,}))?$`)
+	clock     = lazyregexp.New(`(?i)(?:^|,?\s+|T)(\d{1,2}):(\d\d)(:\d\d)?(?:\.\d+)?\s*([ap]m)?`)
 )
 
 // line reads a row's SKU and quantity. A negative quantity makes it a Return.
@@ -224,7 +224,7 @@ func cutSign(text string) (rest string, negative bool) {
 	return strings.TrimSpace(rest), rest != text
 }
 
-var amountRange = regexp.MustCompile(`\d.*[-−()].*\d`)
+var amountRange = lazyregexp.New(`\d.*[-−()].*\d`)
 
 // money reads an amount without its sign. One that cannot be read makes the line unclear.
 func (r *reader) money(l *Line, text string) (m parse.PriceCell, negative bool) {
@@ -317,7 +317,7 @@ func meansOf(text string) string {
 	return "other"
 }
 
-var meansSeparator = regexp.MustCompile(`[+,;/&]| and `)
+var meansSeparator = lazyregexp.New(`[+,;/&]| and `)
 
 // pay notes that a line is paid. Cash counts with tax, since the limits on cash do.
 func (l *Line) pay(text string, withTax uint64) {

@@ -3,7 +3,6 @@ package papers
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -23,7 +23,7 @@ const referenceRunesMax = 64
 
 var (
 	tariffSeparators = strings.NewReplacer(".", "", " ", "", "-", "")
-	tariffDigits     = regexp.MustCompile(`^[0-9]{6}([0-9]{2,7})?$`)
+	tariffDigits     = lazyregexp.New(`^[0-9]{6}([0-9]{2,7})?$`)
 )
 
 // normalize checks the declarant's word on the shipment, and turns countries and tariff codes into their codes.
@@ -118,7 +118,7 @@ func (r DeclareRequest) addCodes(items map[string]declaration.OwnItem, all []*si
 	return nil
 }
 
-var lineRange = regexp.MustCompile(`^([1-9][0-9]{0,5})(?:[-–]([0-9]{1,6}))?$`)
+var lineRange = lazyregexp.New(`^([1-9][0-9]{0,5})(?:[-–]([0-9]{1,6}))?$`)
 
 // byItem returns values by item id. Their keys are labels, invoice lines or ranges of lines; "" is skipped.
 func byItem(field string, values map[string]string, items map[string]declaration.OwnItem) (map[string]string, error) {

@@ -3,9 +3,10 @@ package parse
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"strconv"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // DayStart parses a date and returns its first millisecond in UTC, in Unix time.
@@ -24,7 +25,7 @@ func DayEnd(text string) (uint64, error) {
 }
 
 var (
-	numericDay = regexp.MustCompile(`^(\d{1,2})([./-])(\d{1,2})[./-](\d{4}|\d\d)$`)
+	numericDay = lazyregexp.New(`^(\d{1,2})([./-])(\d{1,2})[./-](\d{4}|\d\d)$`)
 	dayLayouts = []string{"2006-1-2", "2006/1/2", "2 Jan 2006", "2-Jan-2006", "2-Jan-06", "2 January 2006", "Jan 2, 2006", "January 2, 2006"}
 )
 

@@ -9,9 +9,9 @@ import (
 	"mime/quotedprintable"
 	"net/mail"
 	"net/textproto"
-	"regexp"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -38,7 +38,7 @@ type extractor struct {
 }
 
 // envelope matches the line that mbox and Apple Mail put before the header.
-var envelope = regexp.MustCompile(`\A(From [^\n]*|\d+ *)?\n+`)
+var envelope = lazyregexp.New(`\A(From [^\n]*|\d+ *)?\n+`)
 
 // rawText undoes the UTF-16 inside Outlook's .msg files and the line breaks of pasted quoted-printable.
 var rawText = strings.NewReplacer("\x00", "", "=\n", "")

@@ -2,9 +2,10 @@ package parse
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 var (
@@ -35,7 +36,7 @@ func Shape(text string) (string, error) {
 	return strings.Join(found, " "), err
 }
 
-var letterGrade = regexp.MustCompile(`^([D-Z])(?:( ?(?:[-/–—,]|TO) ?| |)([D-Z]))?(?: RANGE| COLOU?R)?( ?[-+]|[- ,(]+\pL{3}.*)?$`)
+var letterGrade = lazyregexp.New(`^([D-Z])(?:( ?(?:[-/–—,]|TO) ?| |)([D-Z]))?(?: RANGE| COLOU?R)?( ?[-+]|[- ,(]+\pL{3}.*)?$`)
 
 // Colour reads a grade from D to Z, a range of them, or a colour in words. A range is given
 // as all the grades in it: "D E F".
@@ -91,7 +92,7 @@ func Intensity(text string) (string, error) {
 
 var (
 	clarityScale = strings.Fields("FL IF VVS1 VVS2 VS1 VS2 SI1 SI2 I1 I2 I3")
-	shortRange   = regexp.MustCompile(`^(\pL+) ?([12]) ?[-/] ?([23])$`) // VS1-2
+	shortRange   = lazyregexp.New(`^(\pL+) ?([12]) ?[-/] ?([23])$`) // VS1-2
 )
 
 // Clarity reads a clarity grade, a range of them, or a clarity in words.

@@ -2,10 +2,10 @@ package parse
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -75,7 +75,7 @@ func OtherThanMetals(text string) []string { return scanMetals(text).unknown }
 
 func scanMetals(text string) *metalScanner { return scanMetalTokens(tokenize(spellFilled(text))) }
 
-var filledStamp = regexp.MustCompile(`(?i)\b(10|12|14|18)(?:kt?)?/20 ?(?:[yrw]?gf|(?:(?:yellow|rose|white) )?gold(?:[ -]?fill(?:ed)?)?)\b`)
+var filledStamp = lazyregexp.New(`(?i)\b(10|12|14|18)(?:kt?)?/20 ?(?:[yrw]?gf|(?:(?:yellow|rose|white) )?gold(?:[ -]?fill(?:ed)?)?)\b`)
 
 // spellFilled rewrites the stamp "14/20 GF" as "14K gold filled".
 func spellFilled(text string) string {
@@ -105,9 +105,9 @@ type metalScanner struct {
 
 var connectives = []string{"and", "with", "in", "on", "of", "two", "tri", "rolled", "kt", "karat", "ct", "carat", "metal", "mixed", "alloy"}
 
-var platedWith = regexp.MustCompile(`(plated|dipped|coated|layered|plating) (with|in)( (\d+|k|kt|ct|white|yellow|rose|pure|real|a))*$`)
+var platedWith = lazyregexp.New(`(plated|dipped|coated|layered|plating) (with|in)( (\d+|k|kt|ct|white|yellow|rose|pure|real|a))*$`)
 
-var karatSuffix = regexp.MustCompile(`^(?:k|kt|kts|kar|karat|karats|karaat)(?:[wyrp]g?|g|tt|(gp|gf|gep|rgp|hge|ge))?$`)
+var karatSuffix = lazyregexp.New(`^(?:k|kt|kts|kar|karat|karats|karaat)(?:[wyrp]g?|g|tt|(gp|gf|gep|rgp|hge|ge))?$`)
 
 func (s *metalScanner) next() {
 	t, after := s.tokens[s.at], tokenAt(s.tokens, s.at+1)

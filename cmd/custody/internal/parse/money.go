@@ -3,11 +3,12 @@ package parse
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/currency"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // PriceCell is a cell's number and sign. Its reader settles the currency, and makes a money.Price.
@@ -41,7 +42,7 @@ func Currencies(sign string) []string {
 }
 
 // signedAmount matches an amount whose only currency is a sign that several countries use. Words such as "cash" may surround it.
-var signedAmount = regexp.MustCompile(`^((?:[a-zA-Z-]{4,}[\s:=]+)?)(?:(\$|¥|Rs\.?)\s*(\d[\d.,' ]*?)|(\d[\d.,' ]*?)\s*(\$|¥|(?i:dollars?)))((?:\s*/\s*[a-zA-Z]+|\s+(?:per\s+\w+|[a-zA-Z-]{4,}))?)$`)
+var signedAmount = lazyregexp.New(`^((?:[a-zA-Z-]{4,}[\s:=]+)?)(?:(\$|¥|Rs\.?)\s*(\d[\d.,' ]*?)|(\d[\d.,' ]*?)\s*(\$|¥|(?i:dollars?)))((?:\s*/\s*[a-zA-Z]+|\s+(?:per\s+\w+|[a-zA-Z-]{4,}))?)$`)
 
 // ResolveSign replaces a sign such as $ with a currency's code, if it can stand for that currency:
 // "cash $500" becomes "cash 500 USD". Any other text is returned as it is.

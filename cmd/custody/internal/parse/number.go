@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -43,9 +43,9 @@ var ErrAmbiguous = errors.New("a number that cannot be read in two ways")
 var (
 	errNumber = errors.New("a number")
 	units     = load("units")
-	grouped   = regexp.MustCompile(`^[1-9]\d{0,2}((\.\d{3})+|(,\d{3})+|( \d{3})+|('\d{3})+|(,\d\d)+,\d{3})$`) // the last as in India
-	fraction  = regexp.MustCompile(`^(?:(\d{1,3})[ -]+)?([1-9])/(\d{1,2})$`)
-	exponent  = regexp.MustCompile(`^(\d)(?:[.,](\d+))?[Ee]([-+]?\d{1,3})$`)
+	grouped   = lazyregexp.New(`^[1-9]\d{0,2}((\.\d{3})+|(,\d{3})+|( \d{3})+|('\d{3})+|(,\d\d)+,\d{3})$`) // the last as in India
+	fraction  = lazyregexp.New(`^(?:(\d{1,3})[ -]+)?([1-9])/(\d{1,2})$`)
+	exponent  = lazyregexp.New(`^(\d)(?:[.,](\d+))?[Ee]([-+]?\d{1,3})$`)
 	lookalike = strings.NewReplacer("’", "'", "⁄", "/", "٫", ".", "−", "-")
 )
 

@@ -2,17 +2,18 @@ package parse
 
 import (
 	"errors"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 var (
 	labs      = load("labs")
-	date      = regexp.MustCompile(`^(\d\d?[-/.]\d\d?[-/.](19|20)?\d\d|(19|20)\d\d[-/.]\d\d?[-/.]\d\d?)([ T].*)?$|^(\d\d?[- ])?(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*([-, ]+\d{1,4}){0,2}$`)
-	pointZero = regexp.MustCompile(`^(\d+[.,]0+|[\d,]+\.00?|[\d.]+,00?)$`)
-	notWhole  = regexp.MustCompile(`^\d+[.,]\d{1,2}$`)
-	twoOfThem = regexp.MustCompile(`\d{7}\D+\d{7}`)
+	date      = lazyregexp.New(`^(\d\d?[-/.]\d\d?[-/.](19|20)?\d\d|(19|20)\d\d[-/.]\d\d?[-/.]\d\d?)([ T].*)?$|^(\d\d?[- ])?(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*([-, ]+\d{1,4}){0,2}$`)
+	pointZero = lazyregexp.New(`^(\d+[.,]0+|[\d,]+\.00?|[\d.]+,00?)$`)
+	notWhole  = lazyregexp.New(`^\d+[.,]\d{1,2}$`)
+	twoOfThem = lazyregexp.New(`\d{7}\D+\d{7}`)
 )
 
 // ErrShortened says that a spreadsheet has replaced digits with an exponent.
@@ -59,7 +60,7 @@ func Report(text string) (lab, number string, err error) {
 
 var (
 	errReport   = errors.New("one report number, such as 2141438171, or an empty cell")
-	numberLabel = regexp.MustCompile(`^((?i:report|certificate|cert|number|no|nr)[ .:#]+)+`)
+	numberLabel = lazyregexp.New(`^((?i:report|certificate|cert|number|no|nr)[ .:#]+)+`)
 )
 
 // WholeNumber undoes what a spreadsheet does to an identifier that it takes for a number:

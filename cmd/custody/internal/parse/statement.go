@@ -2,11 +2,11 @@ package parse
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -42,9 +42,9 @@ type Statement struct {
 
 var (
 	// "A plain gold band" and "no stones missing" are said of pieces with stones.
-	stoneless = regexp.MustCompile(`(?i)(\b(no|without( any)?) (gem|stone|gemstone)s?|\bstone(less|[ -]free)|\b(metal only|all[ -]metal)|` +
+	stoneless = lazyregexp.New(`(?i)(\b(no|without( any)?) (gem|stone|gemstone)s?|\bstone(less|[ -]free)|\b(metal only|all[ -]metal)|` +
 		`(^|[,;] )plain( (\w+ ){0,3}(gold|silver|sterling|platinum|metal|\d+kt?))?)( hoops| earrings| studs| at all)? *([.,;!)]|$)`)
-	namesake = regexp.MustCompile(`(?i)\bnamed (for|after)\b`)
+	namesake = lazyregexp.New(`(?i)\bnamed (for|after)\b`)
 
 	lineBreaks    = strings.NewReplacer(`\n`, "\n", "_x000D_", "", "•", "\n", " w/o ", " without ", " w/", " with ")
 	abbreviations = []string{"ct", "cts", "ctw", "tw", "wt", "kt", "approx", "dia", "no", "syn", "sim", "imit"}

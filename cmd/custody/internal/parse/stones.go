@@ -2,10 +2,10 @@ package parse
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -94,7 +94,7 @@ func stonesIn(tokens []token) []Part {
 }
 
 // residueGrade matches the codes with which laboratories grade heating, which are not treatment codes.
-var residueGrade = regexp.MustCompile(`\bH ?\([a-d]\)`)
+var residueGrade = lazyregexp.New(`\bH ?\([a-d]\)`)
 
 // Annotation reads a text that describes a stone without naming it, such as "Sri Lanka / Blue / Heat".
 func Annotation(text string) Part {

@@ -1,12 +1,12 @@
 package parse
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -56,8 +56,8 @@ const stemBytesMin = 3
 var (
 	cellStems   = loadStems("topics")
 	headerStems = loadStems("topics", "header-topics")
-	hallmark    = regexp.MustCompile(` ((9|10|14|18|22|24) ?(k|kt|karat)[wyr]?g?|k(9|10|14|18|22|24)[wyrp]g|(pt|sv|au|ag) ?(375|585|750|850|900|916|925|950|999)) `)
-	camelCase   = regexp.MustCompile(`(\p{Ll})(\p{Lu}|\d)`)
+	hallmark    = lazyregexp.New(` ((9|10|14|18|22|24) ?(k|kt|karat)[wyr]?g?|k(9|10|14|18|22|24)[wyrp]g|(pt|sv|au|ag) ?(375|585|750|850|900|916|925|950|999)) `)
+	camelCase   = lazyregexp.New(`(\p{Ll})(\p{Lu}|\d)`)
 	negations   = []string{" no", " not", " non", " without", " ohne", " nicht", " sans", " sin", " без", " не", "无", "非"}
 )
 
@@ -187,9 +187,9 @@ func Owned(text string) (own, ok bool) {
 }
 
 var (
-	imitationWords = regexp.MustCompile(`(?i)\b(lab(oratory)?[ -]?(created|made)|simulated|faux|fake|czs?|cubic zircon\w*|paste|rhinestones?|` +
+	imitationWords = lazyregexp.New(`(?i)\b(lab(oratory)?[ -]?(created|made)|simulated|faux|fake|czs?|cubic zircon\w*|paste|rhinestones?|` +
 		`glass|doublets?|triplets?|composite|reconstituted)\b`)
-	shopWords = regexp.MustCompile(`(?i)\b(labor|glass (case|cabinet|shelf|counter|display))\b`)
+	shopWords = lazyregexp.New(`(?i)\b(labor|glass (case|cabinet|shelf|counter|display))\b`)
 )
 
 // SaysNotNatural reports whether a remark has a word of growth or imitation. A code that may mean something else, as

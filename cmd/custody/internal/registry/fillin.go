@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -68,7 +68,7 @@ const (
 	stoneMassMax      = 6_000_000 // 30 ct
 )
 
-var smallPiece = regexp.MustCompile(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
+var smallPiece = lazyregexp.New(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
 
 // warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
 func warnOfWeights(p *dealer.Plan, body *custodyv1.Specify) {

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -75,8 +75,8 @@ func hasEndMark(data []byte) bool {
 }
 
 var (
-	nonSDNFile    = regexp.MustCompile(`(?i)cons[-_ ]?(prim|alt|add|comments)|non[-_ ]?sdn`)
-	nonSDNProgram = regexp.MustCompile(`\b(NS-|CMIC|CCMC|CAPTA|561|FSE-|UKRAINE-EO13662)`)
+	nonSDNFile    = lazyregexp.New(`(?i)cons[-_ ]?(prim|alt|add|comments)|non[-_ ]?sdn`)
+	nonSDNProgram = lazyregexp.New(`\b(NS-|CMIC|CCMC|CAPTA|561|FSE-|UKRAINE-EO13662)`)
 )
 
 // ofacFile is a file in OFAC's layout, which the SDN list and the consolidated non-SDN list share.

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -28,18 +28,18 @@ const (
 // Headers are compared in lower case, without spaces and signs.
 var headers = []struct {
 	column  column
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 }{
-	{aliasColumn, regexp.MustCompile(`^((strong|weak|known|name)?(alias(es)?|[afn]kas?|dba)(names?|list)?|` +
+	{aliasColumn, lazyregexp.New(`^((strong|weak|known|name)?(alias(es)?|[afn]kas?|dba)(names?|list)?|` +
 		`(also|formerly)knownas|doingbusinessas|tradingas|` +
 		`(other|former|previous|alt|alternat(iv)?e|trade|trading|original|native|local|nonlatin)(script)?names?|` +
 		`names?(in)?(nonlatin|original)(script|language)?)\d*$`)},
-	{partColumn, regexp.MustCompile(`^((first|second|third|fourth|middle|last|given|family|sur|fore|vor|nach)names?|name[1-6]|prenom)$`)},
-	{nameColumn, regexp.MustCompile(`^((full|whole|legal|listed|primary|sdn|namealiaswhole)?names?|nom|nombre|nome|naam|firma|` +
+	{partColumn, lazyregexp.New(`^((first|second|third|fourth|middle|last|given|family|sur|fore|vor|nach)names?|name[1-6]|prenom)$`)},
+	{nameColumn, lazyregexp.New(`^((full|whole|legal|listed|primary|sdn|namealiaswhole)?names?|nom|nombre|nome|naam|firma|` +
 		`(nameof(the)?)?(company|entity|business|organi[sz]ation|party|person|individual|individualorentity|producer|refiner|refinery|` +
 		`(standard)?smelter|supplier)(name)?)$`)},
-	{detailColumn, regexp.MustCompile(`^(country|countries|program(me)?s?|regime(name)?)$`)},
-	{typeColumn, regexp.MustCompile(`^((designation|group|sdn|entity)?type|individualentityship|schema)$`)},
+	{detailColumn, lazyregexp.New(`^(country|countries|program(me)?s?|regime(name)?)$`)},
+	{typeColumn, lazyregexp.New(`^((designation|group|sdn|entity)?type|individualentityship|schema)$`)},
 }
 
 func columnOf(header string) column {
@@ -65,7 +65,7 @@ var errNoList = errors.New(`this is no list of names; expected OFAC's CSV files,
 var (
 	documentExtensions = strings.Fields(".pdf .doc .docx .odt .rtf .ppt .pptx .jpg .jpeg .png .gif .heic .tif .tiff .eml .msg .json " +
 		".yaml .yml .exe .key .custody .bundle .advisories")
-	markup = regexp.MustCompile(`^(%PDF|%!PS|<[?!a-zA-Z]|[{\[]\s*($|["{\\])|-----BEGIN)`)
+	markup = lazyregexp.New(`^(%PDF|%!PS|<[?!a-zA-Z]|[{\[]\s*($|["{\\])|-----BEGIN)`)
 )
 
 // isDocument reports whether a file's name or first line shows that it is something else than a table.
@@ -156,7 +156,7 @@ func headerOf(s *sheet.Sheet) sheet.Row {
 }
 
 // cellBreak is a separator of cells. In a name, a space follows a comma.
-var cellBreak = regexp.MustCompile(`[;|]|,[^ ]`)
+var cellBreak = lazyregexp.New(`[;|]|,[^ ]`)
 
 // wholeLines reads a text with one name on each line.
 func wholeLines(data []byte, encoding string, headed bool) (*sheet.Sheet, error) {

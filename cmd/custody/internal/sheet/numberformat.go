@@ -4,11 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"html"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // formattedMax bounds the numbers whose reading is remembered.
@@ -47,11 +48,11 @@ func (s *styleSheet) read(x *xmlReader) {
 }
 
 // plainFormat includes fractions, which are slow to compute.
-var plainFormat = regexp.MustCompile(`^((?i:general)|@|[#,]*0(\.[0#]+)?)$|\?/|/\?`)
+var plainFormat = lazyregexp.New(`^((?i:general)|@|[#,]*0(\.[0#]+)?)$|\?/|/\?`)
 
 var (
-	formatLiteral = regexp.MustCompile(`"[^"]*"|\[[^]]*]|\\.`)
-	formatField   = regexp.MustCompile(`(?i)d+|m+|y+|h+|s+|e+|g+|[0#][0#,.]*`)
+	formatLiteral = lazyregexp.New(`"[^"]*"|\[[^]]*]|\\.`)
+	formatField   = lazyregexp.New(`(?i)d+|m+|y+|h+|s+|e+|g+|[0#][0#,.]*`)
 )
 
 // addsMeaning reports whether a format may show more than a number's digits.
@@ -133,8 +134,8 @@ func (f *numberFormats) read(style int, stored string, work *quota) (string, err
 }
 
 var (
-	shownDate = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+|^\d+[- ](Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)|^\pL{3,}-\d+$|^\d+:\d\d`)
-	shownUnit = regexp.MustCompile(`[A-Z]*\p{Sc}|\b[A-Z]{3}\b|g$|pts?$`)
+	shownDate = lazyregexp.New(`^\d+[-/.]\d+[-/.]\d+|^\d+[- ](Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)|^\pL{3,}-\d+$|^\d+:\d\d`)
+	shownUnit = lazyregexp.New(`[A-Z]*\p{Sc}|\b[A-Z]{3}\b|g$|pts?$`)
 )
 
 // withFormat gives a stored number with all its digits, and with what its format adds to

@@ -7,9 +7,10 @@ import (
 	"errors"
 	"io"
 	"iter"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // trialBytes is how much of a text is read to choose encoding and separator.
@@ -17,7 +18,7 @@ const trialBytes = 64 << 10
 
 var (
 	separators    = []string{",", ";", "\t", "|", "^", "~"}
-	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\r\n])`) // Excel's own first line
+	separatorLine = lazyregexp.New(`^"?(?i:sep)=([^"\r\n])`) // Excel's own first line
 )
 
 func readText(content []byte, stated Format, known func(string) bool) (*Sheet, error) {

@@ -9,11 +9,12 @@ import (
 	"fmt"
 	"io"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"golang.org/x/net/html/charset"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // workbook is an open .xlsx file: a ZIP archive of XML parts (ECMA-376).
@@ -171,7 +172,7 @@ func (w *workbook) unpack(name string, read func(io.Reader) error) error {
 	return err
 }
 
-var declaredEncoding = regexp.MustCompile(`^<\?xml[^>]* encoding=["']([^"']+)`)
+var declaredEncoding = lazyregexp.New(`^<\?xml[^>]* encoding=["']([^"']+)`)
 
 // walk calls found at every element that a path of names leads to from a part's root.
 func (w *workbook) walk(part string, found func(*xmlReader), names ...string) error {

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"encoding/csv"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 // Column is a column of a table to write.
@@ -60,9 +61,9 @@ func Write(w io.Writer, format Format, columns []Column, rows [][]string) error 
 }
 
 var (
-	decimal = regexp.MustCompile(`^\d+(\.\d+)?$`)
+	decimal = lazyregexp.New(`^\d+(\.\d+)?$`)
 	// changed matches what a spreadsheet would run as a formula, or lose digits of.
-	changed = regexp.MustCompile(`^\s*[-=+@]|^[\t\r]|^(0\d+|\d{12,}|\d+[Ee]\d+)$`)
+	changed = lazyregexp.New(`^\s*[-=+@]|^[\t\r]|^(0\d+|\d{12,}|\d+[Ee]\d+)$`)
 )
 
 func needsGuard(cell string) bool { return changed.MatchString(cell) }

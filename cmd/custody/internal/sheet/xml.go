@@ -5,13 +5,14 @@ import (
 	"errors"
 	"hash/crc32"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/orisano/gosax"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
 var errXML = errors.New("a part of it is cut off or unreadable")
@@ -150,7 +151,7 @@ func (x *xmlReader) text() string {
 func (x *xmlReader) checkCell(size int) { x.fail(checkLimit(size, cellBytesMax, "bytes in one cell")) }
 
 // escaped matches how workbooks write characters that XML cannot hold.
-var escaped = regexp.MustCompile(`(_x[[:xdigit:]]{4}_)+`)
+var escaped = lazyregexp.New(`(_x[[:xdigit:]]{4}_)+`)
 
 func unescape(run string) string {
 	var units []uint16

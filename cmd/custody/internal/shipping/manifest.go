@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
@@ -193,7 +193,7 @@ func listingOf(p *dealer.Plan) *listing {
 	return l
 }
 
-var hexHash = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var hexHash = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // shortText makes another's text one line of bounded length.
 func shortText(text string, bytesMax int) string {

@@ -5,13 +5,13 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -119,7 +119,7 @@ func (s *Service) addressOf(party ledger.PartyID) (string, error) {
 }
 
 // statedWeight finds the weight of goods in their description, where it comes before that of anything set in them.
-var statedWeight = regexp.MustCompile(`unknown weight|weight unknown|\b\d+(?:\.\d+)?\p{Zs}(ct|g)\b`)
+var statedWeight = lazyregexp.New(`unknown weight|weight unknown|\b\d+(?:\.\d+)?\p{Zs}(ct|g)\b`)
 
 // totalWeight adds up carats and grams, and counts the lines whose weight is not known. It takes the weights that
 // the lines state, since the goods may weigh otherwise by now.

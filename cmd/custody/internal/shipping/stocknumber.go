@@ -3,7 +3,6 @@ package shipping
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,13 +11,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // numbered splits a number of a series, such as AL-0104, into its prefix and its counter.
-var numbered = regexp.MustCompile(`^(.*?)(\d{1,15})$`)
+var numbered = lazyregexp.New(`^(.*?)(\d{1,15})$`)
 
 // seriesSample is how many of the latest numbers decide which series is in use.
 const seriesSample = 50

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger/durable"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -99,7 +100,7 @@ func (s series) add(made time.Time, all []Generation, fill func(io.Writer) error
 }
 
 // partialName matches the names that package keyfile gives to backups while it writes them.
-var partialName = regexp.MustCompile(regexp.QuoteMeta(extension) + `\.[A-Z2-7]{10}$`)
+var partialName = lazyregexp.New(regexp.QuoteMeta(extension) + `\.[A-Z2-7]{10}$`)
 
 func (s series) removePartial() {
 	entries, _ := os.ReadDir(s.Folder) // writing reports the error

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -110,7 +110,7 @@ func (a Answers) Validate() error {
 
 var weightUnits = []string{"ct", "g", "pt", "momme"}
 
-var currencyCode = regexp.MustCompile(`^[A-Za-z]{3}$`)
+var currencyCode = lazyregexp.New(`^[A-Za-z]{3}$`)
 
 // choice gives a valid answer as a value of an enum.
 func choice[E words.Enum](a Answers, key string, otherwise E) E {

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -135,7 +135,7 @@ func listedOptions(text string) (options []string) {
 	return append(options, unknownAnswer)
 }
 
-var ambiguousSS = regexp.MustCompile(`(?i)\bs/?s\b`)
+var ambiguousSS = lazyregexp.New(`(?i)\bs/?s\b`)
 
 func metalChoices(text string, found []parse.Alloy) []string {
 	if ambiguousSS.MatchString(text) {
@@ -274,7 +274,7 @@ func (b *bill) readWeights(isRepeated func(*column) bool, metals []*metalLine, s
 	}
 }
 
-var goldColor = regexp.MustCompile(`white|yellow|rose`)
+var goldColor = lazyregexp.New(`white|yellow|rose`)
 
 // areDifferentMetals reports whether two columns weigh different parts of a piece, so that they add up.
 func areDifferentMetals(a, b *column) bool {

@@ -3,10 +3,10 @@ package stocklist
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -76,13 +76,13 @@ func (b *bill) readStones() (unnamed []*stoneLine) {
 }
 
 // repeatedHeader matches the number that programs add to a header that occurs again, as in "Count.1".
-var repeatedHeader = regexp.MustCompile(`[._]\d+$`)
+var repeatedHeader = lazyregexp.New(`[._]\d+$`)
 
 func (t *table) hasTwin(c *column) bool {
 	return slices.ContainsFunc(t.columns[:c.index], func(o *column) bool { return o.key == c.key })
 }
 
-var noStones = regexp.MustCompile(`(?i)^(\W*(none|plain|metal only|(no|without) (gem)?stones?))+\W*$`)
+var noStones = lazyregexp.New(`(?i)^(\W*(none|plain|metal only|(no|without) (gem)?stones?))+\W*$`)
 
 func saysNoStones(text string) bool {
 	return isYesNo(text) && !isYes(text) || noStones.MatchString(text)

@@ -3,10 +3,10 @@ package stocklist
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -25,11 +25,11 @@ type caption struct {
 const captionsMax = 50
 
 var (
-	firmName = regexp.MustCompile(`(?i)^.*\b(inc|ltd|llc|gmbh|bv|nv|jewell?ers)\b|^.*\S\s+jewel(le)?ry\b`)
-	notAFirm = regexp.MustCompile(`(?i)^(finished|estate|fine|diamond|gold|bridal) jewel`)
-	noteMark = regexp.MustCompile(`\*+|†+|‡+|\^|[¹²³⁴]|[(\[][1-9a-d][)\]]`)
+	firmName = lazyregexp.New(`(?i)^.*\b(inc|ltd|llc|gmbh|bv|nv|jewell?ers)\b|^.*\S\s+jewel(le)?ry\b`)
+	notAFirm = lazyregexp.New(`(?i)^(finished|estate|fine|diamond|gold|bridal) jewel`)
+	noteMark = lazyregexp.New(`\*+|†+|‡+|\^|[¹²³⁴]|[(\[][1-9a-d][)\]]`)
 	// grownCode matches within a stock number or a laboratory's name.
-	grownCode = regexp.MustCompile(`(?i)(?:^|\PL)(lgd?|lab ?grown|cvd|hpht|syn|moiss?|cz)(?:\PL|$)|^(lab)[-_]?\d`)
+	grownCode = lazyregexp.New(`(?i)(?:^|\PL)(lgd?|lab ?grown|cvd|hpht|syn|moiss?|cz)(?:\PL|$)|^(lab)[-_]?\d`)
 )
 
 func newCaption(source, text string) caption {

@@ -3,9 +3,9 @@ package stocklist
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -57,7 +57,7 @@ func Words(d *custodyv1.Description) {
 	}
 }
 
-var letterGrades = regexp.MustCompile(`^[a-z]( [a-z])*$`)
+var letterGrades = lazyregexp.New(`^[a-z]( [a-z])*$`)
 
 var separatorsOut = strings.NewReplacer(" ", "", "-", "", ".", "", "/", "")
 

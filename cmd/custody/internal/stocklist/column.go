@@ -3,11 +3,11 @@ package stocklist
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -51,7 +51,7 @@ func (t *table) decideColumns() {
 }
 
 // notWestern matches what other scripts look like in a Western code page.
-var notWestern = regexp.MustCompile(`[^[:ascii:]]{2}`)
+var notWestern = lazyregexp.New(`[^[:ascii:]]{2}`)
 
 // checkEncoding never blocks: a garbled grade is an error anyway, so only private text is at stake.
 func (t *table) checkEncoding() {
@@ -125,7 +125,7 @@ func (t *table) decide(c *column) {
 	}
 }
 
-var growthFlag = regexp.MustCompile(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$|^(is)?(created|mined|cultured)$`)
+var growthFlag = lazyregexp.New(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$|^(is)?(created|mined|cultured)$`)
 
 func (c *column) mayMean(name string) bool {
 	return slices.ContainsFunc(c.candidates, func(option candidate) bool { return option.field.name == name })
@@ -174,7 +174,7 @@ func (t *table) fit(c *column, option candidate) int {
 	return c.share(option.field.fits)
 }
 
-var fineness = regexp.MustCompile(`^(0?\.)?\d{3}|^\d\d? ?[Kk]`)
+var fineness = lazyregexp.New(`^(0?\.)?\d{3}|^\d\d? ?[Kk]`)
 
 func isGoldKarat(text string) bool {
 	return slices.Contains([]string{"9", "10", "14", "18", "22", "24"}, strings.TrimRight(text, "KkTt "))
@@ -304,7 +304,7 @@ func (t *table) checkWeightColumn() {
 	}
 }
 
-var unitInHeader = regexp.MustCompile(`[(\[（]|(?i: (in|en) )`)
+var unitInHeader = lazyregexp.New(`[(\[（]|(?i: (in|en) )`)
 
 var priceFields = []string{"total-price", "price", "price-per-carat"}
 

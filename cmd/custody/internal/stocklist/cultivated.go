@@ -2,9 +2,9 @@ package stocklist
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -19,7 +19,7 @@ const (
 // CultivationText names what needs rules version 4.
 const CultivationText = "saying where pearls were farmed or stones were grown"
 
-var cultivationPrefix = regexp.MustCompile(`(?i)^\s*(?:(farmed|cultured)|(?:lab(?:oratory)?[ -])?grown)[ -]in\b\s*`)
+var cultivationPrefix = lazyregexp.New(`(?i)^\s*(?:(farmed|cultured)|(?:lab(?:oratory)?[ -])?grown)[ -]in\b\s*`)
 
 // CutCultivation splits "farmed in Japan" or "grown in India" into the kind and the rest. For other text the kind is zero.
 func CutCultivation(text string) (kind custodyv1.OriginKind, rest string) {

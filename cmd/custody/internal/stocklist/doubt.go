@@ -2,11 +2,11 @@ package stocklist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -245,7 +245,7 @@ func (c *column) hasUnknownWord(text string) bool {
 	return unknown
 }
 
-var englishWeight = regexp.MustCompile(`ct|wt|wg|crt|size|sz|mass$|points|^.?$`)
+var englishWeight = lazyregexp.New(`ct|wt|wg|crt|size|sz|mass$|points|^.?$`)
 
 // isForeign reports whether a header may be in another language than English. The tables of topics are
 // thin there, so that finding none means little.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -105,7 +105,7 @@ func (e *editor) count(l *custodyv1.BillLine, piecesBefore, pieces uint32) {
 }
 
 var (
-	stampedMetal = regexp.MustCompile(`^([a-z]+) (\d{3,4}(?:\.\d)?)$`)
+	stampedMetal = lazyregexp.New(`^([a-z]+) (\d{3,4}(?:\.\d)?)$`)
 	baseMetals   = []string{"base metal", "steel", "stainless steel", "brass", "bronze", "titanium", "tungsten"}
 	errMaterial  = errors.New("expected one metal or stone and nothing else, such as gold 14k, silver 925, steel, diamond, ruby or akoya pearl")
 )

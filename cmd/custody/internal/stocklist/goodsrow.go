@@ -2,10 +2,10 @@ package stocklist
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -108,7 +108,7 @@ func (r *reading) isGoods() bool {
 	return carats == "" || r.stoneIssues.Blocked || r.column("carat").isOfPieces() && r.saysLoose() || r.list.answers[KeyForm] != "" && !r.saysLoose()
 }
 
-var looseWord = regexp.MustCompile(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
+var looseWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
 
 func (r *reading) saysLoose() bool { return slices.ContainsFunc(r.names(), looseWord.MatchString) }
 
@@ -141,13 +141,13 @@ const (
 var forms = map[string]custodyv1.Form{"piece": finished, "finding": component, "bar": single, "grain": bulk}
 
 var (
-	barWord     = regexp.MustCompile(`(?i)\b(bars?|coins?|ingots?|bullion|kilobars?|barren|münzen?)\b|^rounds?$`)
-	grainWord   = regexp.MustCompile(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder)\b`)
-	findingName = regexp.MustCompile(`(?i)\b(findings?|mountings?|jump ?rings?|split rings?|spring rings?|ear ?wires?|ear ?nuts?|earring (backs?|posts?))\b`)
-	findingWord = regexp.MustCompile(`(?i)\b(clasps?|settings?|heads?|shanks?|bails?|posts?|castings?|motifs?|components?|bezels?|spacers?)\b`)
-	noJewelry   = regexp.MustCompile(`(?i)^\W*(\S+ ){0,2}(gift ?(cards?|certificates?|vouchers?|wrap(ping)?)|(polishing|cleaning) (cloth|kit)|cleaner|ring sizer|jewel(le)?ry box)\W*$`)
-	withMore    = regexp.MustCompile(`(?i)\b(with|in|on)\b.*`)
-	wornWord    = regexp.MustCompile(`(?i)\b(chains?|bands?|charms?|cuffs?|pins?)\b`)
+	barWord     = lazyregexp.New(`(?i)\b(bars?|coins?|ingots?|bullion|kilobars?|barren|münzen?)\b|^rounds?$`)
+	grainWord   = lazyregexp.New(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder)\b`)
+	findingName = lazyregexp.New(`(?i)\b(findings?|mountings?|jump ?rings?|split rings?|spring rings?|ear ?wires?|ear ?nuts?|earring (backs?|posts?))\b`)
+	findingWord = lazyregexp.New(`(?i)\b(clasps?|settings?|heads?|shanks?|bails?|posts?|castings?|motifs?|components?|bezels?|spacers?)\b`)
+	noJewelry   = lazyregexp.New(`(?i)^\W*(\S+ ){0,2}(gift ?(cards?|certificates?|vouchers?|wrap(ping)?)|(polishing|cleaning) (cloth|kit)|cleaner|ring sizer|jewel(le)?ry box)\W*$`)
+	withMore    = lazyregexp.New(`(?i)\b(with|in|on)\b.*`)
+	wornWord    = lazyregexp.New(`(?i)\b(chains?|bands?|charms?|cuffs?|pins?)\b`)
 )
 
 // names returns what the row calls its goods.

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -23,7 +23,7 @@ var (
 		Key: KeySpecies, Text: "Which stones are these, where their row does not say?",
 		Choices: []string{"diamond", "sapphire", "ruby", "emerald", "pearl"}, Open: true,
 	}
-	gemShape     = regexp.MustCompile(`(?i)cab|bead`)
+	gemShape     = lazyregexp.New(`(?i)cab|bead`)
 	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
 )
 

@@ -3,20 +3,20 @@ package stocklist
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
-	plainMass     = regexp.MustCompile(`(\d+(?:\.\d+|,\d\d?)?) ?(g|gr|grams?|kg|mg|ozt|dwt)\b`)
-	plainKarat    = regexp.MustCompile(`(\d+) ?(?:k|kt|ct|karat|carat)\b`)
-	plainFineness = regexp.MustCompile(`\d{3}\b`)
+	plainMass     = lazyregexp.New(`(\d+(?:\.\d+|,\d\d?)?) ?(g|gr|grams?|kg|mg|ozt|dwt)\b`)
+	plainKarat    = lazyregexp.New(`(\d+) ?(?:k|kt|ct|karat|carat)\b`)
+	plainFineness = lazyregexp.New(`\d{3}\b`)
 	symbols       = map[string]string{"au": "gold", "ag": "silver", "pt": "platinum", "pd": "palladium", "sterling": "silver"}
 	colours       = []string{"white", "yellow", "rose", "red", "pink"}
 )
@@ -36,7 +36,7 @@ func keyed(line string) (fields []string, err error) {
 		return fields, nil
 	}
 	rest := strings.ToLower(strings.Join(plain, " "))
-	take := func(pattern *regexp.Regexp) []string {
+	take := func(pattern *lazyregexp.Regexp) []string {
 		m := pattern.FindStringSubmatch(rest)
 		if m != nil {
 			rest = strings.Replace(rest, m[0], " ", 1)

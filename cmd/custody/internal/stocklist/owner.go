@@ -3,17 +3,17 @@ package stocklist
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
 const notOwn = "not your own stock"
 
-var otherParty = regexp.MustCompile(`(?i)^(vendor|supplier|customer|client|partner|theirs)$`)
+var otherParty = lazyregexp.New(`(?i)^(vendor|supplier|customer|client|partner|theirs)$`)
 
 var ownerChoices = []string{"own", "not-own"}
 
@@ -61,9 +61,9 @@ func (r *reading) readOwner() {
 
 // These match the keys of headers.
 var (
-	availableHeader = regexp.MustCompile(`^(is|item|product|variant|currently)?(avail(able|ability)?(forsale|now|qty|quantity)?|instock|onhand|` +
+	availableHeader = lazyregexp.New(`^(is|item|product|variant|currently)?(avail(able|ability)?(forsale|now|qty|quantity)?|instock|onhand|` +
 		`stock(status|available)|verfugbar|lieferbar|auflager|vorratig|beschikbaar|opvoorraad|disponible|disponibile|enstock)(yn)?$`)
-	unavailableHeader = regexp.MustCompile(`^(is)?(unavailable|notavailable|outofstock|soldout)(yn)?$`)
+	unavailableHeader = lazyregexp.New(`^(is)?(unavailable|notavailable|outofstock|soldout)(yn)?$`)
 )
 
 // showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.

@@ -2,11 +2,11 @@ package stocklist
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -35,7 +35,7 @@ type prose struct {
 }
 
 // ofLooks matches the key of a column in which "Silver" or "Sapphire" is no material of the bill.
-var ofLooks = regexp.MustCompile(`colou?r|glass|crystal$|dial|movement|shape|cut$|brand|collection|related|recommend`)
+var ofLooks = lazyregexp.New(`colou?r|glass|crystal$|dial|movement|shape|cut$|brand|collection|related|recommend`)
 
 // boilerplateNamesMin is the number of products that a sentence must describe to say nothing of any one.
 const boilerplateNamesMin = 5

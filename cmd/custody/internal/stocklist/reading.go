@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -141,8 +141,8 @@ func (r *reading) checkCells() bool {
 }
 
 var (
-	beforeComma = regexp.MustCompile(`^\D{0,4}\d{1,3}$`)
-	afterComma  = regexp.MustCompile(`^\d{1,3}(\.\d\d)?$`)
+	beforeComma = lazyregexp.New(`^\D{0,4}\d{1,3}$`)
+	afterComma  = lazyregexp.New(`^\d{1,3}(\.\d\d)?$`)
 )
 
 // hasSplitNumber tells whether a weight or price and the next cell could be one number with a comma in it.
@@ -276,7 +276,7 @@ func (r *reading) readWeight() {
 	}
 }
 
-var totalWeight = regexp.MustCompile(`^tot|^gesamt|total$|^(lot|parcel)`)
+var totalWeight = lazyregexp.New(`^tot|^gesamt|total$|^(lot|parcel)`)
 
 // parcelWeight returns the question whether the weight of several loose stones is that of each, and its answer.
 // That equal rings are weighed one by one says nothing of a parcel in the same list.

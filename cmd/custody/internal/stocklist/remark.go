@@ -1,9 +1,9 @@
 package stocklist
 
 import (
-	"regexp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -69,7 +69,7 @@ func (b *bill) readRemarks() {
 	}
 }
 
-var grownWords = regexp.MustCompile(`(?i)\blab(oratory)?[ -]?(grown|created)\b`)
+var grownWords = lazyregexp.New(`(?i)\blab(oratory)?[ -]?(grown|created)\b`)
 
 // readGrownName reports whether a name or description speaks of growth that no stone of the bill accounts for.
 // "Lab grown solitaire" is said of the only stone.
@@ -129,8 +129,8 @@ func (b *bill) subjectOf(note parse.Part) *stoneLine {
 }
 
 var (
-	notStock    = regexp.MustCompile(`(?i)\b(sold|repair)\b`)
-	howItIsSold = regexp.MustCompile(`(?i)\bsold (as|by|in|per|with|without|separately|individually)\b`)
+	notStock    = lazyregexp.New(`(?i)\b(sold|repair)\b`)
+	howItIsSold = lazyregexp.New(`(?i)\bsold (as|by|in|per|with|without|separately|individually)\b`)
 )
 
 // checkOwnerHints asks about a cell that may say that the goods are sold or somebody else's.

@@ -2,13 +2,13 @@ package stocklist
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 )
 
@@ -62,8 +62,8 @@ func (r *reading) readReport() {
 }
 
 var (
-	grownNumber = regexp.MustCompile(`^(LABGROWN)?(IGI)?LG\d`)
-	giaNumber   = regexp.MustCompile(`^\d{7,10}$`)
+	grownNumber = lazyregexp.New(`^(LABGROWN)?(IGI)?LG\d`)
+	giaNumber   = lazyregexp.New(`^\d{7,10}$`)
 )
 
 // lab reads the laboratory, and the number if it stands in the same cell.
@@ -125,7 +125,7 @@ func (r *reading) inscription(report string) string {
 	return code
 }
 
-var inscriptionForm = regexp.MustCompile(`^[A-Z0-9]{0,28}\d{3}[A-Z]?$`)
+var inscriptionForm = lazyregexp.New(`^[A-Z0-9]{0,28}\d{3}[A-Z]?$`)
 
 // ReportOf gives the laboratory and number of the goods' first report, such as "GIA 2141438171", or "".
 func ReportOf(goods *custodyv1.ItemRegister) string {

@@ -3,11 +3,11 @@ package stocklist
 import (
 	"cmp"
 	_ "embed"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -45,8 +45,8 @@ var roleWords = sync.OnceValues(func() (whole, parts map[string]string) {
 })
 
 var (
-	wordBoundary = regexp.MustCompile(`(\p{Ll})(\p{Lu})|(\pL)(\d)|(\d)(\pL)`)
-	metafield    = regexp.MustCompile(`\s*\(product\.metafields\..*\)$|^Meta: `)
+	wordBoundary = lazyregexp.New(`(\p{Ll})(\p{Lu})|(\pL)(\d)|(\d)(\pL)`)
+	metafield    = lazyregexp.New(`\s*\(product\.metafields\..*\)$|^Meta: `)
 	sameWords    = map[string]string{"number": "no", "num": "no", "nr": "no", "colour": "color", "coloured": "colored", "certificate": "cert"}
 )
 

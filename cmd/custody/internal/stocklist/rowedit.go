@@ -2,18 +2,18 @@ package stocklist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
-	typedSource = regexp.MustCompile(`(?i)\brecycled\b|\b(from|(?:mined|farmed|grown) in) (.+)$`)
-	typedWeight = regexp.MustCompile(`(?i)\d ?(g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?) *(,|$)`)
+	typedSource = lazyregexp.New(`(?i)\brecycled\b|\b(from|(?:mined|farmed|grown) in) (.+)$`)
+	typedWeight = lazyregexp.New(`(?i)\d ?(g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?) *(,|$)`)
 )
 
 // edit is setMaterials for text that may give the origin of a metal. It refuses a weight or origin that would be lost.

@@ -2,14 +2,14 @@ package stocklist
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-var refinerID = regexp.MustCompile(`^CID\d{6}$`)
+var refinerID = lazyregexp.New(`^CID\d{6}$`)
 
 // RefinerID parses the id that the Responsible Minerals Initiative gives to a refiner.
 func RefinerID(text string) (string, error) {

@@ -8,10 +8,10 @@ package tag
 import (
 	"encoding/binary"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -74,7 +74,7 @@ func IsMistyped(text string) bool {
 	return !ok && len(digits) == digitsCount && strings.Trim(digits, "0123456789") == ""
 }
 
-var token = regexp.MustCompile(`[0-9A-Z]{100,}`)
+var token = lazyregexp.New(`[0-9A-Z]{100,}`)
 
 // ParseLink returns the item of a share link that was signed for a ledger, whether or not it has expired.
 func ParseLink(text string, id ledger.LedgerID) (item ledger.ItemID, ok bool) {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -52,7 +52,7 @@ func (r orderRecord) note() book.Note {
 	return book.Note{Kind: importedOrder, Subject: r.id(), Value: book.JSONText(r)}
 }
 
-var formattedNumber = regexp.MustCompile(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
+var formattedNumber = lazyregexp.New(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
 
 // orderKey is the same for #1001 and 1001, and for 01001, 1,001 and 1001.0 as spreadsheets save them.
 func orderKey(order string) string {
@@ -113,7 +113,7 @@ type orderMatcher struct {
 
 type orderSKU struct{ order, sku string }
 
-var partSuffix = regexp.MustCompile(`\.\d+$`)
+var partSuffix = lazyregexp.New(`\.\d+$`)
 
 func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 	m := &orderMatcher{

@@ -2,11 +2,11 @@ package words
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -23,7 +23,7 @@ func Some(items []string, most int, conjunction string) string {
 	return telling.List(items, conjunction)
 }
 
-var shellWord = regexp.MustCompile(`^[\pL\pN_./:=+-]+$`)
+var shellWord = lazyregexp.New(`^[\pL\pN_./:=+-]+$`)
 
 // Quote writes an argument so that it can be pasted into a shell.
 func Quote(text string) string {

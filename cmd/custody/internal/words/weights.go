@@ -1,18 +1,18 @@
 package words
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
 	// number matches a number with the words around it that say what it counts.
-	number   = regexp.MustCompile(`\b((?:output|component|line|entry) )?(\d+(?:[.,]\d+)*)\b( micrograms| pieces| equal| parts| of them| ‰)?`)
-	ofStones = regexp.MustCompile(`^(diamond|gem|pearl)`)
+	number   = lazyregexp.New(`\b((?:output|component|line|entry) )?(\d+(?:[.,]\d+)*)\b( micrograms| pieces| equal| parts| of them| ‰)?`)
+	ofStones = lazyregexp.New(`^(diamond|gem|pearl)`)
 )
 
 // InTradeUnits rewrites a refusal by the rules, which count in micrograms, in grams or carats. In a refusal that

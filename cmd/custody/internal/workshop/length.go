@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -21,7 +21,7 @@ type Length struct {
 const meterMicrometers = 1_000_000
 
 var (
-	lengthPattern = regexp.MustCompile(`^(\d{0,5}(?:\.\d{1,3})?) ?([a-z"']+)$`)
+	lengthPattern = lazyregexp.New(`^(\d{0,5}(?:\.\d{1,3})?) ?([a-z"']+)$`)
 	lengthUnits   = map[string]float64{"mm": 1_000, "cm": 10_000, "m": meterMicrometers, "in": 25_400, "ft": 304_800}
 	lengthWords   = map[string]string{
 		`"`: "in", "inch": "in", "inches": "in", "'": "ft", "foot": "ft", "feet": "ft", "meter": "m", "meters": "m",

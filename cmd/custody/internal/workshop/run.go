@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -99,7 +99,7 @@ func (s *Service) PlanRun(ctx context.Context, r Run) (*dealer.Plan, error) {
 	return j.finish(ctx, "Make", "Made", what, pieces...)
 }
 
-var serialEnd = regexp.MustCompile(`\d{1,15}$`)
+var serialEnd = lazyregexp.New(`\d{1,15}$`)
 
 // runNumbers checks a run's size and label, and returns its stock numbers.
 func (s *Service) runNumbers(r Run) (numbers []string, err error) {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
@@ -97,7 +97,7 @@ func outputOfLine(line *custodyv1.BillLine, number uint32) *custodyv1.Output {
 	}
 }
 
-var bareWeight = regexp.MustCompile(`(?i)\s([\d.]+) ?(g|ct|dwt|ozt|kg|mg)\b`)
+var bareWeight = lazyregexp.New(`(?i)\s([\d.]+) ?(g|ct|dwt|ozt|kg|mg)\b`)
 
 // completeBill fills in what was found, and fails if a line stays open.
 func (j *job) completeBill(piece *goods, found []string) error {

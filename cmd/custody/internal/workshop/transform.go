@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -12,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -144,7 +144,7 @@ func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
 	return &custodyv1.Portion{Micrograms: goods.Mass.GetMicrograms(), Count: goods.Count}, true
 }
 
-var onlyQuantity = regexp.MustCompile(`^\s*((mass|count)=\S+\s*)+$`)
+var onlyQuantity = lazyregexp.New(`^\s*((mass|count)=\S+\s*)+$`)
 
 // planTakes returns the splits that come before a transformation, and the parts that they take out.
 func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*dealer.Plan, map[ledger.ItemID]*custodyv1.Output, error) {

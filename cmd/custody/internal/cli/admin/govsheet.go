@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -21,7 +21,7 @@ import (
 
 const associationSheetBytesMax = 16 << 10
 
-var keyOnSheet = regexp.MustCompile(`recovery key\s+(\S+)`)
+var keyOnSheet = lazyregexp.New(`recovery key\s+(\S+)`)
 
 func sheetFlag(cmd *cobra.Command) *string {
 	return cmd.Flags().String("sheet", "", "new `file` for the recovery sheet; default: one in the current folder")

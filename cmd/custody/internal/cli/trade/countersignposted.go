@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -16,9 +15,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 )
 
-var draftReference = regexp.MustCompile(`^([0-9]{1,5}|[0-9a-fA-F]{6,64})$`)
+var draftReference = lazyregexp.New(`^([0-9]{1,5}|[0-9a-fA-F]{6,64})$`)
 
 // isPostedDraft reports whether an argument is an inbox number or an id. A file of that name comes first.
 func isPostedDraft(text string) bool {

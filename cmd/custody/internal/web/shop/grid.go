@@ -3,13 +3,13 @@ package shop
 import (
 	"cmp"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/grid"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -77,7 +77,7 @@ type markedSpan struct {
 // longCellBytes is the length from which a cell scrolls.
 const longCellBytes = 400
 
-var wordOrGap = regexp.MustCompile(`[\pL\pN]+|[^\pL\pN]+`)
+var wordOrGap = lazyregexp.New(`[\pL\pN]+|[^\pL\pN]+`)
 
 func markDoubts(m stocklist.Materials) (cells []markedCell) {
 	var doubtful []string

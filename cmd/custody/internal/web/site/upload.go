@@ -6,11 +6,11 @@ import (
 	"io"
 	"mime/multipart"
 	"net/http"
-	"regexp"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
@@ -68,7 +68,7 @@ func joinLines(values []string) string {
 	return strings.Join(lines, "\n")
 }
 
-var notInFileName = regexp.MustCompile(`[^\pL\pN ._-]|^\.+`)
+var notInFileName = lazyregexp.New(`[^\pL\pN ._-]|^\.+`)
 
 func (v *Visit) uploaded(field string) (name string, content []byte, err error) {
 	file, header, err := v.R.FormFile(field)
