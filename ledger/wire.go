@@ -56,6 +56,9 @@ type message struct {
 // message are remembered as bits of a word.
 const fieldNumberMax = 63
 
+// termsByWords lets equal fields share their terms. Only package initialization uses it.
+var termsByWords = map[string]map[string]bool{}
+
 // index prepares a table, and those of the messages in it, for being asked.
 func (m *message) index() *message {
 	for i := range m.fields {
@@ -64,11 +67,12 @@ func (m *message) index() *message {
 		if f.required {
 			m.required |= 1 << f.number
 		}
-		if f.words != "" {
+		if f.terms = termsByWords[f.words]; f.words != "" && f.terms == nil {
 			f.terms = map[string]bool{}
 			for word := range strings.FieldsSeq(f.words) {
 				f.terms[word] = true
 			}
+			termsByWords[f.words] = f.terms
 		}
 		if f.message != nil {
 			f.message.index()

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -23,8 +24,7 @@ import (
 )
 
 func main() {
-	// Most commands then end before their first garbage collection. The pages are never touched, and take no memory.
-	heapFloor := make([]byte, 12<<20)
+	delayFirstCollection()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The second signal ends a program that the first one could not: one that
 	// waits for a pipe to be opened, say.
@@ -46,8 +46,14 @@ func main() {
 	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}
 	code := a.Run(ctx, os.Args[1:], commands(a)...)
 	stop()
-	runtime.KeepAlive(heapFloor)
 	os.Exit(code)
+}
+
+// delayFirstCollection lets the heap grow to 32 MiB, and then restores the collector's default. Most commands end before.
+func delayFirstCollection() {
+	if os.Getenv("GOGC") == "" {
+		runtime.AddCleanup(new(*byte), func(percent int) { debug.SetGCPercent(percent) }, debug.SetGCPercent(800))
+	}
 }
 
 // commands are all that the program has; what is below one of them, its package adds.

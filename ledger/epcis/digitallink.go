@@ -3,6 +3,7 @@ package epcis
 import (
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // epcKeys are the GS1 keys that an EPC URI can hold: how the key is called in a
@@ -25,7 +26,9 @@ var epcKeys = map[string]struct {
 
 // linkKeys are the keys that a canonical Digital Link keeps, each with the
 // qualifiers of which it keeps the finest.
-var linkPattern = regexp.MustCompile(`^https?://[^/?#]+(?:/[^?#]*?)?/(00/\d{18}|01/\d{14}(?:/22/[^/?#]+)?(?:/10/[^/?#]+)?(?:/21/[^/?#]+)?|01/\d{14}/235/[^/?#]+|253/\d{13}[^/?#]*|255/\d{13}\d*|401/[^/?#]+|402/\d{17}|414/\d{13}(?:/254/[^/?#]+)?|417/\d{13}|8003/\d{14}[^/?#]*|8004/[^/?#]+|8010/[^/?#]+(?:/8011/[^/?#]+)?|8017/\d{18}|8018/\d{18})(?:[?#].*)?$`)
+var linkPattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^https?://[^/?#]+(?:/[^?#]*?)?/(00/\d{18}|01/\d{14}(?:/22/[^/?#]+)?(?:/10/[^/?#]+)?(?:/21/[^/?#]+)?|01/\d{14}/235/[^/?#]+|253/\d{13}[^/?#]*|255/\d{13}\d*|401/[^/?#]+|402/\d{17}|414/\d{13}(?:/254/[^/?#]+)?|417/\d{13}|8003/\d{14}[^/?#]*|8004/[^/?#]+|8010/[^/?#]+(?:/8011/[^/?#]+)?|8017/\d{18}|8018/\d{18})(?:[?#].*)?$`)
+})
 
 // canonicalLink gives the constrained canonical GS1 Digital Link of an EPC URI or
 // of another Digital Link; false for any other text.
@@ -33,7 +36,7 @@ func canonicalLink(text string) (string, bool) {
 	if rest, ok := strings.CutPrefix(text, "urn:epc:"); ok {
 		return linkOfEPC(rest)
 	}
-	found := linkPattern.FindStringSubmatch(text)
+	found := linkPattern().FindStringSubmatch(text)
 	if found == nil {
 		return "", false
 	}
