@@ -25,6 +25,10 @@ formatted() {
 	}
 }
 
+merged() {
+	! git grep -nE '^(<{7}|>{7}) '
+}
+
 tidy() {
 	"$go" mod tidy -diff | sed -n '1,40p;41s/.*/.../p'
 }
@@ -35,6 +39,7 @@ module() {
 }
 
 step 'gofmt' formatted
+step 'no conflict markers' merged
 step 'go vet' "$go" vet ./...
 step 'staticcheck' "$tools/staticcheck" ./...
 step 'generated code is current' "$tools/protogen" -root proto -plugins "$tools" -check
