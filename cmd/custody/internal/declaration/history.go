@@ -51,11 +51,21 @@ func (h *History) Add(proved *bundle.Report) (err error) {
 			return err
 		}
 		if got, want := recordedFacts(summary.Of(item)), recordedFacts(s.Body); got != want {
-			return fmt.Errorf("the entries of item %s give %.300q, but its summary has %.300q", s.Item, got, want)
+			return &MismatchError{s.Item, got, want}
 		}
 		delete(h.missing, s.Item)
 	}
 	return nil
+}
+
+// MismatchError says that the entries of an item contradict its signed summary.
+type MismatchError struct {
+	Item             ledger.ItemID
+	Entries, Summary string // the facts of each
+}
+
+func (e *MismatchError) Error() string {
+	return fmt.Sprintf("the entries of item %s give %.300q, but its summary has %.300q", e.Item, e.Entries, e.Summary)
 }
 
 // graphAt returns the graph of a bundle's entries below a size.

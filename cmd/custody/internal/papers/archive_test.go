@@ -214,7 +214,10 @@ func TestHistoryMustGiveTheSummary(t *testing.T) {
 	_, proved, err := s.shop.Client.Bundle(t.Context(), own)
 	Must(0, d.History().Add(Must(proved, err)))
 	d.Summaries()[0].Body.Parts[0].Origins[0].Countries = "AU"
-	WantText(t, d.History().Add(proved), "AU")
+	err = d.History().Add(proved)
+	if mismatch, ok := errors.AsType[*declaration.MismatchError](err); !ok || mismatch.Item != d.Summaries()[0].Item {
+		t.Errorf("a summary with another origin: %v", err)
+	}
 }
 
 // FuzzSignedArchive checks that whatever verifies says what the sample says.

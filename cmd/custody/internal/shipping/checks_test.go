@@ -2,7 +2,7 @@ package shipping_test
 
 import (
 	"errors"
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,22 +20,30 @@ import (
 )
 
 func TestLineListLeavesNoAmountUnread(t *testing.T) {
-	for list, want := range map[string]string{
-		"Stock number,Prize,Currency\nA,9000,EUR": `row 2: it has the currency "EUR" and no price`,
-		"Stock number,Prize\nA,\nB,9000":          `row 3: "9000" in column 2 ("Prize")`,
-		"Stock number;Preis\nA;9.000,50 €":        `("Preis")`,
-		"Stock number,Net\nA,USD 900/ct":          `("Net")`,
-		"Stock number,Wt,Price\nA,2.5ct,9 EUR":    `("Wt")`,
-		"Stock number,,Note\nA,9000,x":            "column 2",
-		"Stock,Price,Currency\nA,9 USD/ct,EUR":    "the price is in USD",
-		"Stock,Part,Quantity\nA,2ct,10":           "in one way",
-
-		"Stock;Price;Currency\nA;$1\u00a0410,50;CAD":                       "[{2 A  1 410,50 CAD}]",
-		"Stock,Price,Currency\nA,9 USD each,$":                             "[{2 A  9 USD each}]",
-		"#,Stock,Report No,Length mm,Clar,Price\n1,A,2300017,6.4,VS1,9EUR": "[{2 A  9EUR}]",
+	for _, list := range []string{
+		"Stock number,Prize,Currency\nA,9000,EUR",
+		"Stock number,Prize\nA,\nB,9000",
+		"Stock number;Preis\nA;9.000,50 €",
+		"Stock number,Net\nA,USD 900/ct",
+		"Stock number,Wt,Price\nA,2.5ct,9 EUR",
+		"Stock number,,Note\nA,9000,x",
+		"Stock,Price,Currency\nA,9 USD/ct,EUR",
+		"Stock,Part,Quantity\nA,2ct,10",
 	} {
 		lines, err := shipping.ReadLineList([]byte(list))
-		WantText(t, fmt.Sprint(lines, err), want)
+		if refused, ok := errors.AsType[*fault.Error](err); !ok || refused.Code != fault.Invalid || refused.Field != "list" || lines != nil {
+			t.Errorf("%q: %v, %v; want a refusal", list, lines, err)
+		}
+	}
+	for list, price := range map[string]string{
+		"Stock;Price;Currency\nA;$1\u00a0410,50;CAD":                       "1 410,50 CAD",
+		"Stock,Price,Currency\nA,9 USD each,$":                             "9 USD each",
+		"#,Stock,Report No,Length mm,Clar,Price\n1,A,2300017,6.4,VS1,9EUR": "9EUR",
+	} {
+		lines, err := shipping.ReadLineList([]byte(list))
+		if want := []shipping.TypedLine{{Row: 2, Item: "A", Price: price}}; err != nil || !slices.Equal(lines, want) {
+			t.Errorf("%q: %v, %v; want %v", list, lines, err, want)
+		}
 	}
 }
 

@@ -241,7 +241,7 @@ func TestCutAndSellLengths(t *testing.T) {
 		b.has(stock+".2", "1 6000 recycled")
 		b.isCalculated(stock + ".2")
 		WantText(t, b.line(stock).Details, "564 in")
-		WantText(t, Must(b.TradesOf(b.item(stock+".1").Item, book.Sales))[0].Price, "600")
+		WantEqual(t, "price", Must(b.TradesOf(b.item(stock+".1").Item, book.Sales))[0].Price.WithCents(), money.Stored("600.00 USD"))
 	}
 }
 
