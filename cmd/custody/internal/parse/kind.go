@@ -77,7 +77,7 @@ func Mentions(text string) (k Kind) {
 // impliesGrown finds "created blue sapphire", "lab ruby", and moissanite, which is not mined in gem sizes.
 func impliesGrown(all []string) bool {
 	for i, word := range all {
-		if strings.HasPrefix(word, "moissanit") || word == "муассанит" || word == "created" && i < 4 || (word == "lab" || word == "lg") && i+1 < len(all) && kinds().byKey[all[i+1]] != "" {
+		if strings.HasPrefix(word, "moiss") || word == "муассанит" || word == "created" && i < 4 || (word == "lab" || word == "lg") && i+1 < len(all) && kinds().byKey[all[i+1]] != "" {
 			return true
 		}
 	}

@@ -249,12 +249,15 @@ func (a *Alloy) complete(other Alloy) bool {
 	return true
 }
 
+// platingsAlone mean plating even without a metal beside them, unlike "filled" or "over".
+var platingsAlone = strings.Fields("plated plating electroplated electroplate electroplating gp gf gep rgp hge hgp ygp wgp ygf rgf")
+
 func (s *metalScanner) plated(t token, length int) {
 	switch next := tokenAt(s.tokens, s.at+length).text; {
 	case (next == "with" || next == "in") && s.namesMetal(s.at+length+1): // add notes the plating
 	case s.adjacent() && (t.text != "finish" && t.text != "polish" || s.found[len(s.found)-1].Fineness == 0):
 		s.found[len(s.found)-1].Plating = true
-	case t.text == "plated", t.text == "plating", t.text == "gp", t.text == "gf":
+	case slices.Contains(platingsAlone, t.text):
 		s.found = append(s.found, Alloy{Plating: true})
 	}
 	s.at += length

@@ -12,7 +12,7 @@ import (
 // placeNames has the country codes of each English name, adjective and mining region, by its words. Codes are left
 // out, and words are never joined: prose is full of "in", "ago" and "to go".
 var placeNames = sync.OnceValue(func() map[string][]string {
-	all := map[string][]string{"usa": {"US"}, "drc": {"CD"}}
+	all := map[string][]string{"usa": {"US"}, "u s a": {"US"}, "drc": {"CD"}}
 	add := func(name, codes string) {
 		if key := Key(name); len(key) > 3 && codes != noWord {
 			all[key] = strings.Fields(codes)
@@ -22,7 +22,7 @@ var placeNames = sync.OnceValue(func() map[string][]string {
 	for name, code := range english() {
 		add(name, code)
 	}
-	for codes, names := range Entries(tableText("places")) {
+	for codes, names := range Entries(tableText("places") + tableText("states")) {
 		for _, name := range names {
 			add(name, codes)
 		}
@@ -45,7 +45,11 @@ var sources = sync.OnceValue(func() map[string][]string {
 
 // ComesFrom reports whether the trade knows each of the places, as in Part.Places, as a source of the stone.
 func (s Part) ComesFrom(places []string) bool {
-	kinds := append(strings.Fields(s.Species), vocabulary.SpeciesGroup(s.Species), vocabulary.Word(s.Material))
+	return areSources(places, append(strings.Fields(s.Species), vocabulary.SpeciesGroup(s.Species), vocabulary.Word(s.Material))...)
+}
+
+// areSources reports whether tables/sources.txt has each of the places under one of the kinds.
+func areSources(places []string, kinds ...string) bool {
 	return !slices.ContainsFunc(places, func(place string) bool {
 		return !slices.ContainsFunc(kinds, func(kind string) bool {
 			codes := placeNames()[place]
@@ -98,12 +102,18 @@ var (
 		"farmed": custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN, "cultured": custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN,
 		"grown": custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN,
 	}
-	denials     = strings.Fields("no not non never without except")
+	denials     = strings.Fields("no not non never neither nor without except excluding outside")
 	determiners = strings.Fields("the this these our its their all each every")
 	copulas     = strings.Fields("is are was were comes come")
 	varieties   = strings.Fields("fire boulder star rainbow imperial mm")
 	periods     = strings.Fields("antique vintage victorian edwardian imperial") // a country after them is where the piece was made
 	asides      = strings.Fields(", / ( ) of ethically responsibly sustainably stone stones")
+	likenesses  = strings.Fields("style type like look inspired color colour colored coloured hue shade tone")
+	firmWords   = strings.Fields(`inc ltd llc co corp corporation company gmbh pty pvt plc jewelers jewellers traders trading
+		imports exports exporters exchange supplier dealer wholesaler`)
+	// sequels may follow "from Canada". Any other word may be the rest of a name.
+	sequels = strings.Fields(`and or with in on at to for by as that which is are was were has have mine mines origin set cut made
+		mounted surrounded flanked framed accented weighing weighs measuring totaling totalling total approx certified`)
 )
 
 // mention is one place in a text, or several that are joined: "mined in Canada or Botswana".
@@ -111,6 +121,8 @@ type mention struct {
 	places   []string
 	link     tie
 	from, to int // its tokens, with the linking words
+	// isUnclear means that the words may name a color, a firm or another place. They are then never an origin.
+	isUnclear bool
 }
 
 // passage is a text whose stones have been found.
@@ -129,14 +141,15 @@ func readOrigins(tokens []token, stones []Part, typed bool) (note Part, isOfSton
 		if !ok {
 			continue
 		}
+		m.isUnclear = !typed && (m.isUnclear || slices.Contains(m.places, "georgia") || p.namesLook(m) || p.namesFirm(m))
 		switch i = m.to - 1; {
-		case slices.Contains(denials, p.word(m.from-1)) || p.word(m.to) == "free":
+		case p.denies(m):
 		case stones != nil:
 			p.attach(m)
 		case m.link >= bare && !slices.ContainsFunc(tokens, isMetalWord):
 			isPlain := p.consistsOf(0, m.from, determiners, copulas, asides)
 			p.give(&note, m, typed || m.link == mined && isPlain)
-			isOfStone = isPlain && p.consistsOf(m.to, len(tokens), asides) && slices.ContainsFunc(tokens, describesStone)
+			isOfStone = isPlain && !m.isUnclear && p.consistsOf(m.to, len(tokens), asides) && slices.ContainsFunc(tokens, describesStone)
 		}
 	}
 	for i := range stones {
@@ -147,14 +160,58 @@ func readOrigins(tokens []token, stones []Part, typed bool) (note Part, isOfSton
 
 func (p passage) word(i int) string { return tokenAt(p.tokens, i).text }
 
-// placeAt returns the longest name of a place that begins at i, and where it ends.
+// denies finds "non-Russian", "does not come from Russia" and "free of Russian diamonds".
+func (p passage) denies(m mention) bool {
+	i := m.from - 1
+	for slices.Contains(copulas, p.word(i)) || p.word(i) == "of" || p.word(i) == "any" {
+		i--
+	}
+	return slices.Contains(denials, p.word(i)) || p.word(i) == "free" && p.word(i+1) == "of" || p.word(m.to) == "free"
+}
+
+// namesLook finds "Persian blue", "Burma type" and "Ceylon blue color".
+func (p passage) namesLook(m mention) bool {
+	if m.link == mined || m.link == sourced && p.stoneAfter(m.to) == nil {
+		return false
+	}
+	end, hasColor := m.to, false
+	for !isMetalWord(tokenAt(p.tokens, end)) {
+		meaning, length := colours().phrase(p.tokens[end:])
+		if length == 0 || meaning == filler {
+			break
+		}
+		hasColor = hasColor || meaning != noWord
+		end += length
+	}
+	return slices.Contains(likenesses, p.word(end)) || hasColor && !areSources(m.places, "color")
+}
+
+// namesFirm finds "from Canada Goose" and "Ceylon Sapphire Co".
+func (p passage) namesFirm(m mention) bool {
+	const nameTokensMax = 3
+	if m.link == mined {
+		return false
+	}
+	isFirmWord := func(t token) bool { return slices.Contains(firmWords, t.text) }
+	return slices.ContainsFunc(p.tokens[m.to:min(m.to+nameTokensMax, len(p.tokens))], isFirmWord) ||
+		p.word(m.from) != "origin" && m.link == sourced && p.word(m.to-1) != "origin" && p.stoneAfter(m.to) == nil && !p.endsName(m.to)
+}
+
+// endsName reports whether what stands at i cannot be the rest of a name.
+func (p passage) endsName(i int) bool {
+	t := tokenAt(p.tokens, i)
+	return !t.isWord || p.qualifierAt(i) > 0 || isMetalWord(t) || slices.Contains(sequels, t.text) || slices.Contains(articles, t.text)
+}
+
+// placeAt returns the longest name of a place that begins at i, and where it ends. It may be one like "Georgia, USA".
 func (p passage) placeAt(i int) (name string, end int) {
 	if slices.ContainsFunc(p.stones, func(s Part) bool { return s.from <= i && i < s.to }) { // "Tahiti pearl"
 		return "", i
 	}
 	words := ""
 	for at := i; at < i+phraseWordsMax && at < len(p.tokens) && !p.tokens[at].isNumber; at++ {
-		if !p.tokens[at].isWord && (at == i || p.word(at) != "&") {
+		isInner := at > i && p.word(at) == "&" || at == end && name != "" && (p.word(at) == "," || p.word(at) == "(")
+		if !p.tokens[at].isWord && !isInner {
 			break
 		}
 		if p.tokens[at].isWord {
@@ -172,12 +229,22 @@ func (p passage) mentionAt(i int) (m mention, ok bool) {
 		if name == "" {
 			break
 		}
-		m.places = append(m.places, name)
-		if m.to = end; !slices.Contains([]string{"or", "and", "/", "&", "("}, p.word(end)) {
+		if m.places == nil || !slices.Equal(CountriesOf(m.places), placeNames()[name]) { // "Montana, USA" is Montana
+			m.places = append(m.places, name)
+		}
+		m.to = end
+		joint := p.word(end)
+		other, next := p.placeAt(end + 1)
+		// In "ruby from Burma and Ceylon sapphire", the second place is the next stone's.
+		if other == "" || p.stoneAfter(next) != nil && p.stoneBefore(i) != nil {
 			break
 		}
-		// In "ruby from Burma and Ceylon sapphire", the second place is the next stone's.
-		if _, next := p.placeAt(end + 1); p.stoneAfter(next) != nil && p.stoneBefore(i) != nil {
+		if joint == "(" || joint == "," && p.endsName(next) && p.stoneAfter(next) == nil {
+			// "Peru, Indiana" is an address, unless it turns out to begin a list.
+			m.isUnclear = m.isUnclear || !slices.Equal(placeNames()[name], placeNames()[other])
+		} else if slices.Contains([]string{"or", "and", "/", "&"}, joint) {
+			m.isUnclear = false
+		} else {
 			break
 		}
 	}
@@ -320,7 +387,7 @@ func (p passage) isGeneral(s *Part, m mention) bool {
 func (p passage) give(s *Part, m mention, isPlain bool) {
 	switch {
 	case s.Material == custodyv1.Material_MATERIAL_OTHER:
-	case isPlain:
+	case isPlain && !m.isUnclear:
 		s.Countries = slices.Compact(slices.Sorted(slices.Values(append(CountriesOf(m.places), s.Countries...))))
 		s.Cultivation = max(s.Cultivation, cultivations[p.word(m.from)])
 	default:

@@ -179,7 +179,7 @@ func (s sentence) noteGrowth(st *Statement, text string) {
 			st.Growth = append(st.Growth, t.text())
 		}
 	}
-	if st.Growth == nil && (s.has(unknownTerm, natureTerm) && TopicsOf(text).Has(Growth) || GrownCode(text)) {
+	if st.Growth == nil && (s.has(unknownTerm, natureTerm, stoneTerm) && TopicsOf(text).Has(Growth) || GrownCode(text)) {
 		st.Growth = []string{strings.ToValidUTF8(text[:min(len(text), 60)], "")}
 	}
 }

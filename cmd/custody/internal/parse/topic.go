@@ -188,7 +188,8 @@ func Owned(text string) (own, ok bool) {
 
 var (
 	imitationWords = lazyregexp.New(`(?i)\b(lab(oratory)?[ -]?(created|made)|simulated|faux|fake|czs?|cubic zircon\w*|paste|rhinestones?|` +
-		`glass|doublets?|triplets?|composite|reconstituted)\b`)
+		`glass|doublets?|triplets?|composite|reconstituted|sims?|simul|imit|syn|replica|created (stone|gem|gemstone)s?|` +
+		`chatham|nexus|kyocera|swarovski)\b`)
 	shopWords = lazyregexp.New(`(?i)\b(labor|glass (case|cabinet|shelf|counter|display))\b`)
 )
 

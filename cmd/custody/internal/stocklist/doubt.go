@@ -135,7 +135,7 @@ func (r *reading) cellTopics(c *column, text string) parse.Topics {
 // headerTopics returns what the header of an unread cell speaks of, unless the cell or the row settles it.
 func (r *reading) headerTopics(c *column, text string) parse.Topics {
 	topics := c.topics
-	if topics&^(parse.Aside|parse.Party) == 0 {
+	if topics&^(parse.Aside|parse.Party) == 0 || c.flagsUnavailable(text) {
 		return 0
 	}
 	yes, isFlag := parse.YesNo(text)

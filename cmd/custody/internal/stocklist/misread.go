@@ -40,7 +40,7 @@ func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]
 		if c := l.Origin[0]; c.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED || c.Mine+c.Producer != "" {
 			continue
 		}
-		m := misreadingOf(l, goods.CustomsOrigin, name, details)
+		m := misreadingOf(l, lines, goods.CustomsOrigin, name, details)
 		m.Unsure = m.Unsure || goods.Form != finished // the book lacks the origin column of loose stones
 		if m.Was != m.Now && (m.Text != "" || goods.Form == finished) && !slices.Contains(found, m) {
 			found = append(found, m)
@@ -49,10 +49,11 @@ func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]
 	return found
 }
 
-func misreadingOf(l *custodyv1.BillLine, madeIn, name string, details map[string]string) (m Misreading) {
+func misreadingOf(l *custodyv1.BillLine, lines []*custodyv1.BillLine, madeIn, name string, details map[string]string) (m Misreading) {
 	stone := parse.Part{Material: l.Material, Species: l.Description.GetSpecies()}
 	recorded := l.Origin[0].Countries
 	sentences := parse.Sentences(name)
+	described := slices.Clone(sentences) // those that an import takes an origin from
 	var stated []string
 	hasParts := false // then further rows may have had an origin column
 	for _, header := range slices.Sorted(maps.Keys(details)) {
@@ -70,8 +71,12 @@ func misreadingOf(l *custodyv1.BillLine, madeIn, name string, details map[string
 			stated = append(stated, countries...)
 		case !parse.Link(text):
 			sentences = append(sentences, parse.Sentences(text)...)
+			if slices.Contains([]string{"name", "description", "materials", "stones"}, r.meaning) {
+				described = append(described, parse.Sentences(text)...)
+			}
 		}
 	}
+	hasColumn := stated != nil
 	for _, sentence := range sentences {
 		stated = append(stated, statedCountries(sentence, stone)...)
 	}
@@ -85,11 +90,50 @@ func misreadingOf(l *custodyv1.BillLine, madeIn, name string, details map[string
 		}
 		return at >= 0 || code == india
 	})
+	if len(right) < len(recorded) && !hasColumn {
+		today := originAsReadToday(described, stone, lines)
+		if !slices.ContainsFunc(right, func(code string) bool { return !slices.Contains(today, code) }) {
+			right = today
+		}
+	}
 	m.Unsure = m.Text == "" && hasParts
 	m.Change = summary.Change{
 		Of: summary.MaterialOf(telling.MatterOf(l)), Field: summary.FieldCountries, Was: strings.Join(recorded, " "), Now: strings.Join(right, " "),
 	}
 	return m
+}
+
+// originAsReadToday returns the mining countries that an import proposes for a stone. It is nil if several lines have
+// such stones, since the words may be about another of them.
+func originAsReadToday(sentences []string, stone parse.Part, lines []*custodyv1.BillLine) []string {
+	stonesCount, sameCount := 0, 0
+	for _, l := range lines {
+		if telling.IsStone(l.Material) {
+			stonesCount++
+		}
+		if stone.SameKind(parse.Part{Material: l.Material, Species: l.Description.GetSpecies()}) {
+			sameCount++
+		}
+	}
+	var s stoneLine
+	for _, sentence := range sentences {
+		st := parse.ReadStatement(sentence)
+		if stonesCount == 1 {
+			s.proposeOrigin(st.Note)
+			if st.NoteIsOfStone && stone.ComesFrom(st.Note.Places) {
+				s.proposeOrigin(parse.Part{Countries: parse.CountriesOf(st.Note.Places)})
+			}
+		}
+		for _, p := range st.Parts {
+			if p.Name = ""; p.SameKind(stone) {
+				s.proposeOrigin(p)
+			}
+		}
+	}
+	if sameCount > 1 || s.Cultivation != 0 {
+		return nil
+	}
+	return s.Countries
 }
 
 // statedCountries returns the origin that a sentence plainly gives to a stone.

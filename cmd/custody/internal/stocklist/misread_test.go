@@ -20,6 +20,15 @@ func TestMisreadings(t *testing.T) {
 		{"Diamond necklace", "Length unit", "in", "IN", `"" sure`},
 		{"Diamond ring", "", "", "IN", `"" sure`}, // from a long description
 		{"Diamond ring", "Stone", "Diamond", "IN", `"" unsure`},
+		{"Ring", "Description", "14K gold, diamond 0.40 ct from Botswana, made in USA", "IN", `"BW" sure`},
+		{"Necklace, 18 in", "Description", "A diamond. Mined in Canada.", "IN", `"CA" sure`},
+		{"Canadian diamond necklace, 18 in", "Description", "A diamond from Botswana.", "IN", `"" sure`},
+		{"Diamond necklace, 18 in", "Notes", "Canadian diamond", "IN", `"" sure`},
+		{"Ring", "Description", "diamond mined in Georgia, USA", "GE", `"US" sure`},
+		{"Ring", "Description", "diamond mined in Georgia, USA", "GE US", `"US" sure`},
+		{"Ring", "Description", "diamond 0.5 ct from Canada Jewelers Inc", "CA", `"" sure`},
+		{"Ring", "Description", "non-Russian diamond", "RU", `"" sure`},
+		{"Ring", "Description", "diamond, not from Russia", "RU", `"" sure`},
 
 		{"Diamond ring", "", "", "CA", ""},
 		{"Canadian diamond ring", "", "", "CA", ""},
@@ -36,6 +45,25 @@ func TestMisreadings(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
+
+func TestColorNamesAreMisreadings(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, species, recorded string
+		want                    int
+	}{
+		{"Kashmir blue sapphire ring", "sapphire", "IN PK", 1},
+		{"Persian blue turquoise ring", "turquoise", "IR", 1},
+		{"Ceylon blue sapphire ring", "sapphire", "LK", 0},
+	} {
+		origin := &custodyv1.OriginComponent{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: strings.Fields(c.recorded)}
+		line := &custodyv1.BillLine{Material: gem, Description: &custodyv1.Description{Species: c.species}, Origin: []*custodyv1.OriginComponent{origin}}
+		found := Misreadings(&custodyv1.ItemRegister{Form: finished, Bill: []*custodyv1.BillLine{line}}, c.name, nil)
+		if len(found) != c.want || c.want > 0 && found[0].Now != "" {
+			t.Errorf("%+v: got %+v", c, found)
 		}
 	}
 }

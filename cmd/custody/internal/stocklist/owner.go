@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 const notOwn = "not your own stock"
@@ -31,6 +32,7 @@ func (r *reading) readOwner() {
 		switch own, ok := c.owned(text); {
 		case parse.Sold(text):
 			r.skip = "sold"
+		case c.flagsUnavailable(text): // showsUnavailable reads it
 		case ok && !own, !ok && c.means("owner") && r.isExported():
 			r.skip = notOwn
 		case !ok:
@@ -39,7 +41,7 @@ func (r *reading) readOwner() {
 				askOwner(c.field.name+":"+listed, fmt.Sprintf("Whose are the goods with %s %s?", c.name(), quoted(listed))))
 		}
 	}
-	for _, c := range r.captions {
+	for _, c := range slices.Concat(r.captions, r.goneRemarks()) {
 		if !c.topics.Has(parse.Ownership) {
 			continue
 		}
@@ -63,8 +65,34 @@ func (r *reading) readOwner() {
 var (
 	availableHeader = lazyregexp.New(`^(is|item|product|variant|currently)?(avail(able|ability)?(forsale|now|qty|quantity)?|instock|onhand|` +
 		`stock(status|available)|verfugbar|lieferbar|auflager|vorratig|beschikbaar|opvoorraad|disponible|disponibile|enstock)(yn)?$`)
-	unavailableHeader = lazyregexp.New(`^(is)?(unavailable|notavailable|outofstock|soldout)(yn)?$`)
+	unavailableHeader = lazyregexp.New(`^(is)?(unavailable|notavailable|outofstock|sold|soldout|verkauft|verkocht|vendu)(yn)?$`)
+	remarkHeader      = lazyregexp.New(`(note|remark|comment)s?\d?$`)
 )
+
+// goneWords leaves out "report not available".
+var goneWords = lazyregexp.New(`(?i)\b(sold|out[ -]of[ -]stock|not in stock|no stock)\b|` +
+	`(^|[,;.:(-] *)((item|piece|is|currently|now|temporarily) )*(not |no longer |un)available\b`)
+
+// goneRemarks returns the remarks that may say that the goods are sold or not available.
+func (r *reading) goneRemarks() (found []caption) {
+	for _, c := range r.columns {
+		text := r.cells.Cell(c.index)
+		if text == "" || len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("note") || !remarkHeader.MatchString(c.key) {
+			continue
+		}
+		if goneWords.MatchString(text) && !howItIsSold.MatchString(text) && !r.isExported() {
+			found = append(found, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
+		}
+	}
+	return found
+}
+
+func isCheckMark(text string) bool { return slices.Contains([]string{"x", "X", "✓", "✔"}, text) }
+
+// flagsUnavailable reports whether a cell is a yes or a no under a header such as "Sold".
+func (c *column) flagsUnavailable(text string) bool {
+	return c.saysUnavailable && (isYesNo(text) || isCheckMark(text) || parse.Sold(text))
+}
 
 // showsUnavailable reports whether a cell marks the goods as not available, as "false" under "In Stock" does.
 func (r *reading) showsUnavailable(c *column) bool {
@@ -78,7 +106,7 @@ func (r *reading) showsUnavailable(c *column) bool {
 	case c.saysAvailable:
 		return isFlag && !yes || saysGone
 	case c.saysUnavailable:
-		return yes || saysGone
+		return yes || isCheckMark(text) || saysGone
 	}
 	return saysGone && c.means("status")
 }

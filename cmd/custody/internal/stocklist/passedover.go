@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -32,6 +33,8 @@ func (c *column) saysNotNatural(text string) bool {
 	return says
 }
 
+var metalTone = lazyregexp.New(`(?i)\b(gold|silver|platinum)[ -]?(toned?|colou?r(ed)?|look)\b`)
+
 // readPassedOver flags a piece for such words. Its stones are then of unknown nature, and its metal is plated.
 func (b *bill) readPassedOver() {
 	for _, c := range b.columns {
@@ -49,6 +52,10 @@ func (b *bill) readPassedOver() {
 					s.Nature, s.Doubtful = 0, true
 				}
 			}
+		}
+		if metalTone.MatchString(text) {
+			b.heeded = append(b.heeded, c)
+			b.doubt(MayBeColor, example)
 		}
 		for _, st := range b.prose.statements(c, text) {
 			at := slices.IndexFunc(st.Metals, func(a parse.Alloy) bool { return a.Plating && !b.hasMetal(a) })

@@ -20,6 +20,10 @@ func TestPassedOverColumnFlagsItsRow(t *testing.T) {
 		sure            bool
 	}{
 		{note: "lab grown"}, {note: "CZ center"}, {note: "simulated"}, {note: "moissanite"}, {note: "lab diamond"},
+		{note: "sim"}, {note: "moissy"}, {note: "Chatham"}, {note: "created stones"},
+		{note: "HGE", natural: true, plated: true}, {note: "RGP", natural: true, plated: true}, {note: "GEP", natural: true, plated: true},
+		{note: "gold tone", natural: true}, {note: "goldtone", natural: true},
+		{note: "two tone", natural: true, sure: true},
 		{note: "gold plated", natural: true, plated: true},
 		{note: "rhodium plated", natural: true},
 		{note: "Japan", natural: true, sure: true},
@@ -72,6 +76,43 @@ func TestImitationsAreNoNaturalStones(t *testing.T) {
 	}
 }
 
+func TestMisnomersAreNoNaturalStones(t *testing.T) {
+	t.Parallel()
+	for _, stone := range []string{
+		"Diamond Hybrid", "Alaska diamond", "Alaska diamonds", "Mount St Helens emerald", "Mt. St. Helens emerald", "Linde star sapphire",
+		"Chatham ruby", "Gilson opal", "Biron emerald", "Diamonique", "Nexus diamond", "Cape ruby", "Arizona ruby", "sim diamond", "moissy",
+	} {
+		for _, list := range []string{"14K gold ring, " + stone, "Name,Metal,Stone\nRing,14K," + stone} {
+			if _, rows := readRows(t, list, "confirm=all"); len(rows) != 1 || hasNaturalStone(rows[0]) {
+				t.Errorf("%q: got %v", list, rows)
+			}
+		}
+	}
+	for stone, want := range map[string]string{"Herkimer diamonds": "quartz", "Cape May diamond": "quartz", "Matura diamond": "zircon"} {
+		_, rows := readRows(t, "14K gold ring, "+stone, "confirm=all")
+		if len(rows) != 1 || len(rows[0].Register.Bill) != 2 || rows[0].Register.Bill[1].Description.GetSpecies() != want {
+			t.Errorf("%q: got %v", stone, rows)
+		}
+	}
+}
+
+func TestRemarkThatGoodsAreGoneIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	for note, asks := range map[string]bool{
+		"SOLD": true, "not available": true, "out of stock": true, "currently unavailable": true,
+		"report not available": false, "sold as is": false, "N/A": false,
+	} {
+		for _, goods := range []string{"Name,Notes\nA-1,14K gold band,", "Carat,Color,Notes\nA-1,1.01,G,"} {
+			for _, answers := range [][]string{{"confirm=all"}, {"confirm=all", "column:notes=note"}} {
+				l, _ := readRows(t, "SKU,"+goods+note, answers...)
+				if slices.ContainsFunc(l.Preview.Questions, func(q *Question) bool { return q.Key == "owner:"+note }) != asks {
+					t.Errorf("%q, %q: got %+v", goods+note, answers, l.Preview.Questions)
+				}
+			}
+		}
+	}
+}
+
 func TestUnavailableGoodsAreNoStock(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ header, here, gone, answer string }{
@@ -83,11 +124,14 @@ func TestUnavailableGoodsAreNoStock(t *testing.T) {
 		{header: "Availability", here: "in stock", gone: "not available"},
 		{header: "Status", here: "N/A", gone: "Unavailable"},
 		{header: "Out of stock", here: "no", gone: "yes"},
+		{header: "Sold", here: "no", gone: "Y"},
+		{header: "Sold?", here: "", gone: "x"},
+		{header: "Sold", here: "no", gone: "x", answer: "column:sold=owner"},
 	} {
 		for _, goods := range [][2]string{{"Name", "14K gold band"}, {"Carat,Color", "1.01,G"}} {
 			list := "SKU," + goods[0] + "," + c.header + "\nA-1," + goods[1] + "," + c.here + "\nA-2," + goods[1] + "," + c.gone + "\n"
 			answers := slices.DeleteFunc([]string{"confirm=all", c.answer}, func(a string) bool { return a == "" })
-			if l, rows := readRows(t, list, answers...); len(rows) != 1 || rows[0].Stock != "A-1" || len(l.Preview.Bad) > 0 {
+			if l, rows := readRows(t, list, answers...); len(rows) != 1 || rows[0].Stock != "A-1" || len(l.Preview.Bad) > 0 || l.Preview.Blocked {
 				t.Errorf("%q: got %d rows, %v", list, len(rows), l.Preview.Bad)
 			}
 		}
