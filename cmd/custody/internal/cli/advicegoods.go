@@ -10,15 +10,16 @@ import (
 )
 
 var goodsAdvice = advice{
-	workshop.MassGained:        "; if that is a difference between scales, say --scales",
-	workshop.LabelNeedsOneItem: "; use 'custody label' afterwards",
-	registry.NotCorrectable:    "Give the right value with --set; --values lists them. See 'custody reweigh' for a new weighing.",
-	registry.NeedsNewID:        "To go on, say --new-id. Stock number, price, photo and supplier stay.",
-	shipping.GoodsBought:       "To return it for credit, see 'custody shipment return --help'. The invoice's id is $shipment.",
-	registry.HolderOutside:     "; leave out --draft",
-	registry.ItemOutside:       "; 'custody reenter' brings it back",
-	shipping.NotADisclosure:    "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
-	shipping.WrongDisclosure:   "Nothing was signed. Ask the sender for the right file.",
+	workshop.MassGained:             "; if that is a difference between scales, say --scales",
+	workshop.LabelNeedsOneItem:      "; use 'custody label' afterwards",
+	registry.NotCorrectable:         "Give the right value with --set; --values lists them. See 'custody reweigh' for a new weighing.",
+	registry.OriginWaits + "/offer": "'custody withdraw ${item}' takes the offer back.",
+	registry.NeedsNewID:             "To go on, say --new-id. Stock number, price, photo and supplier stay.",
+	shipping.GoodsBought:            "To return it for credit, see 'custody shipment return --help'. The invoice's id is $shipment.",
+	registry.HolderOutside:          "; leave out --draft",
+	registry.ItemOutside:            "; 'custody reenter' brings it back",
+	shipping.NotADisclosure:         "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
+	shipping.WrongDisclosure:        "Nothing was signed. Ask the sender for the right file.",
 
 	retail.AllPiecesGo:      "With --part 1, only one of them goes.",
 	registry.UnlikelyWeight: "Nothing was signed. If the weight is right, say --yes.",

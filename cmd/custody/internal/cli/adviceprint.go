@@ -19,8 +19,11 @@ var printAdvice = advice{
 	papers.LabelCount:     "; name the items, or choose them with --search",
 	papers.HistoryReveals: " 'custody bundle ITEM --summary -o FILE' saves it.",
 
-	papers.ConcernDeclared:       "It is printed on the document. Settle it, or leave these goods out; 'custody show ITEM' says more.",
-	papers.RecordCorrected:       "The declaration says so beside the name. Its tables and statements still rest on the record, so do not rely on them for these goods.",
+	papers.ConcernDeclared: "It is printed on the document. Settle it, or leave these goods out; 'custody show ITEM' says more.",
+	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals still follow the record, which cannot be amended.",
+	papers.RecordMisread:   "Run 'custody correct --misread', which amends the record where it still can. Then declare again.",
+	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
+		"and ask your customs broker whether you may sign with it. Or leave these goods out.",
 	papers.ConcernPrivate:        "It is from your private book or since a sale, and is not in the files. Settle it, or leave these goods out.",
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it with 'custody attest'.",
@@ -64,8 +67,8 @@ func WriteAdvice(w io.Writer, list []papers.Advice) {
 	fmt.Fprintln(w, "Before you sign")
 	for i, a := range list {
 		fmt.Fprintf(w, "  %s: %s\n", a.Rank, words.Join(" ", a.Text, a.Some()))
-		if i+1 == len(list) || list[i+1].Code != a.Code {
-			fmt.Fprintf(w, "    %s\n", nextStep(a.Code, nil))
+		if i+1 == len(list) || list[i+1].Remedy() != a.Remedy() {
+			fmt.Fprintf(w, "    %s\n", nextStep(a.Remedy(), nil))
 		}
 	}
 	fmt.Fprintln(w)

@@ -23,12 +23,12 @@ const OriginsMisread fault.Code = "origins-misread"
 
 // corrections is what the book says against the records of goods that still exist, by item.
 type corrections struct {
-	misread  map[ledger.ItemID][]stocklist.Misreading // and not yet settled by the owner
+	misread  map[ledger.ItemID][]stocklist.Misreading // and not yet settled by the owner, or amendable after all
 	concerns map[ledger.ItemID]summary.Concerns       // of those, and of the corrections that the book keeps
 }
 
-// Misreadings returns the misread origins that the owner has neither corrected nor confirmed. It asks no node, and the
-// result is shared.
+// Misreadings returns the misread origins that the owner has neither corrected nor confirmed, and those that only
+// the book corrects although the record can now be amended. It asks no node, and the result is shared.
 func (s *Service) Misreadings() (map[ledger.ItemID][]stocklist.Misreading, error) {
 	found, err := s.corrections()
 	return found.misread, err
@@ -72,11 +72,20 @@ func (s *Service) findCorrections() (found corrections, err error) {
 	add := func(item ledger.ItemID, c summary.Concern) {
 		found.concerns[item] = summary.List(append(found.concerns[item], c)...)
 	}
-	settled := map[ledger.ItemID][]summary.Change{} // without their new values
+	type value struct {
+		item    ledger.ItemID
+		of, was string
+		field   summary.Field
+	}
+	settled := map[value]bool{} // true if corrected, false if confirmed
 	for source, list := range kept {
 		for _, c := range list {
 			for _, item := range having(source, c.Change) {
-				settled[item] = append(settled[item], summary.Change{Of: c.Of, Field: c.Field, Was: c.Was})
+				isSame := func(own book.Correction) bool { return own.Of == c.Of && own.Field == c.Field && own.Was == c.Was }
+				if item != source && slices.ContainsFunc(kept[item], isSame) { // the word on the item overrides that on its lot
+					continue
+				}
+				settled[value{item, c.Of, c.Was, c.Field}] = c.Now != c.Was
 				if c.Now != c.Was {
 					add(item, summary.Concern{Code: summary.CorrectedInBook, Changes: summary.Changes{c.Change}, Cause: summary.Cause{Index: c.Size}})
 				}
@@ -87,16 +96,42 @@ func (s *Service) findCorrections() (found corrections, err error) {
 		for _, m := range list {
 			lacked := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
 			for _, item := range having(source, m.Change) {
-				isSettled := slices.Contains(settled[item], summary.Change{Of: m.Of, Field: m.Field, Was: m.Was})
-				if isSettled || slices.ContainsFunc(earlier[item], lacked) || slices.Contains(found.misread[item], m) { // lacked: a person set it
-					continue
+				isSame := func(other stocklist.Misreading) bool { return other.Change == m.Change }
+				switch corrected, isSettled := settled[value{item, m.Of, m.Was, m.Field}]; {
+				case slices.ContainsFunc(earlier[item], lacked), slices.Contains(found.misread[item], m): // lacked: a person set it
+				case !isSettled:
+					found.misread[item] = append(found.misread[item], m)
+					add(item, summary.Concern{Code: summary.OriginMisread, Changes: summary.Changes{m.Change}})
+				case corrected && !slices.ContainsFunc(found.misread[item], isSame) && IsAmendable(s, rows[item].Copy, m.Change) &&
+					s.Client.Members().RulesVersion() >= ledger.RulesVersion4:
+					found.misread[item] = append(found.misread[item], stocklist.Misreading{Change: m.Change, Text: m.Text})
 				}
-				found.misread[item] = append(found.misread[item], m)
-				add(item, summary.Concern{Code: summary.OriginMisread, Changes: summary.Changes{m.Change}})
 			}
 		}
 	}
 	return found, nil
+}
+
+// IsAmendable reports whether rules version 4 lets the business amend the countries of a change, now or once a passing
+// obstacle such as an offer is gone. Lost and stolen goods may never come back, so they do not count.
+func IsAmendable(s *Service, goods book.Copy, c summary.Change) bool {
+	v := goods.View
+	return v.GetAmendable() && s.Owns(v) && !v.GetLost() && !v.GetStolen() && goods.Goods != nil && LinesWith(goods.Goods, c) != nil
+}
+
+// membersToTell returns the members that bought goods or a part of them, hold them or are offered them. They see only
+// the record, whenever the book was corrected.
+func (n Namer) membersToTell(l *Line) (members []ledger.PartyID) {
+	sales, _ := n.Book.TradesOf(l.ID, book.Sales) // lists of sales report the error
+	for _, sale := range sales {
+		if sale.WithMember() && sale.TakenBack.IsZero() && !slices.Contains(members, sale.Partner) {
+			members = append(members, sale.Partner)
+		}
+	}
+	if (l.State == Sent || l.State == Out) && l.With != (ledger.PartyID{}) && !slices.Contains(members, l.With) {
+		members = append(members, l.With)
+	}
+	return members
 }
 
 // searchImports reads each imported item once, and after that only those with a misread origin.

@@ -52,7 +52,12 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 			if kind == ToCall {
 				l.nameCustomer()
 			}
-			notices = append(notices, Notice{kind, l, words.Join("; ", l.Standing(), format.Concerns(l.Advised()))})
+			var members []string
+			for _, member := range l.toTell {
+				members = append(members, s.PartyName(member))
+			}
+			tell := words.After("tell ", words.Some(members, 5, "and"))
+			notices = append(notices, Notice{kind, l, words.Join("; ", l.Standing(), format.Concerns(l.Advised()), tell)})
 		}
 	}
 	slices.SortFunc(notices, func(a, b Notice) int {
@@ -85,7 +90,8 @@ func sectionOf(l *Line, news summary.Concerns) Kind {
 	switch {
 	case l.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
 		return ToCall
-	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall):
+	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall),
+		l.State == Gone && l.toTell != nil && slices.ContainsFunc(news, summary.Concern.Corrects):
 		return ToCall
 	case l.State == Gone && !l.left && len(news) > 0:
 		return Remarked

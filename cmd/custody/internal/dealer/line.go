@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
@@ -65,9 +66,10 @@ type Line struct {
 	// Record is the item in its verified graph, if that was just read.
 	Record *provenance.Item
 
-	fetched *Fetched // nil for a line from the book
-	home    string   // the business's country, if the goods are Waiting
-	left    bool     // see hasLeft
+	fetched *Fetched         // nil for a line from the book
+	home    string           // the business's country, if the goods are Waiting
+	left    bool             // see hasLeft
+	toTell  []ledger.PartyID // see membersToTell; only if the book corrects the record
 }
 
 // MayWork reports whether the shop may set or change the goods: they are its own, or with it for service.
@@ -173,6 +175,9 @@ func (n Namer) addConcerns(l *Line) {
 	if n.private != nil {
 		noted, _ := n.private() // lists and plans report the error
 		l.Concerns = l.Concerns.With(noted[l.ID]...)
+	}
+	if slices.ContainsFunc(l.Concerns, summary.Concern.Corrects) {
+		l.toTell = n.membersToTell(l)
 	}
 }
 

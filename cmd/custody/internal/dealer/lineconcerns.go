@@ -70,6 +70,9 @@ func (l *Line) keyOf(c summary.Concern) string {
 		return digest(l.ID, c.Code, l.View.GetDisputes())
 	}
 	c.Part = 0
+	if c.Corrects() && l.toTell != nil { // a further member is news
+		return digest(l.ID, book.JSONText(c), l.toTell)
+	}
 	return digest(l.ID, book.JSONText(c))
 }
 
@@ -82,7 +85,7 @@ func (l *Line) unhandled(handled map[string]string) summary.Concerns {
 	advised := summary.OfAdvisories(l.Advisories.Counted, l.Advisories.Unconfirmed)
 	advisedAnew := summary.OfAdvisories(open(l.Advisories.Counted), open(l.Advisories.Unconfirmed))
 	return l.News().Filter(func(c summary.Concern) bool {
-		if c.Code == summary.CorrectedInBook && (l.State != Gone || l.Entry >= c.Cause.Index) { // no buyer has the old value
+		if c.Code == summary.CorrectedInBook && l.toTell == nil && (l.State != Gone || l.Entry >= c.Cause.Index) { // no buyer has the old value
 			return false
 		}
 		raises := func(a summary.Concern) bool { return refines(c, a) }

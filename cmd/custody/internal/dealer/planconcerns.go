@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Codes about the concerns of goods in a plan.
@@ -115,8 +116,12 @@ func (s *Service) WarnOfConcerns(p *Plan, lines ...*Line) {
 				(s.hasLeft(l.Copy) || s.onlyHolds(l.Copy) && l.View.Details == nil) {
 				continue // true of all memo goods on an open ledger whose nodes sign no summaries
 			}
+			tell := ""
+			if _, isOffer := p.body.(*custodyv1.Offer); isOffer && c.Corrects() {
+				tell = " The receiver sees only the record: tell them."
+			}
 			warnings = append(warnings, Warning{
-				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + ".",
+				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
 			})
 		}
 	}

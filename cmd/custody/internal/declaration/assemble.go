@@ -46,6 +46,7 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	d.ProofDay = dayOf(oldest)
 	for _, item := range items {
 		item.addOwnWord(own)
+		item.addOwnWarnings(own.Corrections[item.ID])
 		if item.signed != nil {
 			if err := item.addStatements(item.WithPlaces(item.signed.Body), own.For); err != nil {
 				return nil, err

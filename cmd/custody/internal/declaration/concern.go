@@ -47,11 +47,13 @@ func (item *Item) warnings() (list []Cause) {
 			list = append(list, Cause{Code: report.FlagDisputed, Rank: summary.Warning, Text: text})
 		}
 	}
-	return append(list, item.corrections...)
+	return slices.Concat(list, item.ownWarnings, item.corrections)
 }
 
-// Details returns the concerns of the item, and then its corrections.
-func (item *Item) Details() []Cause { return append(causesOf(item.Concerns), item.corrections...) }
+// Details returns the concerns of the item, the warnings from the declarant's word, and then its corrections.
+func (item *Item) Details() []Cause {
+	return slices.Concat(causesOf(item.Concerns), item.ownWarnings, item.corrections)
+}
 
 func causesOf(concerns []telling.Concern) (list []Cause) {
 	for _, c := range concerns {

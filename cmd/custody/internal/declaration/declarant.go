@@ -11,6 +11,8 @@ type Declarant struct {
 	Bought map[string]map[int][]Purchase `json:"bought,omitempty"`
 	// NotOwned marks the items of such summaries that the declarant has sold, holds or is offered.
 	NotOwned map[string]bool `json:"not_owned,omitempty"`
+	// Corrections has, by item, what the declarant says against recorded origins.
+	Corrections map[string][]Correction `json:"corrections,omitempty"`
 }
 
 // Heading says who declares what, and when.

@@ -106,6 +106,8 @@ type Item struct {
 	gaps              []Cause // without Items
 	route             string  // in words
 	corrections       []Cause
+	disowned          summary.Concerns // see Corrections
+	ownWarnings       []Cause          // one for each of disowned, and then the others
 	endsAtSale        bool
 	exportedFrom      string // the declarant's word
 	againstStatements []Cause
@@ -152,10 +154,12 @@ type Material struct {
 	originDisputed bool               // Disputed also covers its nature
 	gold           bool
 	cultivated     bool
-	unasked        bool   // a request to a supplier has no row for it
-	lots           []Step // the first step of every lot
-	supplied       bool   // a supplier's declaration gives its origin, and not only a name
-	otherNames     string // Earlier without the countries, which Text has
+	unasked        bool            // a request to a supplier has no row for it
+	lots           []Step          // the first step of every lot
+	supplied       bool            // a supplier's declaration gives its origin, and not only a name
+	otherNames     string          // Earlier without the countries, which Text has
+	undocumented   string          // the countries, if no document gives them
+	correction     *summary.Change // the declarant's, of those
 	word           summary.Word
 	sayers         []string // the parties that stated the origin or filed the copies
 }
@@ -217,8 +221,9 @@ type Total struct {
 	Material string `json:"material"`
 	Code     string `json:"material_code"`
 	Origin
-	Lines int  `json:"lines"`
-	Mass  Mass `json:"mass"`
+	Lines     int  `json:"lines"`
+	Corrected int  `json:"corrected_lines,omitempty"` // whose origin the declarant disowns
+	Mass      Mass `json:"mass"`
 
 	unit custodyv1.Material
 }

@@ -114,7 +114,7 @@ func lineRows[T any](items []*Item, of func(*Item) []T) (rows []*lineRow[T]) {
 func sourceOf(item *Item, m *Material) source {
 	part := item.signed.Body.Parts[m.part]
 	s := source{
-		Material: m.Material + telling.NatureMark(part), Treatments: telling.TreatmentWords(m.Treatments), Origin: m.Text,
+		Material: m.Material + telling.NatureMark(part), Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
 		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed, Kimberley: part.Kimberley,
 	}
 	if m.WhoSays == telling.Seller { // who need not be the invoice's

@@ -156,10 +156,12 @@ func (l *Line) Manufactured() bool { return l.matter.Stage != custodyv1.Stage_ST
 
 // TariffMisfits reports whether the declarant's code is plainly for other goods: jewelry for loose stones, loose
 // materials for jewelry, silver for gold, or industrial stones for gems.
-func (l *Line) TariffMisfits() bool {
-	code := l.HSCode.Own
+func (l *Line) TariffMisfits() bool { return l.first.tariffMisfits() }
+
+func (item *Item) tariffMisfits() bool {
+	code := item.Own.HSCode
 	has := func(metals ...string) bool {
-		return slices.ContainsFunc(l.first.Materials, func(m *Material) bool {
+		return slices.ContainsFunc(item.Materials, func(m *Material) bool {
 			return !m.Alloying && slices.Contains(metals, strings.TrimPrefix(m.Code, "metal/"))
 		})
 	}
@@ -169,10 +171,10 @@ func (l *Line) TariffMisfits() bool {
 		return false
 	case strings.HasPrefix(code, "711311") && other && !silver, strings.HasPrefix(code, "711319") && silver && !other:
 		return true
-	case l.matter.Form == custodyv1.Form_FORM_PIECE:
+	case item.goods.Matter.Form == custodyv1.Form_FORM_PIECE:
 		return code >= "7102" && code < "7112" // strung pearls and scrap have codes outside this range
 	}
-	return l.first.goods.Parts[0].ContradictsTariff(code)
+	return item.goods.Parts[0].ContradictsTariff(code)
 }
 
 // TariffWaivesStatement reports whether the line would need a statement at a destination, but for its tariff code.

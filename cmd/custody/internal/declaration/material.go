@@ -62,6 +62,9 @@ func (m *Material) addOrigin(o summary.Origin, otherNature bool) {
 	m.Mass = massOf(o.Micrograms, m.unit)
 	m.Origin = originOf(o, o.Disputed || otherNature)
 	m.originDisputed = o.Disputed
+	if o.Papers == nil {
+		m.undocumented = o.Countries
+	}
 	m.otherNames = telling.List(slices.Concat(o.AlsoNamed().Producers, o.AlsoNamed().Refiners), "and")
 	m.Mine = telling.Named(o.Mine)
 	m.Producer = telling.Named(o.Producer)

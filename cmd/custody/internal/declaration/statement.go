@@ -87,7 +87,7 @@ func statements(items []*Item) []*Statement {
 				continue
 			}
 			s := item.statements[at]
-			points[item] = s.points
+			points[item] = slices.Concat(s.points, item.ownWarnings)
 			s.form.Items = append(joined.Items, item.Label)
 			s.form.Mass.add(joined.Mass, custodyv1.Material_MATERIAL_DIAMOND)
 			*joined = s.form

@@ -194,7 +194,7 @@ func (o *Overview) WriteTotals(out io.Writer) {
 	defer w.Flush()
 	fmt.Fprintln(w, "\nBy material and origin")
 	for _, t := range o.Totals {
-		fmt.Fprintf(w, "  %s\t%s\t%s\n", t.Material, t.Text, t.Mass)
+		fmt.Fprintf(w, "  %s\t%s\t%s\n", t.Material, t.OriginText(), t.Mass)
 	}
 	if len(o.Refiners) > 0 {
 		fmt.Fprintln(w, "\nRefiners of the gold")

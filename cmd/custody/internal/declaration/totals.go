@@ -55,6 +55,9 @@ func totals(items []*Item) []*Total {
 			sums[key] = &Total{Material: m.Material, Code: m.Code, Origin: m.Origin, unit: m.unit}
 		}
 		sums[key].Lines++
+		if m.correction != nil {
+			sums[key].Corrected++
+		}
 		sums[key].Mass.add(m.Mass, m.unit)
 	}
 	return sortedValues(sums, func(a, b *Total) int {

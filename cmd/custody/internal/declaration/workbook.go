@@ -99,7 +99,7 @@ func (d *Declaration) totalsTable() sheet.Table {
 	for _, total := range d.Totals {
 		number, unit := amount(total.Mass, total.unit)
 		t.Rows = append(t.Rows, []string{
-			total.Material, total.Text, total.countryCodes(), number, unit, strconv.Itoa(total.Lines), strconv.Itoa(total.Mass.Unweighed),
+			total.Material, total.OriginText(), total.countryCodes(), number, unit, strconv.Itoa(total.Lines), strconv.Itoa(total.Mass.Unweighed),
 		})
 	}
 	return t
@@ -125,10 +125,13 @@ func (d *Declaration) materialsTable() sheet.Table {
 				adverse = append(adverse, c.Ranked())
 			}
 		}
+		for _, c := range item.ownWarnings {
+			adverse = append(adverse, telling.Capital(c.Rank.String())+": "+c.Text)
+		}
 		for _, m := range item.Materials {
 			number, unit := amount(m.Mass, m.unit)
 			t.Rows = append(t.Rows, []string{
-				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.Text, m.countryCodes(),
+				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.OriginText(), m.countryCodes(),
 				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
 				telling.TreatmentWords(m.Treatments), item.route, strings.Join(adverse, "\n"),
 			})

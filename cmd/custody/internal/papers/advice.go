@@ -37,17 +37,24 @@ const (
 	LetterheadMissing     fault.Code = "letterhead-missing"
 	RecordCorrected       fault.Code = "record-corrected"
 	RecordDiffers         fault.Code = "record-differs"
+	RecordMisread         fault.Code = "record-misread"
+	EarlierCountry        fault.Code = "earlier-country" // only a Remedy
 )
 
 // Advice is a point to settle before a declaration is signed. It is in none of the files.
-// Each front end adds the fix for its code.
+// Each front end adds the fix for its Remedy.
 type Advice struct {
 	Code    fault.Code   `json:"code"`
 	Rank    summary.Rank `json:"rank"`
 	Concern string       `json:"concern,omitempty"` // its code
 	Text    string       `json:"text"`
 	Items   []string     `json:"items,omitempty"` // labels
+
+	remedy fault.Code
 }
+
+// Remedy returns the code of the fix. It is Code, unless the usual fix would not help.
+func (a Advice) Remedy() fault.Code { return cmp.Or(a.remedy, a.Code) }
 
 // Some names the first few items.
 func (a Advice) Some() string { return words.Some(a.Items, 5, "and") }
@@ -55,9 +62,22 @@ func (a Advice) Some() string { return words.Some(a.Items, 5, "and") }
 // advise fills in d.Screening and d.Advice, the most serious first.
 func (s *Service) advise(ctx context.Context, d *Declared) error {
 	d.Advice = []Advice{}
-	d.addCauses(ConcernDeclared, d.Adverse())
-	d.addCauses(ConcernPrivate, d.Private)
-	d.addCauses(StatementContradicted, d.AgainstStatements())
+	misread, err := s.core.Misreadings()
+	if err != nil {
+		return err
+	}
+	var unsettled, russian []string // labels
+	for _, item := range d.Items {
+		if subject, _ := item.Goods(); misread[subject.Item] != nil {
+			unsettled = append(unsettled, item.Label)
+		}
+		if slices.ContainsFunc(item.Materials, func(m *declaration.Material) bool { return slices.Contains(m.Countries, "RU") }) {
+			russian = append(russian, item.Label)
+		}
+	}
+	d.addCauses(ConcernDeclared, d.Adverse(), unsettled, russian)
+	d.addCauses(ConcernPrivate, d.Private, unsettled, russian)
+	d.addCauses(StatementContradicted, d.AgainstStatements(), unsettled, russian)
 	if err := s.screen(ctx, d); err != nil {
 		return err
 	}
@@ -72,11 +92,26 @@ func (s *Service) advise(ctx context.Context, d *Declared) error {
 	return nil
 }
 
-func (d *Declared) addCauses(code fault.Code, causes declaration.Causes) {
+func isCorrection(c *declaration.Cause) bool {
+	return summary.Concern{Code: summary.Code(c.Code)}.Corrects()
+}
+
+// addCauses takes the labels of the items whose misread origin can still be settled, and of those that are on record as Russian.
+func (d *Declared) addCauses(code fault.Code, causes declaration.Causes, unsettled, russian []string) {
 	for _, c := range causes {
-		a := Advice{code, c.Rank, c.Code, c.Text, c.Items}
-		if (summary.Concern{Code: summary.Code(c.Code)}).Corrects() {
+		a := Advice{Code: code, Rank: c.Rank, Concern: c.Code, Text: c.Text, Items: c.Items}
+		concerns := func(labels []string) bool {
+			return slices.ContainsFunc(c.Items, func(label string) bool { return slices.Contains(labels, label) })
+		}
+		switch point := summary.Code(c.Code); {
+		case isCorrection(c) && concerns(unsettled):
+			a.Code = RecordMisread
+		case isCorrection(c):
 			a.Code = RecordCorrected
+		case c.Code == declaration.TariffMisfit:
+			a.Code = RecordDiffers
+		case point == paper.RouteOnceRussian, (point == paper.OnceRussian || point == paper.OtherPartRussian) && !concerns(russian):
+			a.remedy = EarlierCountry
 		}
 		d.Advice = append(d.Advice, a)
 	}
@@ -212,7 +247,6 @@ func (d *Declared) adviseOnEntry() {
 	})
 	lines(StatementWaived, "There is no statement, because the tariff code is for industrial diamonds.",
 		func(l *declaration.Line) bool { return l.TariffWaivesStatement(own.For) })
-	lines(RecordDiffers, "Your tariff code is for other goods than the record describes.", (*declaration.Line).TariffMisfits)
 	lines(RecordDiffers, "Your tariff code or country of manufacture is not the recorded one. The document shows both.",
 		func(l *declaration.Line) bool { return l.HSCode.Differs() || l.MadeIn.Differs() })
 }

@@ -67,6 +67,9 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	c.Notice = s.notice()
 	c.Warnings = slices.Concat(c.Warnings, link.repairs, link.claim.caveats)
+	if link.claim.corrected && link.claim.linkable && c.Notice == "" {
+		c.Warnings = append(c.Warnings, "The QR code still shows what was recorded.")
+	}
 	if !link.claim.linkable {
 		c.Notes = append(c.Notes, "This piece is from one of several deliveries. The certificate says what holds for all of them.")
 	}

@@ -217,6 +217,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		unfiled[id] = unfiled[id].With(list...)
 	}
 	d.Private, d.AllConcerns = d.ForSigner(unfiled)
+	d.Private = slices.DeleteFunc(d.Private, isCorrection) // the files have these
 	return d, s.advise(ctx, d)
 }
 

@@ -28,6 +28,8 @@ type claim struct {
 	reduced bool
 	// linkable means that it does not, and that no later answer of a supplier can add an origin.
 	linkable bool
+	// corrected means that the book corrects the record, which a link still shows.
+	corrected bool
 }
 
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
@@ -42,9 +44,7 @@ func (s *Service) claimOf(
 	dealer.ApplyCorrections(known[item], corrections[item])
 	c, err := s.commonClaim(ctx, x, item, candidates, known, corrections)
 	c.caveats = append(c.caveats, correctionTexts("seller", corrections[item])...)
-	if corrections[item] != nil && c.linkable && !dealer.IsSelfKept(s.core) {
-		c.caveats = append(c.caveats, "Links and QR codes still show what was recorded.")
-	}
+	c.corrected = corrections[item] != nil
 	return c, err
 }
 

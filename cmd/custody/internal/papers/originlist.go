@@ -148,6 +148,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if err != nil {
 			return nil, err
 		}
+		if c.corrected && c.linkable && list.LinksEnd != "" {
+			c.caveats = append(c.caveats, "The link still shows what was recorded.")
+		}
 		p := newProductOrigin(l, c)
 		p.Text = words.Join(" ", p.Text, s.notice())
 		if len(p.Warnings) > 0 {

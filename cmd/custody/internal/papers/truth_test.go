@@ -67,6 +67,8 @@ func TestDeclarantsWordIsScreened(t *testing.T) {
 	} {
 		c.word.For, c.word.Items = c.to, []ledger.ItemID{c.item}
 		d := businesstest.Must(shop.Papers.Declare(t.Context(), c.word))
+		isMisfit := func(c *declaration.Cause) bool { return c.Code == declaration.TariffMisfit }
+		businesstest.WantEqual(t, name+": misfit on the paper", slices.ContainsFunc(d.Adverse(), isMisfit), c.advice == papers.RecordDiffers)
 		verdict := screen.Clear
 		for _, cause := range d.Screening.RuleCauses() {
 			verdict = max(verdict, cause.Verdict)

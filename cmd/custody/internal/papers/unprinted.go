@@ -20,7 +20,7 @@ type Unprinted struct {
 func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
 	if u.Corrects() {
-		text += " New papers give this. Links, proof files and the tables of reports and declarations show what was recorded."
+		text += " New papers give this, but the record itself is unchanged."
 	} else if u.Private() {
 		text += " Buyers do not see this."
 	}

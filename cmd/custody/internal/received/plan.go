@@ -113,11 +113,14 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 }
 
 func (r *planner) planLine(ctx context.Context, item *declaration.Item) (*Line, error) {
-	subject, goods := item.Goods()
-	goods = item.WithPlaces(goods)
+	subject, _ := item.Goods()
+	goods := declaredGoods(item)
 	l := &Line{
 		Stock: words.OneLine(item.Label), What: item.What, Origins: originsOf(item), Outcome: ToRegister,
 		Concerns: telling.Concerns(goods.Concerns.Public().Adverse()), identity: r.declaration.Ledger + " " + item.ID,
+	}
+	for _, c := range item.Corrections() {
+		l.Remarks = append(l.Remarks, declaration.CorrectionText("supplier", c))
 	}
 	if subject.Portion {
 		l.identity += fmt.Sprint(" ", subject.CutOff)
@@ -148,6 +151,22 @@ func (r *planner) planLine(ctx context.Context, item *declaration.Item) (*Line, 
 		return l, nil
 	}
 	return l, err
+}
+
+// declaredGoods returns an item's summary with the declarant's word. A disowned country becomes an earlier one, as
+// after an amendment, so that a correction hides nothing from screening.
+func declaredGoods(item *declaration.Item) *summary.Summary {
+	_, recorded := item.Goods()
+	goods := *item.WithPlaces(recorded)
+	dealer.ApplyCorrections(&goods, item.Corrections())
+	for i, p := range goods.Parts {
+		for n, o := range p.Origins {
+			if disowned := declaration.Disowned(recorded.Parts[i].Origins[n].Countries, o.Countries); len(disowned) > 0 {
+				p.Origins[n].Earlier.Countries = slices.Compact(slices.Sorted(slices.Values(append(disowned, o.Earlier.Countries...))))
+			}
+		}
+	}
+	return &goods
 }
 
 func (r *planner) reference(identity string) []byte {
@@ -195,7 +214,7 @@ func (d *Declaration) checkSold(item *declaration.Item) error {
 
 func (r *planner) planRegistration(ctx context.Context, l *Line, item *declaration.Item) error {
 	_, declared := item.Goods()
-	goods, err := restate.Of(item.WithPlaces(declared), r.filer)
+	goods, err := restate.Of(declaredGoods(item), r.filer)
 	if err != nil {
 		return err
 	}

@@ -67,7 +67,7 @@ func originsOf(item *declaration.Item) string {
 	var all []string
 	for _, m := range item.Materials {
 		if !m.Alloying {
-			all = words.AppendOnce(all, m.Material+": "+m.Text)
+			all = words.AppendOnce(all, m.Material+": "+m.OriginText())
 		}
 	}
 	return strings.Join(all, "; ")

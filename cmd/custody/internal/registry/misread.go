@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/builtinrules"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
@@ -20,11 +21,13 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Codes of the warnings of PlanMisread. There is one for each item.
+// Codes of the warnings of PlanMisread. Each item has one of the first four. OriginWaits is also the error if all wait.
 const (
 	OriginAmended fault.Code = "origin-amended"
 	KeptInBook    fault.Code = "kept-in-book"
 	OriginUnsure  fault.Code = "origin-unsure"
+	OriginWaits   fault.Code = "origin-waits"
+	OriginStays   fault.Code = "origin-stays"
 )
 
 // amendmentsMax keeps one step well within a group of events.
@@ -86,21 +89,41 @@ type misreadPlan struct {
 	notes                 []book.Note
 	warnings              []dealer.Warning
 	amended, kept, unsure []string // labels
+	waiting               []dealer.Warning
+	listed                []string // the names of corrected countries that built-in rules list
 	left                  int
 }
 
 func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stocklist.Misreading) error {
-	plans, err := x.amend(ctx, l, found)
-	if err != nil {
-		return err
+	obstacle, err := x.obstacle(ctx, l, found)
+	var plans []*dealer.Plan
+	if err == nil && obstacle == "" {
+		plans, err = x.amend(ctx, l, found)
 	}
-	if plans == nil {
+	switch {
+	case err != nil:
+		return err
+	case obstacle != "":
+		x.warn(OriginWaits, l, found, "Its record cannot be corrected yet, so it stays listed: "+obstacle+", then correct it again.")
+		if l.State == dealer.Sent {
+			x.warnings[len(x.warnings)-1].Values = map[string]string{"variant": "offer", "item": l.Label}
+		}
+		x.waiting = append(x.waiting, x.warnings[len(x.warnings)-1])
+	case plans == nil:
 		x.keep(l, found, false)
 		x.warn(KeptInBook, l, found, "Its record cannot be changed, so your book keeps the correction, and your papers give it.")
-	} else {
+	default:
 		x.plans = append(x.plans, plans...)
 		x.amended = append(x.amended, l.Label)
 		x.warn(OriginAmended, l, found, "Its record can be corrected.")
+	}
+	if obstacle == "" {
+		x.noteListed(found)
+	}
+	if (l.State == dealer.Sent || l.State == dealer.Out) && l.With != (ledger.PartyID{}) {
+		x.warnings = append(x.warnings, dealer.Warning{
+			Code: TellBuyer, Routine: true, Message: "Tell " + x.core.PartyName(l.With) + ", to whom you sent " + l.Label + ".",
+		})
 	}
 	for _, sale := range x.sales {
 		if sale.Item == l.ID && sale.TakenBack.IsZero() {
@@ -108,6 +131,41 @@ func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stock
 		}
 	}
 	return nil
+}
+
+// obstacle says how to remove a passing obstacle, if nothing else prevents the amendment.
+func (x *misreadPlan) obstacle(ctx context.Context, l *dealer.Line, found []stocklist.Misreading) (text string, _ error) {
+	switch {
+	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !dealer.IsAmendable(x.core, l.Copy, m.Change) }):
+		return "", nil
+	case l.State == dealer.Sent:
+		text = "withdraw your offer to " + x.core.PartyName(l.With)
+	case l.State == dealer.Out:
+		text = "get it back (it is " + l.Status + ")"
+	case l.State == dealer.InStock && dealer.Blocked(l.View, dealer.Altering) != "":
+		text = "wait until its hold or dispute has ended"
+	default:
+		return "", nil
+	}
+	err := x.core.NeedRules(ctx, ledger.RulesVersion4, "")
+	if fault.CodeOf(err) == account.OldRules {
+		return "", nil
+	}
+	return text, err
+}
+
+// noteListed notes the countries that a correction takes off, and that screening will still see.
+func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
+	for _, m := range found {
+		for _, code := range without(strings.Fields(m.Was), strings.Fields(m.Now)) {
+			named := mentions{countries: []string{code}}
+			for _, policy := range builtinrules.All() {
+				if name := named.listedBy(policy, false); name != "" {
+					x.listed = words.AppendOnce(x.listed, name)
+				}
+			}
+		}
+	}
 }
 
 // amend returns nil if the ledger does not let the business change the item.
@@ -176,6 +234,14 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 	some := func(labels []string) string { return words.Some(labels, labelsMax, "and") }
 	count := len(x.amended) + len(x.kept)
 	switch {
+	case count == 0 && x.waiting != nil:
+		first, more := x.waiting[0], ""
+		if len(x.waiting) > 1 {
+			more = " Also waiting: " + telling.Count(len(x.waiting)-1, "more item") + "."
+		}
+		err := fault.New(OriginWaits, "", "%s%s", first.Message, more)
+		err.Values = first.Values
+		return nil, err
 	case count == 0 && x.unsure != nil:
 		return nil, fault.New(NothingToFix, "", "you may have given the origin of %s yourself; check each by itself", some(x.unsure))
 	case count == 0:
@@ -197,6 +263,15 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 	}
 	if x.kept != nil {
 		b.Action.Text = words.Join(" ", b.Action.Text, "Your book keeps the correction of "+some(x.kept)+".")
+	}
+	if x.listed != nil {
+		text := "The history keeps " + telling.List(x.listed, "and") + ", which sanctions rules list; no correction removes that. " +
+			"Declarations will still name it, and screening may not be clear. Ask your supplier for a document of the true origin."
+		b.Warnings = append(b.Warnings, dealer.Warning{Code: OriginStays, Routine: true, Message: text})
+		b.Action.Text += " " + text
+	}
+	if x.waiting != nil {
+		b.Action.Text += " Not corrected yet: " + telling.Count(len(x.waiting), "item") + "."
 	}
 	if x.left > 0 {
 		b.Action.Text += fmt.Sprintf(" Do this again for %d more.", x.left)

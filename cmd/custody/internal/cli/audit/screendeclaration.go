@@ -70,11 +70,14 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 		if p.Bundles() > 0 {
 			result.Include(laterNews(item))
 		}
+		item.ApplyCorrections(&result)
 		report := with.Report(result, moves[item.ID])
 		report.Checked = string(cmp.Or(p.Basis, proof.ByEntries))
 		items = append(items, screening.ScreenedItem{Label: words.OneLine(item.Label), Report: report})
 	}
-	return a.Print(screenedDeclaration{screening.Summarize(with, items, nil), p.Fingerprint, p.ProofDay, p.Signed, p.Declarant.Moved, f.moves})
+	return a.Print(screenedDeclaration{
+		screening.Summarize(with, items, nil), p.Fingerprint, p.ProofDay, p.Signed, p.Declarant.Moved, p.Corrections(), f.moves,
+	})
 }
 
 // laterNews returns the concerns of the signed summary beside an item's bundle.
@@ -94,6 +97,8 @@ type screenedDeclaration struct {
 	Signed      bool   `json:"signed"`
 	Moved       bool   `json:"moved,omitempty"`
 
+	Corrections declaration.Causes `json:"corrections,omitempty"`
+
 	withMoves bool
 }
 
@@ -103,6 +108,10 @@ func (r screenedDeclaration) Text(w io.Writer) {
 	}
 	if r.Moved {
 		fmt.Fprintf(w, "%s\n\n", declaration.MovedNotice)
+	}
+	if len(r.Corrections) > 0 {
+		r.Corrections.Write(w, "Not clear, by the declarant's own word")
+		fmt.Fprintln(w)
 	}
 	screeningResult{Screening: r.Screening, details: "add -o json"}.Text(w)
 	if r.withMoves {

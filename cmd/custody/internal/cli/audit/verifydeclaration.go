@@ -360,7 +360,7 @@ func (r *declarationResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s Ask the sender for a new one.\n\n", text)
 	}
 	if len(r.Adverse())+len(r.AgainstStatements()) > 0 {
-		fmt.Fprintln(w, "ATTENTION: the record speaks against the goods or a statement.")
+		fmt.Fprintln(w, "ATTENTION: the record or the declarant's own word speaks against the goods or a statement.")
 		r.Adverse().Write(w, "Concerns")
 		r.AgainstStatements().Write(w, "Against the statements on diamonds")
 		fmt.Fprintln(w)

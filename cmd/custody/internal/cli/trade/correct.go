@@ -41,7 +41,8 @@ own number, and a part without one by its piece and --line.
 
 Earlier versions misread some lists, such as "18 in" as mined in India. --misread, without an
 item, lists such records and corrects them all. Where the rules allow no amendment, your book
-keeps the correction, your papers give it, and the buyers to tell are named.`,
+keeps the correction, your papers give it, and the buyers to tell are named. Goods on offer
+stay listed until you withdraw the offer, or it is accepted.`,
 		Example: "  custody correct R-1 --set '1.material=gold 14k' --lot\n" +
 			"  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {

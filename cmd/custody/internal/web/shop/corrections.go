@@ -220,7 +220,7 @@ func settleMisread(t *task) error {
 		Plan: func() (*dealer.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) },
 		Decide: func(b *dealer.Batch) error {
 			for _, w := range b.Warnings {
-				if w.Code == registry.TellBuyer || w.Code == registry.OriginUnsure {
+				if w.Code == registry.TellBuyer || w.Code == registry.OriginUnsure || w.Code == registry.OriginWaits {
 					toDo = append(toDo, w.Message)
 				}
 			}

@@ -76,7 +76,7 @@ func (*declarationPage) Destinations() []declaration.Destination { return declar
 func (*declarationPage) Fields() []site.Field { return entryFields }
 
 // Fix says how to settle a point of advice.
-func (*declarationPage) Fix(a papers.Advice) string { return site.NextSteps[a.Code] }
+func (*declarationPage) Fix(a papers.Advice) string { return site.NextSteps[a.Remedy()] }
 
 // tariffLine has the fields of one line.
 type tariffLine struct {

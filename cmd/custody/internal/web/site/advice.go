@@ -77,8 +77,11 @@ var NextSteps = map[fault.Code]string{
 	dealer.EntriesLost:    "Choose Backup under Settings to record them again.",
 	dealer.LostInRecovery: "Choose Backup under Settings to see your lost entries and record them again.",
 
-	papers.ConcernDeclared:       "It is printed on the document. Settle it, or leave these goods out; their own pages say more.",
-	papers.RecordCorrected:       "The declaration says so beside the name. Its tables and statements still rest on the record, so do not rely on them for these goods.",
+	papers.ConcernDeclared: "It is printed on the document. Settle it, or leave these goods out; their own pages say more.",
+	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals still follow the record, which cannot be amended.",
+	papers.RecordMisread:   "Choose Correct them on Today, which amends the record where it still can. Then declare again.",
+	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
+		"and ask your customs broker whether you may sign with it. Or leave these goods out.",
 	papers.ConcernPrivate:        "It is from your private book or since a sale, and is not in the files. Settle it, or leave these goods out.",
 	papers.StatementContradicted: "Do not sign the statement for these goods. If the record is wrong, correct it.",
 	papers.StatementUnsupported:  "Ask your supplier for one, and file it on the page of the goods.",
