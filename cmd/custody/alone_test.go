@@ -190,7 +190,7 @@ func TestAloneBackup(t *testing.T) {
 	c.fails(shopbackup.WrongSheet, "recover", "other-sheet", "--backup", file)
 	c.run("recover", sheet, "--backup=earlier", "--work-factor=4")
 	wantText(t, c.run("files", "D-102"), "invoice.txt")
-	c.run("book", "backup", drive)
+	c.fails(shopbackup.Newer, "book", "backup", drive)
 	c.run("label", "D-103", "--name=Renamed")
 	second := c.backup()
 	if second.Newer != file || !bytes.Equal(sure(os.ReadFile(file)), latest) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -126,6 +127,59 @@ func TestAloneOlderBook(t *testing.T) {
 	wantText(t, c.run("sales"), "Customer B")
 }
 
+func TestAloneStaleCopy(t *testing.T) {
+	c := newBackedUpShop(t)
+	c.run("sell", "D-102", "--to=Customer B")
+	status, before := c.backup(), c.files()
+	stale := c.restore(status.Older[0].Path)
+	if l := stale.OtherLines; len(l) != 1 || l[0].File != status.File || !slices.Equal(l[0].NotRestored, []string{"D-102"}) {
+		t.Errorf("an older file was restored beside %+v", l)
+	}
+	c.fails(shopbackup.Newer, "book", "backup", c.drive)
+	c.fails(shopbackup.Newer, "book", "backup", filepath.Join(c.drive, "copy.custody-backup"))
+	c.wantFiles(before)
+
+	c.run("book", "status", "--dismiss")
+	var listed struct{ Lines []shopbackup.Line }
+	sure(0, json.Unmarshal([]byte(c.run("recover", loneSheet, "--list", "--backup", c.drive, "-o", "json")), &listed))
+	if l := listed.Lines; len(l) != 2 || l[0].SalesCount != 1 || l[1].SalesCount != 2 {
+		t.Errorf("the folder has the lines %+v", l)
+	}
+	if restored := c.restore(c.drive); restored.RestoredFrom != status.File || len(restored.OtherLines) != 1 {
+		t.Errorf("restored %+v, want the file with both sales", restored)
+	}
+	c.run("book", "backup", c.drive)
+}
+
+func TestAloneRestoreAfterGoingOn(t *testing.T) {
+	c := newBackedUpShop(t)
+	full := c.backup().File
+	sold, unsold := c.idOf("D-101"), c.idOf("D-102")
+	sure(0, os.Remove(c.book))
+	c.run("book", "status", "--dismiss")
+	c.run("sell", unsold, "--to=Customer B")
+
+	restored := c.restore(c.drive)
+	if l := restored.OtherLines; len(l) != 1 || l[0].File != full || !slices.Equal(l[0].NotRestored, []string{"D-101"}) ||
+		len(restored.MissingSales) != 1 || filepath.Base(filepath.Dir(restored.KeyFile)) != "corner-shop-2" {
+		t.Fatalf("restored %+v", restored)
+	}
+	wantText(t, c.run("inbox"), restored.MissingSales[0])
+	c.run("sales", "--edit", sold, "--to=Customer A", "--price=6200USD")
+	if strings.Contains(c.run("inbox"), restored.MissingSales[0]) {
+		t.Error("a sale that was entered again is still missing")
+	}
+
+	if restored = c.restore(full); !slices.Equal(restored.EarlierSales, []string{"D-102"}) {
+		t.Errorf("restored %+v, want a word of the sale that stays behind", restored)
+	}
+	c.run("book", "backup", c.drive) // the line that parted from it is no reason to stop
+}
+
+func (c *loneComputer) idOf(stock string) string {
+	return regexp.MustCompile(`"(?:item|id)": "(\w{33})"`).FindStringSubmatch(c.run("show", stock, "-o", "json"))[1]
+}
+
 func TestAloneRolledBackComputer(t *testing.T) {
 	c := newBackedUpShop(t)
 	stopOwnNodes(c.home)
@@ -138,6 +192,9 @@ func TestAloneRolledBackComputer(t *testing.T) {
 	c.wantFiles(before)
 	older.run("book", "status", "--dismiss")
 	older.run("sell", "D-103")
+	if restored := older.restore(c.backup().File); !slices.Equal(restored.EarlierSales, []string{"D-103"}) {
+		t.Errorf("restored %+v, want a word of the sale that stays behind", restored)
+	}
 }
 
 func TestAloneDamagedFiles(t *testing.T) {
@@ -148,6 +205,7 @@ func TestAloneDamagedFiles(t *testing.T) {
 	for _, page := range []int{0, 1 + bytes.Index(sound[pageBytes:], []byte("Customer A"))/pageBytes} {
 		editFile(c.book, func(content []byte) { clear(content[page*pageBytes:][:pageBytes]) })
 		c.fails(shopbackup.BookDamaged, "book", "sync")
+		c.fails(shopbackup.BookDamaged, "book", "status", "--dismiss")
 		output, err := c.try("sell", "D-102")
 		if wantText(t, output, "recover --backup "+good); err == nil {
 			t.Errorf("sold with a damaged page %d", page)
@@ -240,6 +298,15 @@ func TestAloneForget(t *testing.T) {
 	c.run("book", "forget", "Customer A", "--delete-backups")
 	if restored := c.restore(c.drive); len(restored.Generations) != 1 || strings.Contains(c.run("sales"), "Customer A") {
 		t.Errorf("the name came back from %+v", restored)
+	}
+
+	c.run("sell", "D-102", "--to=Customer B", "--profile=corner-shop")
+	var forgotten struct {
+		OtherProfiles []string `json:"other_profiles"`
+	}
+	sure(0, json.Unmarshal([]byte(c.run("book", "forget", "Customer B", "--yes", "-o", "json")), &forgotten))
+	if !slices.Equal(forgotten.OtherProfiles, []string{"corner-shop"}) {
+		t.Errorf("the name is said to be in %q", forgotten.OtherProfiles)
 	}
 }
 

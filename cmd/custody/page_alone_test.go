@@ -150,3 +150,25 @@ func (c *clickedComputer) declaredOrigins() string {
 	c.comesTo("By material and origin")
 	return c.textOf("main table.rows")
 }
+
+// TestShopAloneWithoutBook goes from a damaged book, which is then moved away, to a new one.
+func TestShopAloneWithoutBook(t *testing.T) {
+	t.Parallel()
+	shop := newClickedComputer(t, browsertest.New(t))
+	shop.doubleClick()
+	shop.startsAlone("Corner Shop")
+	shop.quit()
+
+	book := sure(filepath.Glob(account.ProfileDir(shop.home, "*/book-*.sqlite")))[0]
+	editFile(book, func(content []byte) { clear(content[len(content)/2:][:12<<10]) })
+	shop.doubleClick()
+	shop.comesTo("is damaged")
+	shop.quit()
+
+	sure(0, os.Rename(book, book+".away"))
+	shop.doubleClick()
+	shop.comesTo("is missing on this computer")
+	shop.Click("Backup", "Go on with the records as they are", "Go on")
+	shop.comesTo("Choose a backup folder")
+	shop.Hides("is missing on this computer")
+}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 )
 
@@ -9,6 +10,7 @@ const (
 	recoverBackup = "'custody recover --backup $backup' brings it back, with your recovery sheet."
 	recoverCopy   = "If you have a backup file, 'custody recover --backup FILE' brings it back."
 	goOnWithout   = " To go on without it, run 'custody book status --dismiss'."
+	moveAway      = " move the book's file away and keep it, and run 'custody book status --dismiss'."
 )
 
 var backupAdvice = advice{
@@ -22,6 +24,9 @@ var backupAdvice = advice{
 	shopbackup.BookOlder + "/none":   recoverCopy + goOnWithout,
 	book.Missing:                     recoverBackup + goOnWithout,
 	book.Missing + "/none":           recoverCopy + goOnWithout,
-	shopbackup.BookDamaged:           recoverBackup,
-	shopbackup.BookDamaged + "/none": recoverCopy + " If not, move the book away and keep it, and run 'custody book status --dismiss'.",
+	shopbackup.BookDamaged:           recoverBackup + " To go on with an empty book instead," + moveAway,
+	shopbackup.BookDamaged + "/none": recoverCopy + " If not," + moveAway,
+
+	dealer.SalesMissing: "Enter each with 'custody sales --edit ITEM --to NAME --price AMOUNT'. " +
+		"If nothing else is wrong, 'custody book status --dismiss' takes this out of the inbox.",
 }

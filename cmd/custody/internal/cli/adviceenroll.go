@@ -18,6 +18,8 @@ var enrollAdvice = advice{
 
 	enroll.SheetIncomplete: "; name a file with all of the sheet, or run this on a terminal. " +
 		"With an old sheet, add --party and --genesis from your association",
+	enroll.SheetIncomplete + "/" + enroll.FieldRecoveryKey: "; name a file with the sheet's text, or run this on a terminal to type it",
+
 	enroll.PaperKeyMistyped: "Compare it with the sheet, group by group, and type it again.",
 	enroll.LedgerNotFound:   "If the sheet is copied right, ask your association for its node's address, and add it with --node.",
 	enroll.RecoveryRefused:  "Check that recovery key and party id are from the same sheet. If they are, call your association: a restored ledger may have lost your admission, which it can record again.",

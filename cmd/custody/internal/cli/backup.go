@@ -60,7 +60,7 @@ type lateWarning struct {
 func (a *App) warnOfBackup(warnings []dealer.Warning, outcome error) {
 	warnings = slices.DeleteFunc(warnings, func(w dealer.Warning) bool {
 		reported := w.Code == fault.CodeOf(outcome) || w.Code == shopbackup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
-		return reported || w.Code == shopbackup.None || w.Code == shopbackup.Stale
+		return reported || w.Code == shopbackup.None || w.Code == shopbackup.Stale || w.Code == dealer.SalesMissing
 	})
 	if a.Output != "json" {
 		for _, sentence := range Advised(warnings) {

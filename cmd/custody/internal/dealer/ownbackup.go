@@ -19,11 +19,11 @@ const SalesMissing fault.Code = "sales-missing"
 // OwnBackupWarnings returns what is wrong with the book or the backup of a shop on its own.
 func (s *Service) OwnBackupWarnings() []Warning {
 	status := s.OwnBackup.Inspect()
-	if status.Stop == nil || s.Book.Absent() {
+	if status.Stop == nil && !status.Resumed || s.Book.Absent() {
 		return BackupWarnings(status)
 	}
 	missing, _ := s.MissingSales() // the stop says that the book is damaged
-	return append(BackupWarnings(status), MissingSalesWarnings(missing)...)
+	return append(BackupWarnings(status), MissingSalesWarnings(Labels(missing))...)
 }
 
 // BackupWarnings words the status of a shop that backs up by itself.
@@ -51,21 +51,32 @@ func BackupWarnings(status shopbackup.Status) []Warning {
 	return []Warning{w}
 }
 
-// MissingSales returns the stock numbers, or else the ids, of the goods that the ledger shows as sold to a customer
-// while the book has no such sale. It reads the book's copy of the ledger.
-func (s *Service) MissingSales() (names []string, err error) {
+// MissingSales returns the goods that the ledger shows as sold to a customer while
+// the book has no such sale. It reads the book's copy of the ledger.
+func (s *Service) MissingSales() ([]*Line, error) {
 	rows, err := s.Book.Rows(book.GoneUnsold())
-	for _, row := range rows {
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool {
 		outside := row.View.GetCustody().GetOutside()
-		if outside.GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && s.IsMe(outside.GetReleasedBy()) && len(row.View.Within) == 0 {
-			names = append(names, cmp.Or(row.Stock, row.ID.String()))
-		}
-	}
-	slices.Sort(names)
-	return names, err
+		return outside.GetReason() != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || !s.IsMe(outside.GetReleasedBy()) || len(row.View.Within) > 0
+	})
+	lines := s.LinesOf(rows)
+	slices.SortFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Label, b.Label) })
+	return lines, err
 }
 
-// MissingSalesWarnings words the result of MissingSales.
+// Labels names goods. It describes those that have no stock number.
+func Labels(lines []*Line) (labels []string) {
+	for _, line := range lines {
+		label := line.Label
+		if line.Stock == "" {
+			label += " (" + line.What() + ")"
+		}
+		labels = append(labels, label)
+	}
+	return labels
+}
+
+// MissingSalesWarnings words the Labels of MissingSales.
 func MissingSalesWarnings(names []string) []Warning {
 	if len(names) == 0 {
 		return nil

@@ -45,6 +45,11 @@ type Recovered struct {
 	// RestoredFrom is that file. Generations are the shop's backups in its folder, if a folder was named.
 	RestoredFrom string                  `json:"restored_from,omitempty"`
 	Generations  []shopbackup.Generation `json:"generations,omitempty"`
+	// OtherLines are the lines of descent in that file's folder that the restored book does not descend from.
+	OtherLines []shopbackup.Line `json:"other_lines,omitempty"`
+	// The restored book lacks these sales. Its own ledger has the first, and EarlierProfile the second.
+	MissingSales []string `json:"missing_sales,omitempty"`
+	EarlierSales []string `json:"earlier_sales,omitempty"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
@@ -96,6 +101,11 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		return nil, &fault.Error{Code: KeysNotRevoked, Err: err}
 	}
 	r.forgetLostAdditions(ctx)
+	if r.backup != nil {
+		if err := r.compareSales(ctx, result); err != nil {
+			result.BackupProblem = err.Error()
+		}
+	}
 	if result.SelfKept {
 		return result, nil
 	}

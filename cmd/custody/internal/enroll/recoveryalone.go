@@ -61,6 +61,9 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 		return err
 	}
 	defer s.close()
+	if result.OtherLines, err = r.backup.Choose(s.dir); err != nil {
+		return err
+	}
 	if err := r.backup.Unpack(s.dir); err != nil {
 		return err
 	}
@@ -70,14 +73,14 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 	if err := cmp.Or(account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil), r.removeUnfinished(ctx, s.folder)); err != nil {
 		return err
 	}
-	if earlier := r.profileOf(r.backup.Fingerprint); earlier != nil {
-		result.EarlierProfile = earlier.Name
+	if r.earlier = r.profileOf(r.backup.Fingerprint); r.earlier != nil {
+		result.EarlierProfile = r.earlier.Name
 	}
 	result.RestoredAsOf = r.backup.Made
 	result.RestoredFrom = r.backup.Path
 	result.Generations = r.backup.Generations()
 	s.PartyText = r.Party.String() // there is no key yet
-	if err := s.addProfile(ctx, BusinessName(s.Account)); err != nil {
+	if err := s.addProfile(ctx, cmp.Or(BusinessName(s.Account), r.Business, r.backup.ProfileName(), result.EarlierProfile)); err != nil {
 		return err
 	}
 	r.account.Use(s.Profile)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -20,11 +21,26 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 			say(g.Damaged && !g.Made.Before(r.RestoredAsOf), "The newer backup %s, from %s, is damaged or does not open with this sheet, so an older one was used.",
 				words.OneLine(g.Path), g.Made.Local().Format(layout))
 		}
-		say(len(r.Generations) > 0, "The newest good backup in the folder was %s.", words.OneLine(r.RestoredFrom))
+		say(len(r.Generations) > 0, "The backup that was used is %s.", words.OneLine(r.RestoredFrom))
 		say(!r.RestoredAsOf.IsZero(), "Your records are back as they were on %s. Enter again what you did after that, "+
-			"and choose a backup folder on this computer. Do not use the old computer for them again.", r.RestoredAsOf.Local().Format(layout))
+			"and choose a backup folder on this computer.", r.RestoredAsOf.Local().Format(layout))
+		say(!r.RestoredAsOf.IsZero() && r.EarlierProfile == "", "If another computer has these records, do not use them there again.")
+		for _, l := range r.OtherLines {
+			other := fmt.Sprintf("The folder also has a backup that these records do not come from: %s, from %s, with %s.",
+				words.OneLine(l.File), l.Made.Local().Format(layout), telling.Count(l.SalesCount, "sale"))
+			say(len(l.NotRestored) == 0, "%s", other)
+			say(len(l.NotRestored) > 0, "%s Your records lack %d of them: %s. Enter those again, or bring back that file instead.",
+				other, len(l.NotRestored), someSales(l.NotRestored))
+		}
+		for _, w := range dealer.MissingSalesWarnings(r.MissingSales) {
+			notes = append(notes, w.Message)
+		}
+		say(r.BackupProblem != "", "Your sales could not be compared with the other records: %s.", strings.TrimSuffix(r.BackupProblem, "."))
 		say(!r.BookKept, "Your private book is missing on this computer. Recover with your backup to get it back.")
-		say(r.EarlierProfile != "", "The records that this computer had before may be newer. They are kept, as %s.", r.EarlierProfile)
+		say(r.EarlierProfile != "", "The records that this computer had before are kept, as %s.", r.EarlierProfile)
+		say(len(r.EarlierSales) > 0, "They have %s that the restored ones lack: %s. Look them up there, and enter them again; "+
+			"until then, those goods may show as in stock.", telling.Count(len(r.EarlierSales), "sale"), someSales(r.EarlierSales))
+		say(r.EarlierProfile != "" && len(r.EarlierSales) == 0, "They may have later changes.")
 		return notes
 	}
 	parts := func(count int) string { return telling.Count(count, "part") + " of the backup" }
@@ -50,6 +66,11 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 	say(!r.BookKept && b.Objects == 0 && !r.hasGaps(), "No backup of your book was found.")
 	say(len(r.NewNodes) > 0, "Add these nodes to your sheet if it lacks them: %s", words.OneLine(strings.Join(r.NewNodes, " ")))
 	return notes
+}
+
+func someSales(names []string) string {
+	const shownMax = 30
+	return words.OneLine(words.Some(names, shownMax, "and"))
 }
 
 func (r *Recovered) hasGaps() bool {

@@ -61,7 +61,8 @@ type RecoveryPlan struct {
 	own     *account.Profile   // keeps the ledger, if there is no backup
 
 	// Set by Commit.
-	keep     []string // with the new key
+	earlier  *account.Profile // had the shop before its backup was restored
+	keep     []string         // with the new key
 	client   *client.Client
 	author   *client.Author     // with the recovery key
 	addition ledger.SignedEvent // of the new key
@@ -167,7 +168,7 @@ func (r *RecoveryPlan) profileOf(fingerprint string) *account.Profile {
 func sheetError(field, typed string, cause error) *fault.Error {
 	line := sheetLines[field]
 	if typed == "" {
-		return fault.New(SheetIncomplete, field, "the sheet's %s is missing", line).With("line", line)
+		return fault.New(SheetIncomplete, field, "the sheet's %s is missing", line).With("line", line).With("variant", field)
 	}
 	return fault.New(SheetMistyped, field, "%s: %v; compare it with the sheet", line, cause).With("line", line)
 }

@@ -12,6 +12,16 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// AdoptSale is for an edit of an item's last sale. If only the ledger has that sale, it adds it to the book, without
+// customer and price.
+func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
+	sales, err := s.payableSales(item)
+	if err == nil && (len(sales) == 0 || s.soldAgainUnbooked(item)) {
+		_, err = s.addBareSale(ctx, item)
+	}
+	return err
+}
+
 // addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
 // row has no customer and no price. It merges with that of the computer that signed, should that arrive.
 func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {

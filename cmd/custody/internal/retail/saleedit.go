@@ -55,6 +55,11 @@ func (s *Service) saleToEdit(item ledger.ItemID, named string) (none book.Trade,
 // EditSale corrects a sale, keeps the earlier values, and describes the result. Nothing is signed. If the payments
 // would not fit the price, it goes on only if confirm returns nil.
 func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(dealer.Warning) error) (string, error) {
+	if e.Sale == "" {
+		if err := s.AdoptSale(ctx, e.Item); err != nil {
+			return "", err
+		}
+	}
 	was, err := s.saleToEdit(e.Item, e.Sale)
 	if err != nil {
 		return "", err

@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // pageCheckInterval is how long a reading of the whole book counts, unless the file changes between two commands.
@@ -39,8 +42,16 @@ func (k *Keeper) check(s state, allPages bool) error {
 	}
 	g, _ := firstWhole(newer)
 	g = cmp.Or(g, newer[0])
-	return fault.New(Newer, "", "the backup %s, from %s, may have sales and other records that this computer lacks",
-		g.Path, moment(g.Made)).With("backup", g.Path)
+	return fault.New(Newer, "", "the backup %s, from %s, may have sales and other records that this computer lacks%s",
+		g.Path, moment(g.Made), words.After(". It may itself lack this computer's sales of ", words.Some(k.unsavedSales(s), 10, "and"))).
+		With("backup", g.Path)
+}
+
+// unsavedSales names the sales since this computer's last backup, or since the one that it was restored from.
+func (k *Keeper) unsavedSales(s state) []string {
+	sales, _ := SalesOf(k.book) // the restore names them too
+	maps.DeleteFunc(sales, func(_ ledger.EventID, sold sale) bool { return !sold.at.After(cmp.Or(s.Made, s.Base)) })
+	return sales.names(k.book)
 }
 
 func (k *Keeper) checkBook(s state, allPages bool) error {
@@ -169,7 +180,7 @@ func (k *Keeper) stamp(s *state) (time.Time, error) {
 
 // GoOn accepts a missing or older book, and newer backups, so that Check passes again. It reports whether there was
 // anything to accept. A missing book is replaced by an empty one, which the caller must open. The backups that the
-// book does not descend from stay for good. A damaged book is an error.
+// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed.
 func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 	err = k.locked(ctx, func(s *state) error {
 		err := k.check(*s, true)
@@ -182,6 +193,7 @@ func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 			defer b.Close()
 		case BookOlder, Newer:
 		default:
+			s.Resumed = s.Resumed && err != nil
 			return err
 		}
 		accepted = true
@@ -192,6 +204,7 @@ func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 			*s = state{series: series{Folder: s.Folder}, Base: cmp.Or(s.Made, s.Base), Kept: s.Kept}
 		}
 		s.Problem = ""
+		s.Resumed = true
 		return nil
 	})
 	return accepted, err

@@ -63,7 +63,8 @@ func New(a *account.Account, b *book.Book, c *client.Client) *Keeper {
 	return k
 }
 
-// SetFolder writes a backup into a folder and, if that works, has later ones go there.
+// SetFolder writes a backup into a folder and, if that works, has later ones go there. A folder that has a newer
+// backup is chosen too, but gets none until Check passes.
 func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 	if k.sample {
 		return fault.New(fault.Invalid, "", "the sample shop is made up, and has no backup")
@@ -75,15 +76,18 @@ func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 		return fault.New(fault.Invalid, "", "%s has the records themselves; choose a folder on another drive", folder)
 	}
 	return k.locked(ctx, func(s *state) error {
-		if err := k.checkBook(*s, false); err != nil {
+		if err := k.check(*s, false); err != nil {
 			return err
 		}
 		next := *s
 		if folder = filepath.Clean(folder); folder != s.Folder {
 			next.series = series{Folder: folder}
 		}
-		err := k.add(ctx, &next)
+		err := k.check(next, false)
 		if err == nil {
+			err = k.add(ctx, &next)
+		}
+		if err == nil || fault.CodeOf(err) == Newer {
 			*s = next
 		}
 		return err
@@ -141,7 +145,7 @@ func (k *Keeper) DeleteOlder(ctx context.Context) error {
 // WriteFile writes one backup to a new file.
 func (k *Keeper) WriteFile(ctx context.Context, path string) error {
 	return k.locked(ctx, func(s *state) error {
-		if err := k.checkBook(*s, false); err != nil {
+		if err := k.check(*s, false); err != nil {
 			return err
 		}
 		return k.withBackup(ctx, s, func(_ time.Time, fill func(io.Writer) error) error { return writeChecked(path, fill) })

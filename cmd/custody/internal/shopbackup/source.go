@@ -7,14 +7,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // Source is a backup to restore: a file, or the newest good generation in a folder.
@@ -28,6 +29,7 @@ type Source struct {
 	isFolder bool
 	all      []Generation // newest first
 	tried    int          // the last of them is Path
+	accepted []time.Time  // see Choose
 }
 
 // OpenSource reads all of a backup, and writes nothing. In a folder it passes over what the key does not open.
@@ -86,8 +88,18 @@ func (s *Source) Owner() book.Owner {
 	return book.Owner{Ledger: ledger.GenesisID(s.Genesis), Party: s.Party}
 }
 
-// Generations returns the shop's backups in the folder, newest first, or nil for a file. Those before Path are
-// damaged, and those after it were not read.
+var seriesName = lazyregexp.New(`^(.+)-[a-z2-7]{6}\.`)
+
+// ProfileName returns the name of the profile that wrote the backup, if the file's name tells it.
+func (s *Source) ProfileName() string {
+	if match := seriesName.FindStringSubmatch(filepath.Base(s.Path)); match != nil {
+		return match[1]
+	}
+	return ""
+}
+
+// Generations returns the shop's backups in the folder, newest first, or nil for a file. Only some of them
+// were read, so others may be damaged too.
 func (s *Source) Generations() []Generation {
 	if !s.isFolder {
 		return nil
@@ -116,7 +128,7 @@ func (s *Source) Unpack(dir string) error {
 			return err
 		}
 	}
-	restored := state{Base: s.Made}
+	restored := state{Base: s.Made, Kept: s.accepted, Resumed: true}
 	for _, g := range s.all[:s.tried-1] {
 		restored.Kept = append(restored.Kept, g.Made)
 	}
@@ -132,10 +144,7 @@ func (s *Source) extract(dir, bookPath string) error {
 		if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 			return err
 		}
-		return keyfile.StreamNew(to, 0o600, func(w io.Writer) error {
-			_, err := io.Copy(w, content)
-			return err
-		})
+		return writeNew(to, content)
 	})
 	return err
 }

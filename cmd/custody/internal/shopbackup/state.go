@@ -28,6 +28,8 @@ type state struct {
 	// Base and Kept silence backups that the book does not descend from: all up to a time, and single ones.
 	Base time.Time   `json:"base,omitzero"`
 	Kept []time.Time `json:"kept,omitempty"`
+	// Resumed says that the book was restored or gone on with, so that it may lack sales.
+	Resumed bool `json:"resumed,omitzero"`
 
 	Stamp   time.Time `json:"stamp,omitzero"`    // the book's last
 	Stamped string    `json:"stamped,omitempty"` // the book's revision at that time
@@ -93,6 +95,8 @@ type Status struct {
 	Overdue     bool       `json:"overdue"`
 	Problem     string     `json:"problem,omitempty"` // why the last attempt failed
 	ProblemCode fault.Code `json:"problem_code,omitempty"`
+	// Resumed says that the book was restored or gone on with, and nobody has dismissed the sales that it lacks.
+	Resumed bool `json:"-"`
 
 	// Only Inspect sets the rest.
 
@@ -110,10 +114,11 @@ func (k *Keeper) Status() Status { return k.status(loadState(k.node.Dir)) }
 func (k *Keeper) status(s state) Status {
 	revision, _ := k.book.Revision() // a book that cannot be read counts as changed
 	status := Status{Sample: k.sample, Folder: s.Folder, BackedUp: s.Made, Unsent: s.Book != revision, Problem: s.Problem}
+	status.Resumed = s.Resumed
 	if s.Problem != "" {
 		status.ProblemCode = cmp.Or(s.ProblemCode, Failed)
 	}
-	if !s.Made.IsZero() {
+	if !s.Made.IsZero() && s.Name != "" {
 		status.File = s.path()
 		status.Overdue = status.Unsent && k.now().Sub(s.Made) > staleAfter
 	}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -19,6 +21,9 @@ func (h *host) newPage(a *account.Account) (*site.Server, error) {
 	service, err := business.Open(a)
 	if err != nil {
 		return nil, err
+	}
+	if stop := service.OwnBackup.Check(); fault.CodeOf(stop) == shopbackup.BookDamaged && !service.Storage.Absent() {
+		return nil, errors.Join(stop, service.Close()) // any screen might fail, and the first page offers the backup
 	}
 	var page site.Page
 	if !isAssociation {

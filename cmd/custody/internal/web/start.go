@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -70,6 +71,7 @@ func startSteps() map[string]startStep {
 		"alone":     {plainStep("start-alone", "Start on my own"), (*startVisit).startAlone},
 		"sample":    {(*startVisit).showWays, (*startVisit).openSample},
 		"restore":   {plainStep("start-restore", "Bring back my backup"), (*startVisit).restoreAlone},
+		"go-on":     {plainStep("start-go-on", "Go on with the records as they are"), (*startVisit).goOnWithNewBook},
 		"join":      {plainStep("start-join", "Join with an invitation"), (*startVisit).readInvitation},
 		"applicant": {(*startVisit).showApplicant, (*startVisit).makeKeys},
 		"sheet":     {(*startVisit).showSheet, (*startVisit).confirmSheet},
@@ -124,6 +126,9 @@ func (s *starter) begin(a *account.Account, launched bool) error {
 		return nil
 	}
 	_, err := s.enter(a)
+	if fault.CodeOf(err) == shopbackup.BookDamaged { // the first page says so
+		return nil
+	}
 	if err != nil && launched { // the page can offer a recovery
 		s.problem = site.ProblemOf(words.Member, err)
 		return nil
@@ -318,6 +323,7 @@ func listProfiles(a *account.Account) ([]*account.Profile, error) {
 type businessChoice struct {
 	*account.Profile
 	Business string
+	Stop     site.Problem // why a shop on its own cannot sign
 }
 
 func (v *startVisit) showWays() error {
@@ -327,7 +333,9 @@ func (v *startVisit) showWays() error {
 	}
 	var choices []businessChoice
 	for _, p := range profiles {
-		choices = append(choices, businessChoice{p, cmp.Or(enroll.BusinessName(v.accountOf(p)), p.Name)})
+		a := v.accountOf(p)
+		choices = append(choices, businessChoice{p, cmp.Or(enroll.BusinessName(a), p.Name), stopOf(a)})
+		a.Close()
 	}
 	v.Problem, v.problem = cmp.Or(v.Problem, v.problem), site.Problem{}
 	if len(choices) > 0 {

@@ -8,8 +8,11 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 var errStillWorking = errors.New("the open business is still working or waiting for your answer; finish that first")
@@ -58,6 +61,34 @@ func (v *startVisit) openSample() (string, error) {
 		return "", err
 	}
 	return "", v.host.openPage(a)
+}
+
+// stopOf says what is wrong with the book of a shop on its own, if anything.
+func stopOf(a *account.Account) (problem site.Problem) {
+	if a.OwnNode() == nil {
+		return problem
+	}
+	s, err := dealer.Open(a)
+	if err != nil {
+		return problem // choosing the business reports it
+	}
+	defer s.Close()
+	if stop := s.OwnBackup.Check(); stop != nil {
+		problem = site.ProblemOf(words.Member, stop)
+	}
+	return problem
+}
+
+// goOnWithNewBook replaces the open shop's missing book, and opens its page again with the new one.
+func (v *startVisit) goOnWithNewBook() (string, error) {
+	page := v.host.currentPage()
+	if page == nil || page.Dealer.OwnBackup == nil || !page.Dealer.Storage.Absent() {
+		return "", nil
+	}
+	if _, err := page.Dealer.OwnBackup.GoOn(v.host.ctx); err != nil {
+		return "", err
+	}
+	return "", v.host.openPage(page.Account.Fork(account.NoPrompt))
 }
 
 // restoreAlone brings a shop back from its backup folder or file in one step, since that replaces nothing.

@@ -11,10 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -43,6 +45,8 @@ type bookResult struct {
 	Done    string         `json:"done"`
 	// OlderBackups may still have a deleted name.
 	OlderBackups []shopbackup.Generation `json:"older_backups,omitempty"`
+	// OtherProfiles are the other businesses on this computer whose books have it, or cannot be read.
+	OtherProfiles []string `json:"other_profiles,omitempty"`
 }
 
 func (r *bookResult) Text(w io.Writer) { fmt.Fprintln(w, r.Done) }
@@ -143,10 +147,13 @@ func forgetCommand(a *cli.App) *cobra.Command {
 			return nil, fault.New(fault.Invalid, "delete-backups", "only a shop on its own has a backup folder; leave it out")
 		}
 		result, err := forget(a, b, name, yes)
-		if err != nil || a.OwnNode() == nil || len(result.Deleted) == 0 && !deleteBackups {
-			return result, err
+		if err == nil && a.OwnNode() != nil && (len(result.Deleted) > 0 || deleteBackups) {
+			err = forgetInBackups(a, result, !yes && a.Interactive(), deleteBackups)
 		}
-		return result, forgetInBackups(a, result, !yes && a.Interactive(), deleteBackups)
+		if err != nil {
+			return nil, err
+		}
+		return result, findInOtherProfiles(a, result, name)
 	})
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
 	cmd.Flags().BoolVar(&deleteBackups, "delete-backups", false, "for a shop on its own: also delete the older backups in its folder")
@@ -177,6 +184,39 @@ func forget(a *cli.App, b *book.Book, name string, yes bool) (*bookResult, error
 		done += " It leaves your other computers when they sync, and the encrypted backup at your association's node some days later."
 	}
 	return &bookResult{Deleted: mentions, Done: done}, nil
+}
+
+// findInOtherProfiles names the other businesses on this computer that still have a name. A restore leaves one.
+func findInOtherProfiles(a *cli.App, result *bookResult, name string) error {
+	folder, err := a.Home()
+	if err != nil || a.Profile == nil || a.Env(account.BookVariable) != "" {
+		return nil // there are no other books to find
+	}
+	profiles, err := account.ListProfiles(folder)
+	for _, p := range profiles {
+		other := a.Fork(account.NoPrompt)
+		other.PartyText = ""
+		if other.Use(p); p.Name == a.Profile.Name || other.BookPath() == "" {
+			continue
+		}
+		var mentions []book.Mention
+		b, err := other.Book()
+		if err == nil {
+			mentions, err = b.Mentions(name)
+			err = cmp.Or(err, b.Close())
+		}
+		switch {
+		case err != nil:
+			result.Done += fmt.Sprintf("\nThe book of %s on this computer cannot be read, and may have the name: %s", p.Name, other.BookPath())
+		case len(mentions) > 0:
+			result.Done += fmt.Sprintf("\nThe business %s on this computer still has the name. Delete it there too:\n  custody book forget %s --profile %s",
+				p.Name, words.Quote(name), words.Quote(p.Name))
+		default:
+			continue
+		}
+		result.OtherProfiles = append(result.OtherProfiles, p.Name)
+	}
+	return err
 }
 
 func confirmForget(a *cli.App, mentions []book.Mention) error {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -43,21 +44,23 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 	if err := s.OwnBackup.SetFolder(a.Context(), path); err != nil {
 		return nil, err
 	}
-	status := s.OwnBackup.Inspect()
-	for _, sentence := range cli.Advised(dealer.BackupWarnings(status)) {
-		a.Warn(errors.New(sentence))
-	}
-	return &bookResult{Done: status.File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
+	return &bookResult{Done: s.OwnBackup.Status().File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
 }
 
 type ownBackupStatus struct {
 	shopbackup.Status
-	MissingSales []string `json:"missing_sales,omitempty"`
+	MissingSales []string `json:"missing_sales,omitempty"` // stock numbers, or else ids
+
+	labels   []string // of MissingSales
+	verified bool     // File was read just now
 }
 
 func (s ownBackupStatus) Text(w io.Writer) {
 	if s.File != "" {
 		fmt.Fprintf(w, "Last backup: %s, in %s\n", s.BackedUp.Local().Format(momentLayout), s.File)
+		if !s.verified {
+			fmt.Fprintln(w, "That file was not checked just now; 'custody book sync' checks it.")
+		}
 		if s.Unsent {
 			fmt.Fprintln(w, "Some changes have no backup yet.")
 		}
@@ -66,18 +69,21 @@ func (s ownBackupStatus) Text(w io.Writer) {
 		fmt.Fprintf(w, "The folder has %s, back to %s.\n",
 			telling.Count(len(s.Older), "other backup"), s.Older[len(s.Older)-1].Made.Local().Format(momentLayout))
 	}
-	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.MissingSales)...)) {
+	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.labels)...)) {
 		fmt.Fprintln(w, line)
 	}
 }
 
-func printOwnBackupStatus(a *cli.App, s *business.Service) error {
-	status := ownBackupStatus{Status: s.OwnBackup.Inspect()}
+func printOwnBackupStatus(a *cli.App, s *business.Service, verified bool) error {
+	status := ownBackupStatus{Status: s.OwnBackup.Inspect(), verified: verified}
 	if status.Stop != nil {
 		_ = s.SyncLedger(a.Context()) // the stop is worth printing without the sales
 	}
 	missing, err := s.MissingSales()
-	if status.MissingSales = missing; status.Stop != nil {
+	for _, line := range missing {
+		status.MissingSales = append(status.MissingSales, cmp.Or(line.Stock, line.ID.String()))
+	}
+	if status.labels = dealer.Labels(missing); status.Stop != nil {
 		err = nil
 	}
 	return a.Show(status, err)
@@ -98,7 +104,7 @@ func goOnAlone(a *cli.App, s *business.Service) error {
 	if err := s.SyncBook(a.Context()); err != nil {
 		return err
 	}
-	return printOwnBackupStatus(a, s)
+	return printOwnBackupStatus(a, s, false)
 }
 
 // syncAlone is 'custody book sync' for a shop on its own.
@@ -116,7 +122,7 @@ func syncAlone(a *cli.App, s *business.Service, off bool) error {
 	if replaced {
 		a.Warn(errors.New("the last backup was damaged, and is written again; if that repeats, choose another drive"))
 	}
-	return printBookStatus(a, s)
+	return printOwnBackupStatus(a, s, true)
 }
 
 // forgetInBackups brings the backup up to date after a name was deleted, and offers to delete the older ones.

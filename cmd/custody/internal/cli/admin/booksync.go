@@ -61,7 +61,7 @@ func (s bookStatus) Text(w io.Writer) {
 
 func printBookStatus(a *cli.App, s *business.Service) error {
 	if s.OwnBackup != nil {
-		return printOwnBackupStatus(a, s)
+		return printOwnBackupStatus(a, s, false)
 	}
 	status, err := s.BookStatus()
 	return a.Show(bookStatus(status), err)

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -40,7 +41,7 @@ That replaces nothing on this computer.
 ` + revocationHelp,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if list {
-				return listBackups(a, request.Backup)
+				return listBackups(a, request.Backup, args)
 			}
 			plan, err := readSheet(a, request, args)
 			if err != nil {
@@ -55,7 +56,7 @@ That replaces nothing on this computer.
 	cmd.Flags().StringSliceVar(&request.Keep, "keep", nil, "`key` ids of computers that you still have, as 'custody computer list' shows them there")
 	cmd.Flags().BoolVar(&reprint, "reprint", false, "change no key; show the sheet again with today's addresses, to print")
 	cmd.Flags().StringVar(&request.Backup, "backup", "", "for a shop on its own: the backup `folder` or file to bring back")
-	cmd.Flags().BoolVar(&list, "list", false, "change nothing; list and check the backups in the folder that --backup names")
+	cmd.Flags().BoolVar(&list, "list", false, "change nothing; list and check the backups in the folder that --backup names; with SHEET, count their sales")
 	cmd.Flags().StringVar(&request.Today, "today", "", "for a shop on its own, after a long pause: today's `date`, such as 2026-03-01")
 	r.addFlags(cmd)
 	cmd.MarkFlagsMutuallyExclusive("reprint", "backup")
@@ -67,18 +68,41 @@ That replaces nothing on this computer.
 
 type backupList struct {
 	Generations []shopbackup.Generation `json:"generations"`
+	Lines       []shopbackup.Line       `json:"lines,omitempty"` // only with the sheet
 }
 
 func (l backupList) Text(w io.Writer) {
 	fmt.Fprintf(w, "The folder has %s.\n%s", telling.Count(len(l.Generations), "backup"), generationLines(l.Generations))
+	if len(l.Lines) > 1 {
+		fmt.Fprintf(w, "They are from %d copies of your records that went separate ways. The newest of each:\n", len(l.Lines))
+	}
+	for _, line := range l.Lines {
+		fmt.Fprintf(w, "  %s  %s: %s\n", line.Made.Local().Format(momentLayout), telling.Count(line.SalesCount, "sale"), commandToRestore(line))
+	}
+	if series := shopbackup.NewestOfEachSeries(l.Generations); l.Lines == nil && len(series) > 1 {
+		fmt.Fprintf(w, "Several copies of records wrote them, so the newest may lack sales that another has. The newest of each:\n%s"+
+			"Add a file with your sheet's text to count their sales. 'custody recover --backup FILE' brings one back.\n", generationLines(series))
+	}
 }
 
-func listBackups(a *cli.App, folder string) error {
+func commandToRestore(line shopbackup.Line) string {
+	return "custody recover --backup " + words.Quote(line.File)
+}
+
+func listBackups(a *cli.App, folder string, args []string) error {
 	if folder == "" {
 		return fault.New(fault.Missing, "backup", "name the folder to list")
 	}
 	all, err := shopbackup.List(folder)
-	return a.Show(backupList{append([]shopbackup.Generation{}, all...)}, err)
+	result := backupList{Generations: append([]shopbackup.Generation{}, all...)}
+	if err != nil || len(args) == 0 || len(all) == 0 {
+		return a.Show(result, err)
+	}
+	text, err := keyfile.ReadLimited(args[0], sheetBytesMax)
+	if err == nil {
+		result.Lines, err = enroll.BackupLines(a.Context(), &a.Account, enroll.ParseRecoverySheet(string(text)), folder)
+	}
+	return a.Show(result, err)
 }
 
 func readSheet(a *cli.App, request enroll.RecoveryRequest, args []string) (_ *enroll.RecoveryPlan, err error) {
@@ -185,8 +209,16 @@ func (r *recovered) Text(w io.Writer) {
 		fmt.Fprintln(w, "Prices and names were in your private book: 'custody book merge FILE' brings a copy back,\nand so does importing your stock list again.")
 	}
 	if len(r.Generations) > 1 {
-		backupList{r.Generations}.Text(w)
-		fmt.Fprintln(w, "To go back to an older one, name its file with --backup.")
+		fmt.Fprintf(w, "The folder has %s. 'custody recover --backup FOLDER --list' lists them, and --backup FILE goes back to one.\n",
+			telling.Count(len(r.Generations), "backup"))
+	}
+	for _, line := range r.OtherLines {
+		if len(line.NotRestored) > 0 {
+			fmt.Fprintf(w, "To take the backup with %s instead: %s\n", telling.Count(line.SalesCount, "sale"), commandToRestore(line))
+		}
+	}
+	if len(r.EarlierSales) > 0 {
+		fmt.Fprintf(w, "To see the earlier records' sales: custody sales --profile %s\n", words.Quote(r.EarlierProfile))
 	}
 	if r.SelfKept {
 		fmt.Fprintln(w, "Put the sheet back in the safe.")

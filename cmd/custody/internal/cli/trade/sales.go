@@ -16,7 +16,9 @@ import (
 	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
@@ -87,6 +89,9 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 	ctx, cancel := context.WithTimeout(ctx, syncPatience)
 	defer cancel()
 	if s.SyncCopy(ctx) != nil {
+		if stop := s.OwnBackup.Check(); fault.CodeOf(stop) == shopbackup.BookDamaged {
+			return stop
+		}
 		a.Warn(errors.New("the ledger could not be read, so a sale that was not confirmed yet may be missing; look again later"))
 	}
 	records, err := s.Retail.Sales(q)

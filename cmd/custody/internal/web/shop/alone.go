@@ -33,11 +33,11 @@ func setBackupFolder(t *task) error {
 	if keeper == nil {
 		return fault.New(fault.Invalid, "", "only a shop that keeps its records alone has a backup folder")
 	}
+	defer t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
 	if err := keeper.SetFolder(t.Ctx, strings.Trim(t.Values["folder"], `"'`)); err != nil {
 		return fault.At("folder", err)
 	}
 	t.Text = "Your records are backed up in " + keeper.Status().File + ". That file is kept up to date."
-	t.Notices = site.WarningTexts(dealer.BackupWarnings(keeper.Inspect()))
 	return nil
 }
 
@@ -53,7 +53,8 @@ func goOn(t *task) error {
 	if t.Dealer.Storage.Absent() {
 		t.Text = "You have a new, empty private book. Quit and open the program again. Then fill in Letterhead, and import your stock list."
 	}
-	t.ToBackup = true
+	t.Dealer.BackUp(t.Ctx)
+	t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
 	return nil
 }
 
@@ -80,8 +81,10 @@ func (v *visit) ownBackupText(status shopbackup.Status) string {
 	switch {
 	case status.Sample:
 		return "The sample shop has no backup."
-	case status.BackedUp.IsZero():
+	case status.Folder == "":
 		return "No backup folder is chosen yet."
+	case status.BackedUp.IsZero():
+		return "These records have no backup yet. Backups go to " + status.Folder + "."
 	}
 	text := "Your records were backed up on " + v.Dealer.Locale().Moment(status.BackedUp.In(v.Dealer.Now().Location())) + "."
 	if status.Unsent {

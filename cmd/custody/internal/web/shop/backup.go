@@ -104,6 +104,5 @@ func dismissLoss(t *task) error {
 
 func dismissMissing(t *task) error {
 	t.Text = "The notice has ended."
-	t.ToBackup = true
 	return t.Dealer.Storage.DismissMissing()
 }

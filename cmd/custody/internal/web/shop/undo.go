@@ -129,6 +129,11 @@ func withoutFields(fields []site.Field, names ...string) []site.Field {
 
 func editSale(t *task) error {
 	v := t.Values
+	if v["sale"] == "" {
+		if err := t.Dealer.Retail.AdoptSale(t.Ctx, t.Line.ID); err != nil {
+			return err
+		}
+	}
 	sale, err := t.Dealer.Retail.FindSale(t.Line.ID, v["sale"])
 	if err != nil {
 		return err
