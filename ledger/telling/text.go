@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/language"
@@ -92,6 +93,9 @@ func Declared(choice protoreflect.Enum) string {
 // Capital begins a text with a capital letter.
 func Capital(text string) string {
 	_, size := utf8.DecodeRuneInString(text)
+	if second, _ := utf8.DecodeRuneInString(text[size:]); unicode.IsUpper(second) { // a name such as "eBay"
+		return text
+	}
 	return strings.ToUpper(text[:size]) + text[size:]
 }
 
