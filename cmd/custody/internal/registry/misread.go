@@ -226,6 +226,9 @@ func (x *misreadPlan) warn(code fault.Code, l *dealer.Line, found []stocklist.Mi
 			source = fmt.Sprintf("from the words %.100q", m.Text)
 		}
 		text += fmt.Sprintf(" the %s is recorded as mined in %s, %s.", m.Of, telling.Names{InWords: true}.Countries(m.Was, "or"), source)
+		if m.Now != "" {
+			text += " They say " + telling.Names{InWords: true}.Countries(m.Now, "or") + "."
+		}
 	}
 	x.warnings = append(x.warnings, dealer.Warning{Code: code, Routine: true, Message: text + " " + outcome})
 }
@@ -276,6 +279,6 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 	if x.left > 0 {
 		b.Action.Text += fmt.Sprintf(" Do this again for %d more.", x.left)
 	}
-	b.Action.Question = "Take these countries off " + telling.Count(count, "item") + "?"
+	b.Action.Question = "Correct the origin of " + telling.Count(count, "item") + "?"
 	return b, err
 }
