@@ -14,7 +14,7 @@ TEST_FIRST ?= ./node ./node/localnet
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... \
 	$(addprefix ./cmd/custody/internal/,account dealer intake papers screening shipping supplier)
-# What test-all leaves to test-race, so that CI stays within its hour. They still run without the race detector.
+# What test-concurrency leaves out, so that one machine runs all of CI within its hour. They still run without the race detector.
 RACE_SLOW ?= %/adversary %/simulation %/intake %/papers %/screening %/shipping %/supplier
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
@@ -25,13 +25,15 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
-test-all test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
+test-long test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
 
 # Fixed seeds decide these targets. The chaos targets, histories and fuzz draw new ones.
 test test-race: export RAPID_SEED ?= 1
+# Compiler, linker and tests trade memory for time.
+test test-race: export GOGC ?= 300
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -95,8 +97,13 @@ test: ## run the quick tests
 	$(GO) build -ldflags=-w -o bin/test/ ./cmd/custodyd ./cmd/custody
 	CUSTODY_TEST_PROGRAMS='$(CURDIR)/bin/test' $(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(TEST_FIRST) ./...
 
-test-all: ## run the quick and the long tests, old releases included, then most quick ones of test-race and test-simulation
+test-all: ## run test-long, then test-concurrency
+	@$(MAKE) --no-print-directory -j 1 test-long test-concurrency
+
+test-long: ## run the quick and the long tests, old releases included
 	@$(MAKE) --no-print-directory test TEST_FIRST=
+
+test-concurrency: ## run the quick tests of test-race, but for RACE_SLOW, and test-simulation
 	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS= \
 		RACE_PACKAGES='$(filter-out $(RACE_SLOW),$(shell $(GO) list $(RACE_PACKAGES)))'
 

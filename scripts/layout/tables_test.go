@@ -3,7 +3,7 @@ package layout
 const module = "github.com/custodyledger/custodyledger"
 
 // folders are the only ones at the top, beside those that .gitignore names.
-var folders = []string{".ci", ".git", "cmd", "consensus", "deploy", "docs", "ledger", "node", "proto", "scripts"}
+var folders = []string{".ci", ".git", ".github", "cmd", "consensus", "deploy", "docs", "ledger", "node", "proto", "scripts"}
 
 // rows is the import order. A star stands for one path element; the first row
 // that fits a package is its row.
