@@ -75,6 +75,7 @@ func ReadStatement(text string) *Statement {
 	st := &Statement{}
 	text = spellFilled(text)
 	tokens := tokenize(residueGrade.ReplaceAllString(text, "heated"))
+	freeCutDiamonds(tokens)
 	s := termsOf(tokens)
 	s.joinMarks()
 	if len(text) > descriptionBytesMax {
@@ -96,6 +97,23 @@ func ReadStatement(text string) *Statement {
 	st.Stoneless = stoneless.MatchString(text)
 	st.Namesake = (st.Hedged != nil || st.Parts != nil) && namesake.MatchString(text)
 	return st
+}
+
+// freeCutDiamonds keeps the stone of "diamond cut in India" from being read as the finish of a diamond-cut chain.
+func freeCutDiamonds(tokens []token) {
+	p := passage{tokens: tokens}
+	for i := range tokens {
+		if p.word(i) != "cut" || p.word(i-1) != "diamond" || p.word(i+1) != "in" {
+			continue
+		}
+		at := i + 2
+		if p.word(at) == "the" {
+			at++
+		}
+		if place, _ := p.placeAt(at); place != "" {
+			tokens[i].text = "polished"
+		}
+	}
 }
 
 type sentence []term

@@ -71,13 +71,14 @@ var (
 
 // goneWords leaves out "report not available".
 var goneWords = lazyregexp.New(`(?i)\b(sold|out[ -]of[ -]stock|not in stock|no stock)\b|` +
-	`(^|[,;.:(-] *)((item|piece|is|currently|now|temporarily) )*(not |no longer |un)available\b`)
+	`(^|[,;.:(-] *)((item|piece|is|currently|now|temporarily) )*(not |no longer |un)available\b|` +
+	`^(sld|scrapped|melted( down)?|missing|lost|stolen)[^\pL]*$`)
 
 // goneRemarks returns the remarks that may say that the goods are sold or not available.
 func (r *reading) goneRemarks() (found []caption) {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
-		if text == "" || len(text) >= nameBytesMax || c.ignored || c.field != nil && !c.means("note") || !remarkHeader.MatchString(c.key) {
+		if text == "" || len(text) >= nameBytesMax || !c.isRemark() {
 			continue
 		}
 		if goneWords.MatchString(text) && !howItIsSold.MatchString(text) && !r.isExported() {

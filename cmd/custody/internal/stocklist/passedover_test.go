@@ -2,6 +2,7 @@ package stocklist
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -138,5 +139,31 @@ func TestUnavailableGoodsAreNoStock(t *testing.T) {
 	}
 	if _, rows := readRows(t, "SKU,Name,Available\nA-1,14K band,false\n", "confirm=all", "column:available=note"); len(rows) != 1 {
 		t.Errorf("as a note: got %d rows", len(rows))
+	}
+}
+
+func TestNotesAreReadWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	for note, plain := range map[string]bool{
+		"glass": false, "not gold": false, "gold tone": false, "tested fake - brass": false, "scrapped": false, "melted 3/2": false, "SLD": false,
+		"missing tag": true, "window 2": true,
+	} {
+		_, rows := readRows(t, "SKU,Name,Metal,Stone,Notes\nA-1,Ring,14K,Diamond,"+note, "confirm=all")
+		if got := len(rows) == 1 && rows[0].Materials.Sure(); got != plain { // else it is flagged or asked about
+			t.Errorf("%q: got %v", note, rows)
+		}
+	}
+}
+
+func TestDiamondCutSomewhereIsAStone(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]bool{
+		"14k gold ring with diamond cut in Russia": true, "14k gold ring with a diamond cut in the USA": true,
+		"Rope chain diamond cut in 14k gold": false, "14k gold diamond cut chain": false,
+	} {
+		_, rows := readRows(t, name, "confirm=all")
+		if len(rows) != 1 || hasNaturalStone(rows[0]) != want || strings.Contains(rows[0].Materials.Text, "mined") {
+			t.Errorf("%q: got %v", name, rows)
+		}
 	}
 }
