@@ -5,6 +5,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 )
 
 var aloneAdvice = advice{
@@ -18,6 +19,7 @@ var aloneAdvice = advice{
 // aloneSteps take the place of the steps after an error that name an association.
 var aloneSteps = advice{
 	dealer.GoodsStopped: "Nothing was signed, because of --strict. Ask your supplier about these goods.",
+	retail.NoSale:       "If your records have it in stock, use 'custody sell', also for a sale that only another copy of them has.",
 	proof.NoSummary:     "The goods are not checked, because your records cannot be read just now. Try again later.",
 }
 
