@@ -42,6 +42,9 @@ func TestEveryScreen(t *testing.T) {
 			first.Inspect(name)
 			first.Click("All ways to start")
 		}
+		b.Open(browsertest.Eval[string](b, `() => new URL('start/go-on', document.baseURI).href`)) // only a lost book links to it
+		first.Inspect("start-go-on")
+		first.Click("All ways to start")
 		sheet := first.joins(newOffice(t), "Corner Shop")
 		first.Inspect("today-empty")
 		first.addsStone("C-1")

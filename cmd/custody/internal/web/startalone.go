@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -68,7 +68,7 @@ func stopOf(a *account.Account) (problem site.Problem) {
 	if a.OwnNode() == nil {
 		return problem
 	}
-	s, err := dealer.Open(a)
+	s, err := business.Open(a)
 	if err != nil {
 		return problem // choosing the business reports it
 	}
