@@ -87,7 +87,7 @@ func TestStatusIsOverdueOnlyWithChanges(t *testing.T) {
 	b := must(book.Open(filepath.Join(dir, "book"), book.Owner{}))
 	defer b.Close()
 	k := &Keeper{node: new(account.Account).NodeIn(dir), book: b, now: time.Now}
-	must(0, state{Name: "example-shop", Made: time.Now().Add(-2 * staleAfter), Book: must(b.Revision())}.save(k.node.Dir))
+	must(0, state{series: series{Name: "example-shop"}, Made: time.Now().Add(-2 * staleAfter), Book: must(b.Revision())}.save(k.node.Dir))
 	must(0, b.ShowInbox(1, nil))
 	unchanged := k.Status()
 	must(0, b.SetBusiness(book.Business{Name: "Example Shop"}))
