@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -107,7 +108,7 @@ func testLinks(t *testing.T, b *browsertest.Browser) {
 	b.Hides("Verified", "not disputed")
 
 	open(link, w.ID, "claimed-first")
-	b.Shows("Verified record", telling.ClaimedFirst)
+	b.Shows("Verified record", telling.Sentence(summary.Concern{Code: summary.ClaimedFirst}))
 	b.Hides("Do not buy")
 	b.Inspect("check-claimed-first")
 
