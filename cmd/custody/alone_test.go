@@ -10,7 +10,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -25,7 +24,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/sign"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 // ownNodes returns the nodes of the self-kept ledgers in a settings folder.
@@ -89,10 +87,8 @@ func (c *loneComputer) write(name string, content []byte) {
 }
 
 func (c *loneComputer) try(args ...string) (string, error) {
-	cmd := exec.Command(programtest.Path(c.t, "custody"), args...)
-	cmd.Dir = c.home
-	cmd.Env = []string{"CUSTODY_HOME=" + c.home, "CUSTODY_PASSPHRASE_FILE=passphrase", "TZ=UTC"}
-	output, err := cmd.CombinedOutput()
+	env := []string{"CUSTODY_HOME=" + c.home, "CUSTODY_PASSPHRASE_FILE=passphrase"}
+	output, err := newInvocation(c.t, c.home, env, args...).CombinedOutput()
 	return string(output), err
 }
 
@@ -144,7 +140,7 @@ func TestAloneStartsOnce(t *testing.T) {
 	closedFor(c.home, 12)
 	c.fails(account.ClockJumped, "sell", "D-101")
 	c.fails(fault.Invalid, "start", "--today", time.Now().AddDate(-1, 0, 0).Format(time.DateOnly))
-	c.run("start", "--today", time.Now().UTC().Format(time.DateOnly))
+	c.run("start", "--today", time.Now().Format(time.DateOnly))
 	sure(0, errors.Join(os.RemoveAll(c.path("logins")), os.Remove(c.path("passphrase"))))
 	wantText(t, c.run("list"), "D-101")
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,7 +18,7 @@ import (
 func (d *pageDealer) program(line string) (output any) {
 	d.t.Helper()
 	printed, err := d.command(strings.Fields(line + " -o json --passphrase-file passphrase")...).Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+	if exit, ok := errors.AsType[*exitError](err); ok {
 		printed = exit.Stderr[bytes.LastIndex(exit.Stderr, []byte("\n{"))+1:]
 	}
 	if err := json.Unmarshal(printed, &output); err != nil {

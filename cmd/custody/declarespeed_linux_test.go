@@ -36,7 +36,7 @@ func TestLargeDeclaration(t *testing.T) {
 			for _, line := range []string{declare + "--for US --out first", declare + "--for US --out again", declare + "--out out", "verify again"} {
 				args := strings.Fields(line)
 				var out strings.Builder
-				cmd := d.command(args...)
+				cmd := d.command(args...).Cmd
 				cmd.Stdout, cmd.Stderr = &out, &out
 				started := time.Now()
 				sure(0, cmd.Start())

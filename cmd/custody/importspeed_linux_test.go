@@ -145,7 +145,7 @@ func stopwatch(t *testing.T, what string) (stop func() time.Duration) {
 // measureImport gives the time from the plan to the end; 0 without a plan.
 func (d *pageDealer) measureImport(want string, args ...string) time.Duration {
 	out := importOutput{t: d.t}
-	cmd := d.command(append([]string{"import", "--nature", "natural", "--currency", "USD", "--passphrase-file", "passphrase"}, args...)...)
+	cmd := d.command(append([]string{"import", "--nature", "natural", "--currency", "USD", "--passphrase-file", "passphrase"}, args...)...).Cmd
 	cmd.Stdout, cmd.Stderr = &out, &out
 	started := time.Now()
 	sure(0, cmd.Start())

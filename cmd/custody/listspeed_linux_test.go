@@ -29,7 +29,7 @@ func TestLargeList(t *testing.T) {
 func (d *pageDealer) measureList() {
 	out := sure(os.Create(filepath.Join(d.home, "list.json")))
 	defer out.Close()
-	cmd := d.command("list", "-o", "json")
+	cmd := d.command("list", "-o", "json").Cmd
 	cmd.Stdout = out
 	started := time.Now()
 	sure(0, cmd.Start())

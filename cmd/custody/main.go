@@ -3,6 +3,7 @@
 package main
 
 import (
+	"io"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -29,24 +30,29 @@ func main() {
 	// The second signal ends a program that the first one could not: one that
 	// waits for a pipe to be opened, say.
 	context.AfterFunc(ctx, stop)
-	a := &cli.App{
-		In:  os.Stdin,
-		Out: os.Stdout,
-		Err: os.Stderr,
-		Account: account.Account{
-			Now:    time.Now,
-			Random: rand.Reader,
-			Prompt: cli.TerminalPrompt(ctx),
-			Env:    os.Getenv,
-		},
-	}
 	cobra.MousetrapHelpText = "" // a double-click on Windows opens the page
-	a.Launched = mousetrap.StartedByExplorer()
 	program, _ := os.Executable()
-	a.AgentCommand = []string{cmp.Or(program, os.Args[0]), "agent"}
-	code := a.Run(ctx, os.Args[1:], commands(a)...)
+	code := run(ctx, cmp.Or(program, os.Args[0]), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
+}
+
+// run executes a command line and returns its exit code. The agent that keeps a key unlocked is started from program.
+func run(ctx context.Context, program string, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	a := &cli.App{
+		In:       stdin,
+		Out:      stdout,
+		Err:      stderr,
+		Launched: mousetrap.StartedByExplorer(),
+		Account: account.Account{
+			Now:          time.Now,
+			Random:       rand.Reader,
+			Prompt:       cli.TerminalPrompt(ctx),
+			Env:          os.Getenv,
+			AgentCommand: []string{program, "agent"},
+		},
+	}
+	return a.Run(ctx, args, commands(a)...)
 }
 
 // delayFirstCollection lets the heap grow to 32 MiB, and then restores the collector's default. Most commands end before.

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
-	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 var confusingWords = regexp.MustCompile(`(?i).{0,40}\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)
@@ -46,9 +45,9 @@ func newClickedComputer(t *testing.T, b *browsertest.Browser) *clickedComputer {
 	return c
 }
 
-func (c *clickedComputer) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(programtest.Path(c.t, "custody"), args...)
-	cmd.Dir, cmd.Env, cmd.Stderr = c.home, c.env, os.Stderr
+func (c *clickedComputer) command(args ...string) invocation {
+	cmd := newInvocation(c.t, c.home, c.env, args...)
+	cmd.Stderr = os.Stderr
 	return cmd
 }
 
@@ -65,7 +64,7 @@ func (c *clickedComputer) doubleClick() (reused bool) {
 	if page.Reused {
 		sure(0, cmd.Wait())
 	} else {
-		c.process = cmd
+		c.process = cmd.Cmd
 	}
 	c.address = page.Address
 	c.Open(c.address)

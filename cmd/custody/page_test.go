@@ -13,7 +13,6 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -98,10 +97,8 @@ func newPageMember(t *testing.T, n *localnet.Net, at int, name, country string, 
 	return d
 }
 
-func (d *pageDealer) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(programtest.Path(d.t, "custody"), args...)
-	cmd.Dir, cmd.Env = d.home, d.env
-	return cmd
+func (d *pageDealer) command(args ...string) invocation {
+	return newInvocation(d.t, d.home, d.env, args...)
 }
 
 func (d *pageDealer) types(args ...string) string {

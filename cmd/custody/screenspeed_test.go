@@ -59,7 +59,7 @@ func TestLargeScreening(t *testing.T) {
 	t.Logf("the book's first sync: %.1f s", time.Since(started).Seconds())
 	for range 3 {
 		started = time.Now()
-		cmd := d.command("screen", "--stock", "--passphrase-file", "passphrase")
+		cmd := d.command("screen", "--stock", "--passphrase-file", "passphrase").Cmd
 		out := string(sure(cmd.CombinedOutput()))
 		busy := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 		t.Logf("%d items on a ledger of %d entries: %.1f s, %.1f s of the command's processor time",

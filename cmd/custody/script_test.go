@@ -29,11 +29,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
-func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
-
 // The scripts run the programs as people do, against custodyd processes.
 // Their own commands:
 //
+//	custody ARG...             runs a command line in a worker; 'exec custody' starts a real process
 //	ports NAME...              sets each variable to host:port that is free
 //	ready HOST:PORT...         waits until the nodes' /readyz answers
 //	network [OPTION...]        founds and runs three nodes; sets CUSTODY_GENESIS,
@@ -86,7 +85,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ports": scriptPorts, "ready": scriptReady, "network": scriptNetwork, "stopnetwork": scriptStopNetwork, "startnetwork": scriptStartNetwork,
-			"fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
+			"custody": scriptCustody, "fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
 			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn, "killnode": scriptKillNode,
 		},
@@ -205,23 +204,55 @@ func scriptStartNetwork(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
+// scriptVariables are the variables that a script passes to a worker.
+var scriptVariables = strings.Fields(`PATH HOME TMPDIR CUSTODY_AGENT CUSTODY_BOOK CUSTODY_GENESIS CUSTODY_HOME CUSTODY_KEY
+	CUSTODY_NODE CUSTODY_PASSPHRASE_FILE CUSTODY_PROFILE`)
+
+// runProgram returns a program's exit code, and a function that makes its output the script's. Custody runs in a worker.
+func runProgram(ts *testscript.TestScript, program string, args []string) (code int, keepOutput func()) {
+	if program != "custody" {
+		err := ts.Exec(program, args...)
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+			return exit.ExitCode(), func() {}
+		}
+		ts.Check(err)
+		return 0, func() {}
+	}
+	j := job{Program: filepath.Join(ts.Getenv("PROGRAMS"), program), Dir: ts.MkAbs("."), Args: args}
+	for _, name := range scriptVariables {
+		j.Env = append(j.Env, name+"="+ts.Getenv(name))
+	}
+	result := workers.do(j)
+	return result.Code, func() {
+		sure(ts.Stdout().Write(result.Stdout))
+		sure(ts.Stderr().Write(result.Stderr))
+	}
+}
+
+func scriptCustody(ts *testscript.TestScript, mustFail bool, args []string) {
+	code, keepOutput := runProgram(ts, "custody", args)
+	if keepOutput(); mustFail != (code != 0) {
+		ts.Fatalf("unexpected exit code %d", code)
+	}
+}
+
 func scriptExits(ts *testscript.TestScript, _ bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
-	got := 0
-	var exit *exec.ExitError
-	if err := ts.Exec(args[1], args[2:]...); errors.As(err, &exit) {
-		got = exit.ExitCode()
-	} else {
-		ts.Check(err)
-	}
-	if got != want {
-		ts.Fatalf("exit code %d, expected %d\n%s%s", got, want, ts.ReadFile("stdout"), ts.ReadFile("stderr"))
+	got, keepOutput := runProgram(ts, args[1], args[2:])
+	if keepOutput(); got != want {
+		ts.Fatalf("exit code %d, expected %d", got, want)
 	}
 }
 
 func scriptSucceeds(ts *testscript.TestScript, _ bool, args []string) {
-	await(ts, strings.Join(args, " "), func(context.Context) bool { return ts.Exec(args[0], args[1:]...) == nil })
+	keepOutput := func() {}
+	defer func() { keepOutput() }()
+	await(ts, strings.Join(args, " "), func(context.Context) bool {
+		var code int
+		code, keepOutput = runProgram(ts, args[0], args[1:])
+		return code == 0
+	})
 }
 
 // scriptGet follows a path such as items.0.item.
