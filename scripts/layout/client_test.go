@@ -14,7 +14,7 @@ const clientRoot = "cmd/custody/internal/"
 
 // clientLayers is the import order below clientRoot. A package imports only later layers.
 var clientLayers = [][]string{
-	{"agreement"},
+	{"agreement", "shoptest/features"},
 	{"cli/trade", "cli/admin", "cli/audit"},
 	{"cli"},
 	{"web"},

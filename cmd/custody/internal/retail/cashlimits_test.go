@@ -43,3 +43,20 @@ func TestLinkedSalesReachThresholds(t *testing.T) {
 		}
 	}
 }
+
+func TestFreeTextIsNotZero(t *testing.T) {
+	text := book.Trade{Partner: ledger.PartyID{1}, Price: money.Stored("12k as agreed")}
+	paid := book.Trade{Partner: text.Partner, Price: money.New(100, "EUR")}
+	paid.Payments = []book.Payment{{Amount: paid.Price}}
+	if open, err := saleToPay([]book.Trade{text, paid}); err != nil || open.Price != text.Price {
+		t.Errorf("the open sale is %+v, %v; want the one with a price in words", open, err)
+	}
+	if cell, _ := amountCells("4 500 net"); cell != "4 500 net" {
+		t.Errorf("exported as %q", cell)
+	}
+	for _, country := range []string{"BE", "US"} {
+		if with, without := flags([]book.Trade{text, paid}, country, ""), flags([]book.Trade{paid}, country, ""); len(with) != 1 || len(without) != 0 {
+			t.Errorf("in %s: flags %q with it and %q without, want one and none", country, with, without)
+		}
+	}
+}

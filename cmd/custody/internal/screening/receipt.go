@@ -27,7 +27,7 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOpt
 	}
 	var r *Screening
 	if err == nil {
-		r, err = s.screenLines(ctx, with, []*dealer.Line{p.Line}, nil)
+		r, err = s.ScreenLines(ctx, with, []*dealer.Line{p.Line}, nil)
 	}
 	if err != nil {
 		p.Warn(notScreened(p.Line.Title(), err))
@@ -96,7 +96,7 @@ func (s *Service) ScreenDelivery(
 		for i, line := range plans {
 			goods[i] = line.Line
 		}
-		r, err = s.screenLines(ctx, with, goods, nil)
+		r, err = s.ScreenLines(ctx, with, goods, nil)
 	}
 	if err != nil {
 		return nil, []dealer.Warning{notScreened("The goods", err)}

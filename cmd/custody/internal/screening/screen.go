@@ -74,7 +74,7 @@ func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, 
 	if err != nil {
 		return nil, err
 	}
-	return s.screenLines(ctx, with, lines, names)
+	return s.ScreenLines(ctx, with, lines, names)
 }
 
 // ScreenIncoming screens goods that are offered to the business, before it accepts them, in as few requests as
@@ -86,7 +86,7 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		if err != nil {
 			return nil, err
 		}
-		return s.screenLines(ctx, with, lines, nil)
+		return s.ScreenLines(ctx, with, lines, nil)
 	}
 	seen := map[ledger.ItemID]bool{}
 	items = slices.DeleteFunc(slices.Clone(items), func(id ledger.ItemID) bool {
@@ -106,10 +106,11 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 	if err != nil {
 		return nil, err
 	}
-	return s.screenLines(ctx, with, lines, nil)
+	return s.ScreenLines(ctx, with, lines, nil)
 }
 
-func (s *Service) screenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
+// ScreenLines screens goods, and names that belong to none of them. An item that cannot be read is omitted.
+func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
 	items := make([]ScreenedItem, len(lines))
 	at := map[ledger.ItemID]int{}
 	for i, l := range lines {

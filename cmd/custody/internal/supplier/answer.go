@@ -25,8 +25,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// answerBatch keeps a group within the ledger's limit of bytes, with the longest names.
-const answerBatch = 250
+// AnswerBatch keeps a group within the ledger's limit of bytes, with the longest names.
+const AnswerBatch = 250
 
 // Codes of what an answer says that is not recorded.
 const (
@@ -310,7 +310,7 @@ func (s *Service) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) 
 	ctx, action := s.core.BeginAction(ctx, book.AnswerAction, a.title())
 	step := meter.Begin(ctx, "Recording origins", len(plans))
 	defer step.End()
-	for batch := range slices.Chunk(plans, answerBatch) {
+	for batch := range slices.Chunk(plans, AnswerBatch) {
 		outcome, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(batch...)})
 		if err != nil {
 			return err
@@ -332,7 +332,7 @@ func (s *Service) replanAnswer(ctx context.Context, a *Answer) (plans []*dealer.
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
-	materials, err := s.materials()
+	materials, err := s.Materials()
 	if err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (s *Service) PlanReturned(r *Returned) (*Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	materials, err := s.materials()
+	materials, err := s.Materials()
 	if err != nil {
 		return nil, err
 	}

@@ -91,7 +91,7 @@ func (s *Service) groupGaps(materials []*Material, supplier string) ([]*Supplier
 
 // materialsFrom is like materials for one supplier, whose full name it returns; "" stands for all.
 func (s *Service) materialsFrom(text string) (materials []*Material, supplier string, err error) {
-	if materials, err = s.materials(); err != nil || text == "" {
+	if materials, err = s.Materials(); err != nil || text == "" {
 		return materials, "", err
 	}
 	purchases, err := s.supplierPurchases()

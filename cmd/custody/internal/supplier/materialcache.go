@@ -40,7 +40,7 @@ func (s *Service) allMaterials() ([]cachedMaterial, error) {
 }
 
 // materials returns copies of those materials that suppliers are asked about.
-func (s *Service) materials() ([]*Material, error) {
+func (s *Service) Materials() ([]*Material, error) {
 	all, err := s.allMaterials()
 	if err != nil {
 		return nil, err

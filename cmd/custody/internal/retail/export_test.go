@@ -1,7 +1,0 @@
-package retail
-
-var AmountCells = amountCells
-
-var Flags = flags
-
-var SaleToPay = saleToPay

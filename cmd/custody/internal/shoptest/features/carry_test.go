@@ -1,0 +1,320 @@
+package features
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/carry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// All goods and names are made up.
+const list = "Stock,Shape,Carat,Color,Mined In,Price,Supplier\nL-1,round,1.01,G,Canada,4500 USD,Example Cutters\n" +
+	",oval,0.71,H,Botswana,1500 USD,Example Cutters\n"
+
+type joiner struct {
+	t           *testing.T
+	market      bt.Market
+	old, member *bt.Shop
+}
+
+func newJoiner(t *testing.T, edits ...func(*ledger.Genesis)) joiner {
+	t.Parallel()
+	alone := bt.NewMarket(t, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
+	m := bt.NewMarket(t, edits...)
+	m.Dealer() // so that the party ids differ
+	return joiner{t, m, alone.Open(alone.Dealer()), m.Open(m.Dealer())}
+}
+
+func (j joiner) plan() *carry.Move {
+	return bt.Must(carry.Plan(j.t.Context(), j.old.Core, j.member.Core, "member"))
+}
+
+func (j joiner) carry() carry.Report {
+	j.t.Helper()
+	m := j.plan()
+	if err := m.Commit(j.t.Context()); err != nil {
+		j.t.Fatal(err, m.Report().Lines())
+	}
+	return m.Report()
+}
+
+func (j joiner) imports(s *bt.Shop, content string, choices ...importer.Choice) (added int) {
+	file := bt.Must(stocklist.Open("made-up.csv", []byte(content), nil))
+	i := bt.Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	for q := bt.Must(i.Question()); q != nil; q = bt.Must(i.Question()) {
+		bt.Must(0, i.Answer(q.Question, q.Choices[0]))
+	}
+	bt.Must(0, s.Intake.PlanImport(j.t.Context(), i, intake.ImportOptions{}))
+	i.Plan.ChooseForAll(choices...)
+	bt.Must(s.Intake.CommitImport(j.t.Context(), i, intake.ImportOptions{}))
+	return i.Plan.New
+}
+
+// stock describes all that a shop owns.
+func (j joiner) stock(s *bt.Shop) string {
+	var all []string
+	for _, l := range bt.Must(s.Fresh().Lines(book.In(book.Shelf, book.Busy))) {
+		text := fmt.Sprintln(l.Stock, l.State, l.Price, l.HasPicture, bt.Must(dealer.SupplierOf(s.Core, l.ID)))
+		for _, p := range bt.Must(s.FreshSummary(j.t.Context(), nil, l.ID)).Summary.Parts {
+			for _, o := range p.Origins {
+				text += fmt.Sprintln(" ", o.Kind, o.Countries, o.Micrograms, o.Earlier.Countries)
+			}
+		}
+		all = append(all, text)
+	}
+	slices.Sort(all)
+	return strings.Join(all, "")
+}
+
+func (j joiner) sendOut(item dealer.Target) {
+	j.old.Do(j.old.Retail.PlanRelease(j.t.Context(), item, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
+		retail.Sale{Customer: "Example Setters", Country: "US"}))
+}
+
+// retract files an origin for the diamonds of a ring, and withdraws it.
+func (j joiner) retract(ring dealer.Target, expires uint64) {
+	ctx := j.t.Context()
+	d := bt.OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, bt.Castings, "RU")
+	d.Line = 2
+	d.ExpiresMs = expires
+	filed := bt.Must(j.old.Commit(ctx, "", bt.Must(j.old.Documents.PlanDocument(ctx, ring, d))))
+	j.old.Do(j.old.Documents.PlanDocumentWithdrawal(ctx, ring, documents.DocumentWithdrawal{
+		Attestation: filed[0].Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_RETRACTED,
+	}))
+}
+
+func TestCarryAfterAKill(t *testing.T) {
+	t.Parallel()
+	for step, kind := range map[string]func(*ledger.Genesis){
+		"signed": ledgertest.OnVersion4, "sent": ledgertest.Confidential, "settled": ledgertest.OnVersion4,
+	} {
+		t.Run(step, func(t *testing.T) {
+			j := newJoiner(t, ledgertest.OnVersion4, kind)
+			old, ctx := j.old, t.Context()
+			bt.Must(old.Settings.SetLetterhead(book.Business{Address: "1 Example Street"}))
+			j.imports(old, list)
+			rings := old.BuyRings(bt.Castings, "R", 3)
+			j.retract(dealer.Target{Item: rings[0]}, 0)
+			old.Do(old.Retail.PlanSale(ctx, dealer.Target{Item: rings[2]}, bt.Order))
+			j.sendOut(old.Stone("OUT"))
+			melee, chains := old.Lots(t)
+			old.Do(old.Workshop.PlanTransform(ctx, bt.RingOf(melee, "MADE")))
+			sale := bt.Order
+			sale.Count = 2
+			old.Do(old.Retail.PlanSale(ctx, dealer.Target{Item: chains}, sale))
+			bt.Must(0, old.Book.Update(func(tx *book.Tx) error {
+				tx.SetPicture(rings[1], []byte("made up"))
+				tx.AddFile(bt.Letter, bt.Castings, rings[1])
+				return nil
+			}))
+			request := old.Ask(bt.Castings)
+			want := j.stock(old)
+
+			j.member.KillAfter(t, step, func() { t.Error(j.plan().Commit(ctx)) })
+			j.member = j.market.Restart(j.member)
+			s := j.member
+			if r := j.carry(); r.Items != 8 || r.Lines() != nil {
+				t.Errorf("report: %+v", r)
+			}
+			j.carry()
+			bt.WantEqual(t, "stock", j.stock(s), want)
+			bt.WantEqual(t, "address", bt.Must(s.Book.Business()).Address, "1 Example Street")
+			bt.WantEqual(t, "the lot's tag", bt.Must(s.Scanned(tag.Code(chains))).View.Matter.Count, 8)
+			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.ResolveItem(ctx, tag.Code(rings[1])))))), 1)
+			bt.WantEqual(t, "new rows", j.imports(s, list), 0)
+			bt.WantEqual(t, "old sales", len(bt.Must(old.Trades(book.Sales))), 2)
+			if sales := bt.Must(s.Trades(book.Sales)); len(sales) != 1 || len(sales[0].Payments) != 1 {
+				t.Errorf("the lot's sales: %+v", sales)
+			}
+			s.RecordAnswer(s.PlanTable(request.Set(len(request)-1, "Source", "recycled")))
+			bt.WantText(t, j.stock(s), "RECYCLED")
+
+			_, err := old.Commit(ctx, "", bt.Must(old.Retail.PlanSale(ctx, dealer.Target{Item: rings[1]}, bt.Order)))
+			bt.WantEqual(t, "a sale in the archive", fault.CodeOf(err), dealer.CarriedOver)
+			_, err = carry.Plan(ctx, old.Core, j.market.Open(j.market.Dealer()).Core, "other")
+			bt.WantEqual(t, "a second target", fault.CodeOf(err), dealer.CarriedOver)
+		})
+	}
+}
+
+func TestExpiredDocument(t *testing.T) {
+	j := newJoiner(t, ledgertest.OnVersion4)
+	ring := dealer.Target{Item: j.old.BuyRings(bt.Castings, "R", 1)[0]}
+	j.retract(ring, uint64(j.old.Now().Add(time.Hour).UnixMilli()))
+	j.sendOut(ring)
+	want := j.stock(j.old)
+	bt.WantText(t, want, "RU")
+	bt.WantEqual(t, "restated", len(j.carry().Restated), 1)
+	j.carry()
+	bt.WantEqual(t, "stock", j.stock(j.member), want)
+	bt.WantEqual(t, "tag", bt.Must(j.member.Scanned(tag.Code(ring.Item))).Stock, "R-1")
+}
+
+func TestVoidedSale(t *testing.T) {
+	t.Parallel()
+	for left, version := range []func(*ledger.Genesis){ledgertest.OnVersion4, ledgertest.OnVersion3} {
+		t.Run(fmt.Sprint(left), func(t *testing.T) {
+			j := newJoiner(t, version)
+			stone := j.old.Do(j.old.Retail.PlanSale(t.Context(), j.old.Stone("V"), bt.Order))
+			p := bt.Must(j.old.StartPlan(t.Context(), stone))
+			p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true})
+			j.old.Do(p, nil)
+			if left > 0 {
+				bt.WantEqual(t, "nothing can move", fault.CodeOf(j.plan().Commit(t.Context())), carry.CannotCarry)
+			}
+			j.old.Stone("W")
+			bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), left)
+			bt.WantEqual(t, "sales", len(bt.Must(j.member.Trades(book.Sales))), 0)
+			bt.WantEqual(t, "usable in the old profile", dealer.CheckNotCarried(j.old.Core, stone.Item) == nil, left == 1)
+		})
+	}
+}
+
+func TestNumbersInUse(t *testing.T) {
+	j := newJoiner(t, ledgertest.OnVersion4)
+	number := dealer.ReportNumbers("GIA 2300000017")
+	j.market.Open(j.market.Dealer()).Stone("X", number...)
+	j.old.Stone("A", number...)
+	clash := j.old.Stone("B")
+	j.member.Stone("B")
+	m := j.plan()
+	if r := m.Report(); r.Items != 1 || len(r.Numbers) != 1 || len(r.LeftBehind) != 1 {
+		t.Errorf("preview: %+v", r)
+	}
+	j.old.Stone("C")
+	bt.WantEqual(t, "an outdated preview", fault.CodeOf(m.Commit(t.Context())), dealer.StockChanged)
+
+	m = j.plan()
+	j.member.Stone("C") // only the ledger notices this one
+	bt.Must(0, m.Commit(t.Context()))
+	bt.WantEqual(t, "left behind", len(m.Report().LeftBehind), 2)
+	bt.Must(0, j.old.SetLabel(clash.Item, dealer.Label{Stock: "B2"}))
+	bt.WantEqual(t, "carried", j.carry().Items, 2)
+}
+
+func TestDeliveries(t *testing.T) {
+	j := newJoiner(t, ledgertest.OnVersion4)
+	first := j.old.Stone("D")
+	p := bt.Must(bt.Lot(j.old, "D2", 10))
+	p.Change().Restocks = first.Item
+	j.old.Do(p, nil)
+	j.old.Do(j.old.Retail.PlanSale(t.Context(), first, bt.Order))
+	bt.WantEqual(t, "carried", j.carry().Items, 1)
+	product := bt.Must(j.member.Book.Deliveries()).Product(bt.Must(j.member.Scanned("D2")).ID)
+	bt.WantEqual(t, "the first delivery", bt.Must(j.member.Item(product)).Place, book.Gone)
+}
+
+func (j joiner) item(s *bt.Shop, stock string) dealer.Target {
+	return dealer.Target{Item: bt.Must(s.Fresh().ResolveItem(j.t.Context(), stock))}
+}
+
+func TestSoldGoodsStaySold(t *testing.T) {
+	j := newJoiner(t, ledgertest.OnVersion4)
+	const chain = "SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Box chain,14K gold,6.0,"
+	j.imports(j.old, list)
+	j.imports(j.old, chain+"1\n")
+	for _, l := range bt.Must(j.old.Fresh().ShelfLines()) {
+		j.old.Do(j.old.Retail.PlanSale(t.Context(), dealer.Target{Item: l.ID}, bt.Order))
+	}
+	j.old.Stone("KEPT")
+	if first := j.carry().Summary(); first == j.carry().Summary() {
+		t.Errorf("a second move also says %q", first)
+	}
+	for _, content := range []string{list, chain + "1\n", chain + "1\n\n"} {
+		bt.WantEqual(t, "new rows", j.imports(j.member, content, importer.Delivery), 0)
+	}
+	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().ShelfLines())), 1)
+
+	j.imports(j.member, chain+"2\n", importer.Delivery)
+	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,
+		custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER)
+}
+
+func TestInvoicesAndMemos(t *testing.T) {
+	j := newJoiner(t, ledgertest.Confidential)
+	old, s, ctx := j.old, j.member, t.Context()
+	ship := func(r shipping.ShipmentRequest, stone string) string {
+		price := money.Stored("100 USD")
+		r.NonMember = &shipping.NonMember{Name: "Example Shop", Country: "US"}
+		r.Lines = []shipping.LineRequest{
+			{Item: old.Stone(stone).Item, Price: price}, {Item: j.item(old, "C").Item, Part: &custodyv1.Portion{Count: 2}, Price: price},
+		}
+		return old.CarryOut(old.Shipping.PlanShipment(ctx, r)).Shipment
+	}
+	melee, _ := old.Lots(t)
+	invoice := ship(shipping.ShipmentRequest{Kind: shipping.SaleShipment, Number: "S2"}, "A")
+	memo := ship(shipping.ShipmentRequest{Kind: shipping.MemoShipment, Until: old.Now().AddDate(0, 0, 9)}, "B")
+	sale := bt.Order
+	sale.Invoice = "S3"
+	old.Do(old.Retail.PlanSale(ctx, old.Stone("D"), sale))
+	j.carry()
+
+	bt.WantEqual(t, "open", bt.Must(s.Shipping.OpenShipments(bt.Must(s.Fresh().Inbox())))[0].ID, memo)
+	orphan := bt.Must(s.Inbox())[:1]
+	orphan[0].Outgoing = &book.Outgoing{Shipment: "missing"}
+	bt.Must(s.Shipping.OpenShipments(orphan))
+	bt.WantEqual(t, "next invoice", bt.Must(s.Shipping.NextShipmentNumber(shipping.SaleShipment)), "S4")
+	copied := bt.Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
+	bt.WantEqual(t, "marked", copied.Copied && copied.Partial && s.SyncedShipment(invoice).Partial, true)
+	var page strings.Builder
+	bt.WantEqual(t, "printing a part", fault.CodeOf(s.Shipping.PrintShipment(&page, invoice, false)), dealer.CarriedOver)
+	request := papers.DeclareRequest{Sale: "S2", For: declaration.Customer, Sign: true}
+	_, err := s.Papers.Declare(ctx, request)
+	bt.WantEqual(t, "declaring a part", fault.CodeOf(err), dealer.CarriedOver)
+	for _, r := range []papers.DeclareRequest{request, {Sign: true}} {
+		d := bt.Must(old.Papers.Declare(ctx, r))
+		bt.WantEqual(t, "unsigned", fault.CodeOf(d.NotSigned), dealer.CarriedOver)
+		page.Reset()
+		bt.Must(0, d.Write(&page, declaration.DocumentFile))
+		bt.WantText(t, page.String(), declaration.MovedNotice)
+	}
+	bt.WantText(t, bt.Must(old.Item(melee)).Status, "moved")
+
+	lines := s.SyncedShipment(memo).Lines
+	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
+		Shipment: memo, Keep: []ledger.ItemID{lines[0].Item}, Return: []ledger.ItemID{lines[1].Item},
+	}))
+	bt.WantEqual(t, "memo", s.SyncedShipment(memo).Status(), "1 sold, 1 returned")
+}
+
+func TestCorrectedAndAmendedLots(t *testing.T) {
+	j := newJoiner(t, ledgertest.OnVersion4)
+	old, ctx := j.old, t.Context()
+	old.Lots(t)
+	old.Do(old.Registry.PlanCorrection(ctx, j.item(old, "M"), registry.Correction{
+		Reason: custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA, Is: "shape=oval",
+	}))
+	sale := bt.Order
+	sale.Count = 2
+	old.Do(old.Retail.PlanSale(ctx, j.item(old, "C"), sale))
+	b := bt.Must(old.Registry.PlanFix(ctx, j.item(old, "C"), registry.Fix{Values: stocklist.Values{"1.material": "gold 18k"}, Lot: true}))
+	bt.Must(old.Execute(ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
+	want := j.stock(old)
+	bt.WantEqual(t, "remarks", len(j.carry().Lines()), 0)
+	bt.WantEqual(t, "stock", j.stock(j.member), want)
+	bt.WantEqual(t, "shape", bt.Must(j.member.Item(j.item(j.member, "M").Item)).Goods.GetDescription().GetShape(), "oval")
+	concerns := bt.Must(j.member.FreshSummary(ctx, nil, j.item(j.member, "C").Item)).Summary.Concerns
+	bt.WantEqual(t, "upgraded", concerns.Has("upgraded"), true)
+}

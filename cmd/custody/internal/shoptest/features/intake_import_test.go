@@ -1,0 +1,64 @@
+package features
+
+import (
+	"slices"
+	"testing"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+)
+
+func previewed(s *Shop, t *testing.T, rows string) *intake.Import {
+	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
+	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
+		if i.Answer(q.Question, "99") == nil {
+			t.Errorf("%s: accepted an answer that is no choice", q.Text)
+		}
+		Must(0, i.Answer(q.Question, q.Choices[0]))
+	}
+	return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{
+		OnWait: func() { t.Fatal("an open preview blocks the import") },
+	}))
+}
+
+func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
+	w := apitest.New(t)
+	m := Market{World: w, TB: t, Server: w.Serve(0, w.Finalizing(), func(c *api.Config) { c.LocalReads = false })}
+	s := m.Open(m.Dealer())
+	const oval = "A-1,Oval,0.72,F,Botswana\n"
+	same := previewed(s, t, oval)
+	other := previewed(s, t, "B-1,Round,2.01,H,Canada\n")
+	for _, i := range []*intake.Import{previewed(s, t, oval), other} {
+		if row := i.Rows(1)[0]; row.Goods["origin"] == "" {
+			t.Errorf("no origin in %v", row)
+		}
+		if r, err := s.Intake.CommitImport(t.Context(), i, intake.ImportOptions{}); r.Registered != 1 {
+			t.Fatalf("registered %d: %v", r.Registered, err)
+		}
+	}
+	if _, err := s.Intake.CommitImport(t.Context(), same, intake.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
+		t.Errorf("outdated preview: %v", err)
+	}
+}
+
+func TestImportCountsItsProgress(t *testing.T) {
+	t.Parallel()
+	s := NewMarket(t).Trader("Corner Shop")
+	var m meter.Meter
+	var counts []int
+	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
+	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, intake.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+		counts = append(counts, m.Read().Done, m.Read().Total)
+	}}))
+	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {
+		t.Errorf("done and total were %v, and %+v at the end", counts, m.Read())
+	}
+}

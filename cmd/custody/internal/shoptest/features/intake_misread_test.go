@@ -1,0 +1,256 @@
+package features
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// importsMisread leaves the book as an earlier release did: each necklace has a diamond from India, and only for
+// the stock number "given" does a column say so.
+func (s store) importsMisread(rows ...string) {
+	list := "SKU,Qty,Name,Stone Origin\n"
+	for _, row := range rows {
+		list += row + `,"14K gold diamond necklace, 18 in",India` + "\n"
+	}
+	s.imports(list)
+	for _, row := range rows {
+		if number, _, _ := strings.Cut(row, ","); number != "given" {
+			item := s.item(number).ID
+			Must(0, s.Book.Update(func(t *book.Tx) error {
+				t.SetPrivate(item, book.Private{Details: `{"Stone Origin":""}`})
+				t.SetSetting(book.MisreadItems, "")
+				return nil
+			}))
+		}
+	}
+}
+
+// settles returns how many warnings of each code the step had.
+func (s store) settles(request registry.Misread) map[fault.Code]int {
+	defer s.Fresh()
+	plan := func() (*dealer.Batch, error) { return s.Registry.PlanMisread(s.t.Context(), request) }
+	counts := map[fault.Code]int{}
+	for _, w := range Must(s.Execute(s.t.Context(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})).Warnings {
+		counts[w.Code]++
+	}
+	return counts
+}
+
+func (s store) isWarnedOfMisreading() bool {
+	return slices.ContainsFunc(Must(s.Fresh().Warnings(s.t.Context())), func(w dealer.Warning) bool { return w.Code == dealer.OriginsMisread })
+}
+
+func (s store) recordedOrigin(number string) string {
+	return stocklist.ValuesOf(s.item(number).Goods)["2.origin"]
+}
+
+func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s.importsMisread("C-1,3", "N-1,1", "sent,1", "true,1", "given,1")
+	sold := s.order(1, 1)
+	buyer := s.m.Trader("North Gems")
+	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: s.item("sent").ID}))
+
+	WantEqual(t, "warned", s.isWarnedOfMisreading(), true)
+	WantEqual(t, "concern", s.item("N-1").Concerns.Has(summary.OriginMisread), true)
+	WantEqual(t, "India on the certificate", strings.Contains(s.certificate(s.item("N-1").ID).Origin, "India"), false)
+
+	s.settles(registry.Misread{Items: []ledger.ItemID{s.item("true").ID}, Right: true})
+	got := s.settles(registry.Misread{})
+	WantEqual(t, "amended, kept, buyers", [3]int{got[registry.OriginAmended], got[registry.KeptInBook], got[registry.TellBuyer]}, [3]int{2, 2, 2})
+	WantEqual(t, "India is listed by the rules", got[registry.OriginStays], 0)
+	for number, want := range map[string]string{"C-1": "", "N-1": "", "true": "India", "given": "India"} {
+		WantEqual(t, number, s.recordedOrigin(number), want)
+		WantEqual(t, "concerns of "+number, len(s.item(number).Concerns.Filter(summary.Concern.Corrects)), 0)
+	}
+	WantEqual(t, "warned", s.isWarnedOfMisreading(), false)
+	_, err := s.Registry.PlanMisread(ctx, registry.Misread{})
+	WantEqual(t, "again", fault.CodeOf(err), registry.NothingToFix)
+
+	c := s.certificate(sold)
+	WantEqual(t, "India on the certificate", strings.Contains(c.Origin, "India"), false)
+	WantText(t, strings.Join(c.Warnings, " "), "recorded: India", "QR")
+	isToCall := func(n dealer.Notice) bool { return n.ID == sold && n.Kind == dealer.ToCall }
+	WantEqual(t, "customer to call", slices.ContainsFunc(Must(s.Inbox()), isToCall), true)
+
+	other := s.m.OtherComputer(s.Shop)
+	s.m.SyncBooks(s.Shop, other)
+	WantEqual(t, "corrections on the other computer", len(Must(other.Book.Corrections())), 3)
+	WantEqual(t, "misread on the other computer", len(Must(other.Fresh().Misreadings())), 0)
+}
+
+func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context() // which has no amendments
+	s.importsMisread("C-1,2")
+	gaps := func() string { return book.JSONText(Must(s.Supplier.Gaps(""))) }
+	WantEqual(t, "asked before", strings.Contains(gaps(), `"material":"diamond"`), false)
+	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)
+	WantEqual(t, "asked after", strings.Contains(gaps(), `"material":"diamond"`), true)
+
+	sold := s.order(1, 1)
+	item := s.item("C-1")
+	WantEqual(t, "record", s.recordedOrigin("C-1"), "India")
+	WantEqual(t, "concern of the lot's rest", item.Concerns.Has(summary.CorrectedInBook), true)
+	WantEqual(t, "notices", len(Must(s.Inbox())), 0) // this buyer got the correction
+	WantEqual(t, "India on the certificate", strings.Contains(s.certificate(sold).Origin, "India"), false)
+
+	product := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products[0]
+	WantEqual(t, "India in the web shop", strings.Contains(product.Origin, "India"), false)
+	WantText(t, product.Text, "recorded: India")
+
+	labels, _, err := s.Papers.Labels(ctx, papers.LabelsRequest{Items: []ledger.ItemID{item.ID}, LinkTerms: s.terms()})
+	WantEqual(t, "link of the label", Must(labels, err)[0].Link, "")
+	link := Must(s.Papers.ShareLink(ctx, item.ID, s.terms()))
+	WantEqual(t, "concern beside the link", link.Concerns[0].Code, summary.CorrectedInBook)
+
+	d := Must(s.Papers.Declare(ctx, papers.DeclareRequest{}))
+	WantText(t, d.Items[0].Own.Name, "recorded: India")
+	WantEqual(t, "advice", d.Advice[0].Code, papers.RecordCorrected)
+
+	unlinked := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{NoLinks: true})).Products[0]
+	WantEqual(t, "warnings with and without a link", [2]int{len(product.Warnings), len(unlinked.Warnings)}, [2]int{2, 1})
+}
+
+func (s store) inboxSection(item ledger.ItemID) dealer.Kind {
+	for _, n := range Must(s.Fresh().Inbox()) {
+		if n.ID == item {
+			return n.Kind
+		}
+	}
+	return ""
+}
+
+func TestMisreadGoodsOnOfferWait(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s.importsMisread("N-1,1", "N-2,1", "N-3,1")
+	buyer := s.m.Trader("North Gems")
+	withdrawn, accepted := s.item("N-1").ID, s.item("N-2").ID
+	s.Do(s.Shipping.PlanOffer(ctx, dealer.Target{Item: withdrawn}, MemoTo(buyer, 30)))
+	shipment := s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: accepted})
+
+	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{s.item("N-3").ID}}))
+	WantEqual(t, "advice", d.Advice[0].Code, papers.RecordMisread)
+	got := s.settles(registry.Misread{})
+	WantEqual(t, "amended, waiting, kept, to tell",
+		[4]int{got[registry.OriginAmended], got[registry.OriginWaits], got[registry.KeptInBook], got[registry.TellBuyer]}, [4]int{1, 2, 0, 2})
+	_, err := s.Registry.PlanMisread(ctx, registry.Misread{Items: []ledger.ItemID{withdrawn}})
+	WantEqual(t, "by itself", fault.CodeOf(err), registry.OriginWaits)
+	WantEqual(t, "kept", len(Must(s.Book.Corrections())), 0)
+
+	s.Do(s.Shipping.PlanWithdrawal(ctx, dealer.Target{Item: withdrawn}))
+	buyer.AcceptAll(shipment)
+	got = s.settles(registry.Misread{})
+	WantEqual(t, "amended, kept, to tell", [3]int{got[registry.OriginAmended], got[registry.KeptInBook], got[registry.TellBuyer]}, [3]int{1, 1, 1})
+	WantEqual(t, "record", s.recordedOrigin("N-1"), "")
+	WantEqual(t, "section of the sold one", s.inboxSection(accepted), dealer.ToCall)
+	Must(0, s.MarkHandled(accepted))
+	WantEqual(t, "section once told", s.inboxSection(accepted), "")
+}
+
+func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
+	s := newStore(t, ledgertest.OnVersion4)
+	s.importsMisread("C-1,1")
+	s.order(1, 1)
+	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)
+	WantEqual(t, "warned", s.isWarnedOfMisreading(), false)
+	s.order(2, -1)
+	WantEqual(t, "warned after the return", s.isWarnedOfMisreading(), true)
+	WantEqual(t, "amended", s.settles(registry.Misread{})[registry.OriginAmended], 1)
+	WantEqual(t, "record", s.recordedOrigin("C-1"), "")
+	WantEqual(t, "warned at the end", s.isWarnedOfMisreading(), false)
+}
+
+func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context()
+	s.importsMisread("N-1,1")
+	s.settles(registry.Misread{})
+	buyer, item := s.m.Trader("North Gems"), s.item("N-1").ID
+	WantEqual(t, "section in stock", s.inboxSection(item), "")
+	isWarning := func(w dealer.Warning) bool { return w.Concern != nil && w.Concern.Corrects() }
+	offer := Must(s.Shipping.PlanOffer(ctx, dealer.Target{Item: item}, MemoTo(buyer, 30)))
+	WantEqual(t, "warned of an offer", slices.ContainsFunc(offer.Warnings, isWarning), true)
+	p := Must(s.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
+		Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: item}},
+	}))
+	WantEqual(t, "warned of a shipment", slices.ContainsFunc(Must(Planned(p)()).Warnings, isWarning), true)
+	shipment := s.CarryOut(p, nil).Shipment
+	WantEqual(t, "section on offer", s.inboxSection(item), dealer.Contested)
+	buyer.AcceptAll(shipment)
+	WantEqual(t, "section when sold", s.inboxSection(item), dealer.ToCall)
+}
+
+func TestDeclarationDisownsAnOrigin(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s.importsMisread("N-1,1", "given,1")
+	for _, to := range []declaration.Destination{"", declaration.US} {
+		made := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{For: to, Sign: true}))
+		var archive, page bytes.Buffer
+		Must(0, made.Write(&archive, declaration.ArchiveFile))
+		d := Must(received.Read(book.File{Name: declaration.ArchiveFile, Data: archive.Bytes()}))
+		isOwn := func(c *declaration.Cause) bool {
+			return c.Code == string(summary.OriginMisread) && slices.Equal(c.Items, []string{"N-1"})
+		}
+		WantEqual(t, "at the top", slices.ContainsFunc(d.Adverse(), isOwn), true)
+		WantEqual(t, "on the statement", slices.ContainsFunc(d.Statements[0].Warnings.Adverse(), isOwn), true)
+		WantEqual(t, "among the facts", strings.Contains(book.JSONText(d.Concerns), string(summary.OriginMisread)), false)
+		total := d.Totals[slices.IndexFunc(d.Totals, func(t *declaration.Total) bool { return slices.Contains(t.Countries, "IN") })]
+		WantEqual(t, "lines, corrected", [2]int{total.Lines, total.Corrected}, [2]int{2, 1})
+		Must(0, d.WriteDocument(&page))
+		for _, item := range d.Items {
+			m := item.Materials[len(item.Materials)-1]
+			result := screen.Result{Verdict: screen.Clear}
+			item.ApplyCorrections(&result)
+			isGiven := item.Label == "given"
+			WantEqual(t, "clear, plain cell", [2]bool{result.Verdict == screen.Clear, m.OriginText() == m.Text}, [2]bool{isGiven, isGiven})
+			WantText(t, page.String(), telling.Capital(m.OriginText()))
+		}
+
+		market := NewMarket(t, ledgertest.Confidential)
+		market.Dealer() // the first dealers of all markets have the same id
+		market.Dealer()
+		buyer := market.Trader("North Gems")
+		p := Must(buyer.Received.Plan(ctx, d, supplier.Bought{Supplier: "Example Gems", Invoice: "4411"}))
+		Must(0, buyer.Received.Commit(ctx, p, true))
+		for number, want := range map[string]string{"N-1": " [IN]", "given": "IN []"} {
+			item := Must(buyer.Fresh().ResolveItem(ctx, number))
+			o := Must(buyer.Client.Summaries(ctx, item))[item].Body.Parts[1].Origins[0]
+			WantEqual(t, "imported and earlier origin of "+number, fmt.Sprint(o.Countries, " ", o.Earlier.Countries), want)
+		}
+	}
+}
+
+func TestMisreadRussiaStaysInTheHistory(t *testing.T) {
+	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
+	s.imports("SKU,Qty,Name,Stone Origin\nR-1,1,14K gold ring with non-Russian diamond,Russia\n")
+	item := s.item("R-1").ID
+	Must(0, s.Book.Update(func(t *book.Tx) error {
+		t.SetPrivate(item, book.Private{Details: `{"Stone Origin":""}`})
+		t.SetSetting(book.MisreadItems, "")
+		return nil
+	}))
+	got := s.settles(registry.Misread{Items: []ledger.ItemID{item}})
+	WantEqual(t, "amended, stays", [2]int{got[registry.OriginAmended], got[registry.OriginStays]}, [2]int{1, 1})
+	advice := Must(s.Papers.Declare(ctx, papers.DeclareRequest{For: declaration.US})).Advice
+	a := advice[slices.IndexFunc(advice, func(a papers.Advice) bool { return a.Code == papers.StatementContradicted })]
+	WantEqual(t, "remedy", a.Remedy(), papers.EarlierCountry)
+}

@@ -1,0 +1,49 @@
+package features
+
+import (
+	"testing"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+)
+
+func TestAnswerHoldsOnlyForItsRows(t *testing.T) {
+	t.Parallel()
+	s := NewMarket(t).Trader("Corner Shop")
+	read := func(rows string, answers, mapped stocklist.Answers) *intake.Import {
+		file := Must(stocklist.Open("made-up.csv", []byte("SKU,Name,Gross Wt (g),On Hand\n"+rows), nil))
+		return Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Answers: answers, Mapped: mapped, Recall: true}))
+	}
+	check := func(i *intake.Import, want string, unconfirmed int) {
+		t.Helper()
+		got := ""
+		for row := range i.List.Rows() {
+			got += row.Stock + " " + row.Materials.Text + "|"
+		}
+		if got != want || i.List.Preview.Unanswered != unconfirmed {
+			t.Errorf("got %q and %d unconfirmed, want %q and %d", got, i.List.Preview.Unanswered, want, unconfirmed)
+		}
+	}
+	first := read("A-1,14K gold band,2.50,1\nA-2,14K gold band,3,1\nA-3,10K gold band,3,1\n",
+		stocklist.Answers{"confirm": "all", "confirm:gold 585": "18K gold", "confirm:A-2": "22K gold"}, nil)
+	check(first, "A-1 gold 750|A-2 gold 916|A-3 gold 417|", 0)
+	Must(0, s.Intake.PlanImport(t.Context(), first, intake.ImportOptions{}))
+	Must(s.Intake.CommitImport(t.Context(), first, intake.ImportOptions{}))
+
+	const later = "B-1,14K gold band,2.5,1\nA-1,14K gold band,2.5,4\nA-2,14K gold chain,3,1\nB-2,10K gold band,3,1\n"
+	group := stocklist.Answers{"confirm:gold 585": "18K gold"}
+	check(read(later, nil, nil), "A-1 gold 750|", 3)
+	check(read(later, group, group), "A-1 gold 750|", 3)
+
+	// A book of an earlier release has only the answer for the group.
+	for id := range Must(s.Book.RowAnswers()) {
+		Must(0, s.Book.SaveRowAnswers(map[string]string{id: ""}))
+	}
+	Must(0, s.Book.Remember(first.File.Layout, group, first.List.Preview.Format))
+	check(read(later, nil, nil), "A-1 gold 750|", 3)
+
+	if _, err := first.File.Read(stocklist.Answers{"confirm:A-9": "18K gold"}); err == nil {
+		t.Error("accepted an answer for a stock number that the list lacks")
+	}
+}

@@ -1,0 +1,200 @@
+package features
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func onBothLedgers(t *testing.T, test func(*testing.T, Market)) {
+	t.Parallel()
+	for name, genesis := range map[string]func(*ledger.Genesis){"open": ledgertest.OnVersion3, "confidential": ledgertest.Confidential} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, NewMarket(t, genesis))
+		})
+	}
+}
+
+// declareSigned returns a declaration whose archive verifies, and the declarant's word on the items in it.
+func declareSigned(t *testing.T, s *Shop, r papers.DeclareRequest) (*papers.Declared, map[string]declaration.OwnItem) {
+	t.Helper()
+	r.For = cmp.Or(r.For, declaration.US)
+	r.Sign = true
+	d, err := s.Fresh().Papers.Declare(t.Context(), r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := Must(verifyArchive(s, fileOf(d.Proof, declaration.ArchiveFile))); !p.Signed || p.Bundles() > 0 {
+		t.Fatalf("not signed, or with bundles: %v", d.NotSigned)
+	}
+	var manifest struct {
+		Declarant declaration.Declarant `json:"own_word"`
+	}
+	Must(0, json.Unmarshal(membersOf(d.Proof, declaration.ArchiveFile)["manifest.json"], &manifest))
+	return d, manifest.Declarant.Items
+}
+
+func wantLines(t *testing.T, s *Shop, r papers.DeclareRequest, relation string, want ...string) *papers.Declared {
+	t.Helper()
+	d, own := declareSigned(t, s, r)
+	var got []string
+	for _, one := range d.Summaries() {
+		item := own[one.Item.String()]
+		got = append(got, fmt.Sprint(item.Line, " ", item.Stock, " ", max(one.Body.Matter.Count, 1)))
+		WantEqual(t, "relation", d.Signature.Relations[one.Item.String()], relation)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("lines %q, want %q", got, want)
+	}
+	return d
+}
+
+func wantSecret(t *testing.T, d *papers.Declared, secrets ...string) {
+	t.Helper()
+	for name, content := range membersOf(d.Proof, declaration.ArchiveFile) {
+		for _, secret := range secrets {
+			if bytes.Contains(content, []byte(secret)) {
+				t.Errorf("%s has %q", name, secret)
+			}
+		}
+	}
+}
+
+func TestBothSidesDeclareAShipment(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, m Market) {
+		seller, buyer := m.Trader("North Gems"), m.Trader("South Shop")
+		parcel := m.Melee(seller, false)
+		sale := seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: seller.Stone("N-1").Item}, PartOf(parcel, "2ct/100"))
+		invoice, lent := papers.DeclareRequest{Shipment: "INV-0001"}, papers.DeclareRequest{Shipment: "MEMO-0001"}
+		sold := []string{"1 N-1 1", "2 MEL 100"}
+		wantLines(t, seller, papers.DeclareRequest{Sale: "inv-0001"}, "owner", sold...)
+		d := wantLines(t, buyer, papers.DeclareRequest{Invoice: "INV-0001"}, "offered", sold...)
+		sh := d.Declarant.Shipment
+		WantEqual(t, "heading", fmt.Sprint(sh.Seller, sh.Buyer, sh.Invoice), "{North Gems BE  false} {South Shop BE  true}INV-0001")
+		wantSecret(t, d, " USD")
+
+		rival := m.Trader("Rival")
+		offer := Must(seller.Book.OffersOf(sale))[1].Entry
+		wantNone := func(item ledger.ItemID) {
+			WantEqual(t, "summaries for a rival", len(Must(rival.Client.PartSummaries(t.Context(), map[ledger.ItemID]uint64{item: offer}))), 0)
+		}
+		wantNone(parcel)
+		part := buyer.AcceptAll(sale).Lines[1].Received
+		wantNone(part)
+		memo := seller.Ship(shipping.MemoShipment, buyer, PartOf(parcel, "1ct/50"), shipping.LineRequest{Item: seller.Stone("N-2").Item})
+		wantLines(t, seller, lent, "owner", "1 MEL 50", "2 N-2 1")
+		WantEqual(t, "memo", wantLines(t, buyer, lent, "offered", "1 MEL 50", "2 N-2 1").Declarant.Shipment.Memo, true)
+		wantLines(t, seller, invoice, "former-owner", sold...)
+		buyer.AcceptAll(memo)
+		wantLines(t, buyer, invoice, "owner", sold...)
+		wantLines(t, seller, lent, "owner", "1 MEL 50", "2 N-2 1")
+		wantLines(t, buyer, lent, "holder", "1 MEL 50", "2 N-2 1")
+		d, _ = declareSigned(t, buyer, papers.DeclareRequest{Shipment: "INV-0001", For: declaration.Customer})
+		wantSecret(t, d, "North Gems", "INV-0001")
+
+		rival.AcceptAll(buyer.Ship(shipping.SaleShipment, rival, PartOf(part, "1ct/50")))
+		wantLines(t, seller, invoice, "former-owner", sold...)
+		d = wantLines(t, buyer, papers.DeclareRequest{Shipment: sale}, "owner", sold[0])
+		WantEqual(t, "omitted", fmt.Sprint(d.Declarant.Omitted), "[MEL]")
+	})
+}
+
+func TestExportIsThatOfTheShipment(t *testing.T) {
+	onBothLedgers(t, func(t *testing.T, m Market) {
+		seller, buyer, ctx := m.Trader("North Gems"), m.Trader("South Shop"), t.Context()
+		goods := apitest.Stone()
+		goods.Stage = custodyv1.Stage_STAGE_ROUGH
+		goods.Description = nil
+		rough := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: goods}))
+		cross := func(from, to string) {
+			d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, "Example Authority", "BW")
+			copy(d.SHA256, from)
+			d.Country = from
+			d.Number = from + "1"
+			d.IssuedMs = uint64(seller.Now().AddDate(0, 0, -1).UnixMilli())
+			d.ExpiresMs = uint64(seller.Now().AddDate(0, 1, 0).UnixMilli())
+			d.Quantity = &custodyv1.Portion{Micrograms: goods.Mass.Micrograms}
+			d.Drawn = d.Quantity
+			seller.Do(seller.Documents.PlanDocument(ctx, rough, d))
+			held := registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: d.Number}
+			seller.Do(seller.Fresh().Registry.PlanBorders(ctx, held, registry.Crossing{From: from, To: to, HSCode: "7102.31"}))
+		}
+		border := func(s *Shop, from string) string {
+			d, _ := declareSigned(t, s, papers.DeclareRequest{Shipment: "INV-0001", ExportedFrom: from})
+			return fmt.Sprint(d.Declarant.Shipment.ExportedFrom, d.Declarant.Shipment.Kimberley, d.Items[0].HSCode)
+		}
+		cross("BW", "AE")
+		id := seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: rough.Item})
+		WantEqual(t, "after an earlier crossing", border(seller, ""), "[BW1]710231")
+		cross("AE", "BE")
+		WantEqual(t, "after its own", border(seller, ""), "AE[AE1]710231")
+		buyer.AcceptAll(id)
+		WantText(t, border(buyer, "India"), "IN[AE1")
+	})
+}
+
+func TestInvoicesOfNonMembers(t *testing.T) {
+	t.Parallel()
+	_, s := NewBuyer(t)
+	ctx := t.Context()
+	rings := s.BuyRings(Castings, "R", 3)
+	Must(0, s.WriteNotes(book.Note{Kind: book.SupplierStock, Subject: rings[0].String(), Value: "C-77"}))
+	d := wantLines(t, s, papers.DeclareRequest{Invoice: "4411"}, "owner", "0 C-77 1", "0 R-2 1", "0 R-3 1")
+	WantEqual(t, "seller", d.Declarant.Shipment.Seller.Name, Castings)
+	d, _ = declareSigned(t, s, papers.DeclareRequest{Invoice: "4411", For: declaration.Customer})
+	wantSecret(t, d, Castings, `"4411"`, "C-77")
+
+	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: rings[0]}, retail.Sale{Customer: "Customer A", Invoice: "S-1", Price: money.Stored("9 EUR")}))
+	wantSecret(t, wantLines(t, s, papers.DeclareRequest{Sale: "S-1"}, "seller", "1 R-1 1"), "Customer A", " EUR", Castings)
+	for _, ring := range rings[1:] {
+		to := retail.Sale{Customer: "Example Imports", Invoice: "S-2", Country: "US"}
+		s.Do(s.Retail.PlanRelease(ctx, dealer.Target{Item: ring}, custodyv1.OutsideReason_OUTSIDE_REASON_SOLD, to))
+	}
+	d, own := declareSigned(t, s, papers.DeclareRequest{
+		Sale: "S-2", MadeIn: "Thailand", HSCodes: map[string]string{"": "7113.19", "2": "7113.19.5090"},
+	})
+	WantEqual(t, "buyer", d.Declarant.Shipment.Buyer, declaration.Trader{Name: "Example Imports", Country: "US"})
+	WantEqual(t, "line 1", own[rings[1].String()], declaration.OwnItem{Stock: "R-2", Line: 1, HSCode: "711319", MadeIn: "TH"})
+	WantEqual(t, "line 2", own[rings[2].String()].HSCode, "7113195090")
+
+	s.BuyRings("Example Stones", "T", 1)
+	for field, requests := range map[string][]papers.DeclareRequest{
+		"for":           {{Entry: "1"}, {For: "Mars"}},
+		"invoice":       {{For: declaration.US, Invoice: "4411"}},
+		"made-in":       {{For: declaration.US, MadeIn: "Asia"}},
+		"exported-from": {{For: declaration.US, ExportedFrom: "TH/IN"}},
+		"entry":         {{For: declaration.US, Entry: strings.Repeat("1", 65)}},
+		"hs": {
+			{For: declaration.US, HSCodes: map[string]string{"": "7113"}},
+			{For: declaration.US, HSCodes: map[string]string{"X-9": "711319"}},
+		},
+	} {
+		for _, r := range requests {
+			_, err := s.Fresh().Papers.Declare(ctx, r)
+			if f, ok := errors.AsType[*fault.Error](err); !ok || f.Field != field {
+				t.Errorf("%+v: %v, want an error at %s", r, err, field)
+			}
+		}
+	}
+}

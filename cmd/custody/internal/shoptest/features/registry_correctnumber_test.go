@@ -1,0 +1,31 @@
+package features
+
+import (
+	"slices"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func TestCorrectedNumberWarns(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t)
+	goods := apitest.Stone()
+	goods.OutsideIds = []*custodyv1.OutsideId{
+		{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "GIA", Number: "2300000017"},
+	}
+	for _, contested := range []bool{false, true} {
+		s := m.Open(m.Dealer())
+		item := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: proto.CloneOf(goods)})).Item
+		p := Must(s.Registry.PlanCorrection(t.Context(), dealer.Target{Item: item}, registry.Correction{Is: "report=GIA:2300000018"}))
+		WantEqual(t, "warned",
+			slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
+		Must(s.Registry.PlanVoid(t.Context(), dealer.Target{Item: item}, custodyv1.VoidReason_VOID_REASON_MISTAKE))
+	}
+}

@@ -1,0 +1,328 @@
+package features
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"image"
+	"image/png"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	silverOfFive = "silver 925 10.000015g form=part count=5" // its metals do not divide by five
+	stonesOfFive = "material=diamond nature=natural stage=polished count=15 mass=1ct colour=G origin=BW"
+)
+
+func set(pairs ...string) registry.Fix {
+	f := registry.Fix{Values: stocklist.Values{}, Lot: true, NewID: true}
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		f.Values[name] = value
+	}
+	return f
+}
+
+func fix(s *Shop, item dealer.Target, f registry.Fix) (dealer.Outcome, error) {
+	ctx := context.Background()
+	return s.Execute(ctx, dealer.Operation{
+		Plan: func() (*dealer.Batch, error) { return s.Registry.PlanFix(ctx, item, f) }, Decide: dealer.AcceptAll,
+	})
+}
+
+func wantRefusal(t *testing.T, s *Shop, item dealer.Target, f registry.Fix, code fault.Code) {
+	t.Helper()
+	if _, err := fix(s, item, f); fault.CodeOf(err) != code {
+		t.Errorf("%v: got %v, want %s", f.Values, err, code)
+	}
+}
+
+func warned(done dealer.Outcome, code fault.Code) bool {
+	return slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == code })
+}
+
+func named(s *Shop, stock string) dealer.Target {
+	return dealer.Target{Item: Must(s.Fresh().ResolveItem(context.Background(), stock))}
+}
+
+func valuesOf(s *Shop, item dealer.Target) stocklist.Values {
+	return Must(s.Fresh().Registry.Values(context.Background(), item))
+}
+
+func TestFixPicksTheMildestEvents(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t, ledgertest.OnVersion4)
+	s := m.Open(m.Dealer())
+	for changes, want := range map[string]string{
+		"colour=red;origin=Mozambique/Tanzania":     "Correct",
+		"nature=laboratory-grown;shape=oval":        "Amend",
+		"origin=Tanzania":                           "Amend",
+		"treatments=":                               "Amend",
+		"1.weight=3 g;2.count=4;2.nature=natural":   "Specify",
+		"1.weight=3 g;2.weight=1 ct;1.material=14k": "Specify",
+		"2.nature=laboratory-grown":                 "Specify",
+		"2.material=":                               "Amend",
+	} {
+		goods := []string{HeatedRuby}
+		if strings.Contains(changes, ".") {
+			goods = []string{"form=piece", "gold", "material=diamond nature=unknown stage=polished count=unknown"}
+		}
+		item := s.Do(s.PlanGoods(goods[0], goods[1:]...))
+		done, err := fix(s, item, set(strings.Split(changes, ";")...))
+		var events []string
+		for _, e := range Must(s.Fetch(t.Context(), item.Item, nil, 0)).History[1:] {
+			events = append(events, strings.TrimPrefix(fmt.Sprintf("%T", e.Event.Body), "*custodyv1."))
+		}
+		WantEqual(t, fmt.Sprint(changes, err), strings.Join(events, " "), want)
+		WantEqual(t, "announces a warning", warned(done, registry.LastingWarning), false)
+		WantEqual(t, changes+": warnings", len(Must(s.Fresh().Item(item.Item)).Concerns.Adverse()), 0)
+	}
+}
+
+func TestFixOfAPartlySoldLot(t *testing.T) {
+	t.Parallel()
+	m, ctx := NewMarket(t, ledgertest.OnVersion4), t.Context()
+	s := m.Open(m.Dealer())
+	r := Must(registry.ParseRegistration(
+		stocklist.Fields{"is": "form=piece count=5", "acquired": "produced", "processed-in": "IT"}, silverOfFive, stonesOfFive, silverOfFive))
+	r.Stock = "A"
+	lot := s.Do(s.Registry.PlanRegistration(ctx, r))
+	for i, country := range []string{"PE", "BW", "PE"} {
+		d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", country)
+		d.Line = uint32(i + 1)
+		s.Do(s.Documents.PlanDocument(ctx, lot, d))
+	}
+	sold := s.Do(s.Retail.PlanSale(ctx, lot, retail.Sale{Customer: "Customer A", Count: 1}))
+	s.Take(t, "A", 1)
+	rest := named(s, "A")
+	WantEqual(t, "void", errors.Is(Must(s.Registry.PlanVoid(ctx, rest, 0)).Obstacle, &client.Refused{Reason: ledger.AlreadyOffered}), true)
+
+	done := Must(fix(s, rest, set("1.material=gold 14k")))
+	WantEqual(t, "items fixed", len(done.Results), 2)
+	for _, code := range []fault.Code{registry.TellBuyer, registry.DocumentsLapse, registry.LastingWarning} {
+		WantEqual(t, string(code), warned(done, code), true)
+	}
+	for _, result := range done.Results {
+		v := valuesOf(s, dealer.Target{Item: result.Item})
+		WantEqual(t, "values", v["1.material"]+v["2.colour"]+v["processed-in"], "gold 585GItaly")
+		found := Must(s.Summaries(result.Item))[result.Item]
+		for i, want := range []int{0, 1, 1} {
+			WantEqual(t, fmt.Sprint("documents of line ", i+1), len(found.Parts[i].Documents), want)
+		}
+		WantEqual(t, "upgraded", found.Concerns.Has(summary.Upgraded), true)
+	}
+	wantRefusal(t, s, rest, set("1.material=14k gold"), registry.NothingToFix)
+	wantRefusal(t, s, rest, set("processed-in="), registry.NotFixable)
+	wantRefusal(t, s, sold, set("1.material=gold 14k"), registry.NotFixable)
+	Must(fix(s, sold, set("2.nature=laboratory-grown")))
+	WantEqual(t, "sold", valuesOf(s, sold)["2.nature"], "laboratory-grown")
+}
+
+func TestFixOnOlderRules(t *testing.T) {
+	t.Parallel()
+	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
+	s := m.Open(m.Dealer())
+	r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
+	var photo bytes.Buffer
+	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
+	r.Label = dealer.Label{Stock: "A", Price: money.Stored("90 USD each"), Picture: photo.Bytes()}
+	r.Purchase.Supplier = "Example Supplier"
+	old := s.Do(s.Registry.PlanRegistration(ctx, r))
+	gold := set("1.material=gold 14k")
+	wantRefusal(t, s, old, registry.Fix{Values: gold.Values}, registry.NeedsNewID)
+	Must(fix(s, old, gold))
+	now := Must(s.Item(named(s, "A").Item))
+	bought := Must(s.Retail.Purchases(retail.SalesQuery{Text: "Example"}))
+	if now.ID == old.Item || now.Price != r.Price || !now.HasPicture || len(bought) != 1 || bought[0].Item != now.ID.String() {
+		t.Errorf("the new record is %+v, bought as %+v", now.Private, bought)
+	}
+	s.Take(t, "A", 1)
+	wantRefusal(t, s, named(s, "A"), set("1.material=steel"), account.OldRules)
+
+	s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
+	contested := s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
+	wantRefusal(t, s, contested, set("weight=2 ct", "report="), dealer.GoodsInDoubt)
+}
+
+func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
+	t.Parallel()
+	for _, version := range []func(*ledger.Genesis){ledgertest.OnVersion3, ledgertest.OnVersion4} {
+		m := NewMarket(t, version)
+		s := m.Open(m.Dealer())
+		Must(fix(s, dealer.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
+		l := Must(s.Item(named(s, "MEL").Item))
+		WantEqual(t, "on the ledger", l.View.Registration.GetDescription().GetColour(), "")
+		WantEqual(t, "in the book", l.Goods.Description.Colour, "G")
+		WantEqual(t, "warned", warned(Must(fix(s, named(s, "MEL"), set("colour=H"))), registry.GradesPublished), true)
+	}
+}
+
+func TestAnyFixIsExactOrRefused(t *testing.T) {
+	t.Parallel()
+	goods := [][]string{
+		{HeatedRuby}, {stonesOfFive}, {"gold 18k 40g origin=PE"}, {"material=pearl nature=cultured mass=9ct count=3"},
+		{"form=piece count=5", silverOfFive, stonesOfFive}, {"form=piece", "gold", "material=diamond nature=unknown stage=polished count=unknown"},
+		{"form=piece mass=9g", UnweighedGold, HeatedRuby},
+	}
+	choices := map[string][]string{
+		"material": {"gold 585", "silver 999.9", "base metal", "sapphire", "diamond"}, "count": {"1", "2", "6"},
+		"weight": {"2", "0.7", ""}, "nature": {"natural", "laboratory-grown", "imitation", ""}, "colour": {"H", "D", ""},
+		"origin": {"Canada", "Botswana/Canada", "recycled", "grown in India", "farmed in Japan", ""}, "treatments": {"heated", ""},
+		"report": {"GIA:2300000017", ""}, "processed-in": {"India", "Italy", ""},
+	}
+	for version, rules := range []func(*ledger.Genesis){ledgertest.OnVersion3, ledgertest.OnVersion4} {
+		m := NewMarket(t, rules)
+		s := m.Open(m.Dealer())
+		random, fixed := rand.New(rand.NewPCG(1, uint64(version))), 0
+		for n := range 2 * len(goods) {
+			g := goods[n%len(goods)]
+			item := s.Do(s.PlanGoods(g[0], g[1:]...))
+			if n < len(goods) && s.Matter(item).Count > 2 {
+				p := Must(s.Workshop.PlanTake(t.Context(), item.Item, &custodyv1.Portion{Count: 1}, dealer.Label{}))
+				item.Item = Must(s.Commit(t.Context(), "", p))[0].Made()[n%2]
+			}
+			for range 6 {
+				before, f := valuesOf(s, item), set()
+				names := slices.Sorted(maps.Keys(before))
+				for size := 1 + random.IntN(2); len(f.Values) < size; {
+					name := names[random.IntN(len(names))]
+					if from := choices[strings.TrimLeft(name, "12.")]; from != nil {
+						if f.Values[name] = from[random.IntN(len(from))]; strings.HasSuffix(name, "weight") && f.Values[name] != "" {
+							f.Values[name] += " g"
+						}
+					}
+				}
+				size := Must(s.Book.Synced())
+				done, err := fix(s, item, f)
+				if err != nil {
+					if errors.Is(err, client.ErrRefused) || Must(s.Fresh().Book.Synced()) != size {
+						t.Errorf("%v with %v was signed: %v", g, f.Values, err)
+					}
+					continue
+				}
+				if fixed++; warned(done, registry.NewID) {
+					item.Item = done.Results[1].Item
+				}
+				checkFixed(t, before, f.Values.Against(before), valuesOf(s, item))
+			}
+		}
+		if fixed < 2*len(goods) {
+			t.Errorf("only %d fixes were recorded", fixed)
+		}
+	}
+}
+
+// checkFixed demands the typed values, and the old ones wherever no typed value bears on them.
+func checkFixed(t *testing.T, before, typed, after stocklist.Values) {
+	t.Helper()
+	follows := map[string]string{"material": "nature stage treatments colour origin", "nature": "origin stage"}
+	weight := func(text string) uint64 {
+		mass, _ := stocklist.Weighed(text)
+		return mass.GetMicrograms()
+	}
+	for name, got := range after {
+		want, isTyped := typed[name]
+		free := false
+		for other := range typed {
+			value := strings.TrimLeft(other, "12.")
+			own, sameLine := strings.CutPrefix(name, strings.TrimSuffix(other, value))
+			free = free || sameLine && strings.Contains(follows[value], own) ||
+				value == "weight" && (name == "weight" || other == "weight" && strings.HasSuffix(name, value))
+		}
+		if !isTyped {
+			want = before[name]
+		}
+		if got != want && (isTyped || !free) && (weight(got) == 0 || weight(got) != weight(want)) {
+			t.Errorf("after %v: %s is %q, want %q", typed, name, got, want)
+		}
+	}
+}
+
+func planImport(s *Shop, content string) *intake.Import {
+	file := Must(stocklist.Open("made-up.csv", []byte(content), nil))
+	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
+		Must(0, i.Answer(q.Question, q.Choices[0]))
+	}
+	return Must(i, s.Intake.PlanImport(context.Background(), i, intake.ImportOptions{}))
+}
+
+func TestImportAfterAFix(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		rules        func(*ledger.Genesis)
+		stock, metal string
+		sold         bool
+	}{
+		{ledgertest.OnVersion4, "A-3", "gold 18k", true}, {ledgertest.OnVersion4, "", "silver 925", true},
+		{ledgertest.OnVersion4, "", "silver 925", false}, {ledgertest.OnVersion3, "A-3", "silver 925", false},
+		{ledgertest.OnVersion3, "", "gold 18k", false},
+	} {
+		s := NewMarket(t, c.rules).Trader("Corner Shop")
+		list := "SKU,Description,Qty,Metal\n" + c.stock + ",Plain band,5,"
+		var item dealer.Target
+		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), intake.ImportOptions{
+			OnRow: func(_ *stocklist.Row, id ledger.ItemID) { item.Item = id },
+		}))
+		if c.sold {
+			s.Do(s.Fresh().Retail.PlanSale(t.Context(), item, retail.Sale{Count: 1}))
+			item.Item = Must(s.Fresh().Registry.LotOf(item.Item)).Unsold[0].ID
+		}
+		Must(fix(s, item, set("1.material="+c.metal)))
+		for metal, isWrong := range map[string]bool{"gold 14k": true, c.metal: false} {
+			p := planImport(s, list+metal).Plan
+			marked := slices.ContainsFunc(p.Outdated, func(c *importer.Change) bool {
+				return slices.ContainsFunc(c.Differences, func(d importer.Difference) bool { return d.Fixed })
+			})
+			if p.New+len(p.Gone)+len(p.Left) > 0 || marked != isWrong {
+				t.Errorf("%+v, listed as %s: %s", c, metal, book.JSONText(p))
+			}
+		}
+	}
+}
+
+func TestCultivationAndLongNumbersNameTheVote(t *testing.T) {
+	t.Parallel()
+	const pearl = "material=pearl nature=cultured mass=9ct"
+	for want, rules := range map[fault.Code]func(*ledger.Genesis){account.OldRules: ledgertest.OnVersion3, "": ledgertest.OnVersion4} {
+		m := NewMarket(t, rules)
+		s := m.Open(m.Dealer())
+		check := func(p *dealer.Plan, err error) {
+			t.Helper()
+			if WantEqual(t, fmt.Sprint(err), fault.CodeOf(err), want); want == "" {
+				s.Do(p, err)
+			}
+		}
+		check(s.PlanGoods(pearl + " origin=farmed_in_Japan"))
+		item := s.Do(s.PlanGoods(pearl))
+		d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "farmed in JP")
+		check(s.Documents.PlanDocument(t.Context(), item, d))
+		d.Countries = "JP"
+		d.Number = strings.Repeat("7", 64)
+		s.Do(s.Documents.PlanDocument(t.Context(), item, d)) // a private number is not on the ledger
+		d.Publish = true
+		check(s.Documents.PlanDocument(t.Context(), item, d))
+	}
+}

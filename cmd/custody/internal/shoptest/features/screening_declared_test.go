@@ -1,0 +1,71 @@
+package features
+
+import (
+	"fmt"
+	"testing"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+)
+
+const (
+	turquoise = "material=gem species=turquoise nature=natural stage=polished mass=2ct origin="
+	rough     = "material=diamond nature=natural stage=rough mass=5ct origin="
+)
+
+func TestScreenDeclared(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t, ledgertest.OnVersion4)
+	s := m.Trader("Corner Shop")
+	var goods []*signed.Summary
+	for _, item := range []dealer.Target{
+		s.Do(s.PlanGoods(rough + "CA")),
+		s.Do(s.PlanGoods(turquoise + "IR")),
+		s.Do(s.PlanGoods("gold 18k 10g origin=RU")),
+		s.Do(s.PlanGoods(rough + "ZW mine=Marange")),
+		s.SetInPiece(s.Stone("D-1"), "gold 18k 4g"),
+		s.Do(s.PlanGoods("form=piece", "gold 18k 4g", "material=diamond nature=natural stage=polished mass=1ct")),
+	} {
+		goods = append(goods, Must(s.FreshSummary(t.Context(), nil, item.Item)).Signed)
+	}
+	offline := m.Offline(s).Screening
+	noWord := func(ledger.ItemID) screen.Declared { return screen.Declared{} }
+	us := Must(offline.ScreenDeclared(t.Context(), "us", goods, ledger.ItemID.String, noWord))
+	WantEqual(t, "clear, undetermined, flagged", fmt.Sprint(us.Totals.Clear, us.Totals.Undetermined, us.Totals.Flagged), "1 2 3")
+	if len(us.Causes) != 4 || len(us.Unconfirmed) != 1 || us.Reviewed == "" {
+		t.Errorf("causes %v, unconfirmed %v, reviewed %q", us.Causes, us.Unconfirmed, us.Reviewed)
+	}
+	eu := Must(offline.ScreenDeclared(t.Context(), "eu", goods, ledger.ItemID.String, noWord))
+	if eu.Totals.Flagged != 1 || len(eu.NotCovered) != 1 {
+		t.Errorf("%v Not covered: %v, want the alloy metal", eu.Totals, eu.NotCovered)
+	}
+}
+
+func TestBuiltInRulesAllowVoidingASlip(t *testing.T) {
+	t.Parallel()
+	s := NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	for _, c := range []struct {
+		rules, goods string
+		refused      bool
+	}{
+		{watchlist.NoRules, turquoise + "MM", false},
+		{watchlist.NoRules, rough + "ZW", false},
+		{watchlist.NoRules, rough + "ZW mine=Marange", true},
+		{watchlist.NoRules, turquoise + "IR", true},
+		{"us", turquoise + "ZW", false},
+		{"us", "gold 18k 10g", false},
+		{"us", turquoise + "MM", true},
+	} {
+		Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: c.rules}))
+		_, err := s.Registry.PlanStrictVoid(t.Context(), s.Do(s.PlanGoods(c.goods)), 0)
+		if c.refused && fault.CodeOf(err) != dealer.GoodsInDoubt || !c.refused && err != nil {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package features
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+func newBuyerOnVersion4(t *testing.T) *Shop {
+	m := NewMarket(t, ledgertest.OnVersion4)
+	return m.Open(m.Dealer())
+}
+
+// buyBrooch registers gold, mined diamonds, grown diamonds and pearls, in this order.
+func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
+	r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee,
+		"material=diamond nature=lab-grown stage=polished count=2 mass=1ct", "material=pearl nature=cultured species=akoya count=2 mass=4ct"))
+	item := s.Do(s.Registry.PlanRegistration(t.Context(), r)).Item
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, supplier.Bought{Supplier: Castings}))
+	return item
+}
+
+func pastOf(t *testing.T, s *Shop, item ledger.ItemID) string {
+	found := Must(s.FreshSummary(t.Context(), nil, item)).Summary
+	WantEqual(t, "no warning", found.Concerns.Rank() <= summary.Note, true)
+	var all []string
+	for _, p := range found.Parts {
+		all = append(all, fmt.Sprint(p.Origins[0].Countries, p.Chains[0].Earlier.Owners))
+	}
+	return fmt.Sprint(all)
+}
+
+func TestAnswerGivesThePast(t *testing.T) {
+	t.Parallel()
+	s, ctx := newBuyerOnVersion4(t), t.Context()
+	brooch := buyBrooch(t, s)
+	const pearl, mined, gold, grown = 1, 3, 5, 7 // the rows for the whole invoice
+	table := s.Ask(Castings).Set(pearl, "Farmed or grown in", "Japan").
+		Set(mined, "Country of mining", "Botswana").Set(mined+1, "Earlier owners", inquiry.OwnersExample).
+		Set(gold, "Earlier owners", "refiner in Switzerland").
+		Set(grown, "Farmed or grown in", "India").Set(grown, "Earlier owners", "dealer in Belgium").Set(grown, "Also for later deliveries", "yes")
+	a := s.RecordAnswer(s.PlanTable(table))
+	WantEqual(t, "recorded, open, withheld", fmt.Sprint(a.Recorded, a.Open, len(a.Withheld)), "4 1 0")
+	WantEqual(t, "past", pastOf(t, s, brooch), "[[{refiner CH}] BW[{miner BW} {cutter IN}] IN[{dealer BE}] JP[]]")
+	first := Must(s.Undo.Answers())[0].ID
+	WantEqual(t, "changes of a repeat", len(Must(s.PlanTable(table)).Changes), 0)
+	d := Must(s.Papers.Declare(ctx, papers.DeclareRequest{}))
+	WantEqual(t, "answered of asked", fmt.Sprint(d.Suppliers[0].Answered, d.Suppliers[0].Materials), "3 4")
+
+	later := buyBrooch(t, s)
+	s.RecordAnswer(s.Fresh().Supplier.PlanStanding(Castings))
+	s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+		Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Owners: "cutter in Israel"}, File: Letter,
+	}))
+	WantEqual(t, "later delivery", pastOf(t, s, later), "[[] [{cutter IL}] IN[{dealer BE}] []]")
+	Must(0, s.Undo.Commit(ctx, Must(s.Undo.Plan(ctx, first)), false))
+	WantEqual(t, "withdrawn", pastOf(t, s, brooch), "[[] [] [] []]")
+}
+
+func TestOldRulesSayWhatIsNotRecorded(t *testing.T) {
+	t.Parallel()
+	_, s := NewBuyer(t)
+	brooch := buyBrooch(t, s)
+	table := s.Ask(Castings).Set(3, "Country of mining", "Peru")
+	WantEqual(t, "rows", len(table), 5)
+	added := slices.Index(table[0], "Farmed or grown in")
+	for i := range table { // as released
+		table[i] = slices.Delete(table[i], added, added+2)
+	}
+	s.RecordAnswer(s.PlanTable(table))
+	for material, reply := range map[string]inquiry.Reply{
+		"diamond": {Countries: "Botswana", Owners: inquiry.OwnersExample}, "cultured akoya pearl": {GrownIn: "Japan"},
+	} {
+		a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: material, Reply: reply, File: Letter}))
+		if len(a.Withheld) != 1 || a.Withheld[0].Code != supplier.SaysMore {
+			t.Errorf("%s: withheld %v", material, a.WithheldGroups())
+		}
+	}
+	WantEqual(t, "past", pastOf(t, s, brooch), "[PE[] BW[] [] []]")
+}

@@ -1,0 +1,134 @@
+package features
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func messages(all []dealer.Warning, code fault.Code) (texts []string) {
+	for _, w := range all {
+		if w.Code == code {
+			texts = append(texts, w.Message)
+		}
+	}
+	return texts
+}
+
+func (s shop) fixes(number, name, value string) *dealer.Batch {
+	b := Must(s.Registry.PlanFix(s.ctx, s.item(number), registry.Fix{Values: stocklist.Values{name: value}, Lot: true}))
+	Must(s.Execute(s.ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
+	return b
+}
+
+func TestVoidHidesNothingSilently(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	const stone = "material=diamond nature=natural stage=polished mass=0.1ct origin="
+	s.registers("RU", stone+"RU")
+	s.registers("OWNED", stone+"CA producer=Sample_Holding") // only the made-up example rules list it
+	s.registers("DAMAGED", stone+"CA")
+	s.registers("FINE", stone+"CA producer=Example_Mining report=GIA:2300000017")
+	s.registers("TWICE", stone+"CA report=GIA:2300000017")
+	s.Do(s.Registry.PlanIncident(s.ctx, s.item("DAMAGED"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
+	for i, number := range []string{"RU", "DAMAGED", "OWNED", "TWICE", "FINE"} {
+		hides := i < 2
+		_, err := s.Registry.PlanStrictVoid(s.ctx, s.item(number), 0)
+		WantEqual(t, fmt.Sprint(number, " refused: ", err), err != nil, hides)
+		p := Must(s.Registry.PlanVoid(s.ctx, s.item(number), 0))
+		WantEqual(t, number+" warns", messages(p.Warnings, registry.VoidHides) != nil, hides)
+		s.Do(p, nil)
+		r := Must(registry.ParseRegistration(stocklist.Fields{"is": stone + "CA", "acquired": "produced"}))
+		r.Stock = strings.ToLower(number)
+		WantEqual(t, number+" again", messages(Must(s.Registry.PlanRegistration(s.ctx, r)).Warnings, registry.VoidedBefore) != nil, hides)
+	}
+	WantEqual(t, "import", len(s.imports("RU,Oval,0.72,F,Canada,,\nFINE,Oval,0.9,F,Canada,,\n").Voided), 1)
+}
+
+func TestWithdrawnRussiaStaysWithoutRules(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	s.imports("Z,Oval,0.1,F,,," + Castings + "\nA-9,Oval,1,F,,,\nA-10,Oval,2,F,,,\nA-11,Oval,3,F,,,\n")
+	imported := s.last()
+	s.answers("diamond", inquiry.Reply{Countries: "Russia"})
+	s.reverse(s.last())
+	r := s.reverse(imported)
+	WantEqual(t, "lines that stay", staying(r), "map[Z:goods-in-doubt]")
+	WantText(t, r.Texts(undo.Undone)[0], "A-9 to A-11")
+	WantEqual(t, "partly undone", Must(s.Undo.Plan(s.ctx, imported)).Action.Partly, true)
+	id := s.item("Z").Item
+	result := screen.NewScreener(screen.NoRules()).Summary(id, Must(s.Summaries(id))[id].Summary, 0, 0)
+	WantText(t, fmt.Sprint(result.Notices), "Russia")
+}
+
+func TestMetalOfAnUndoneRunGoesByWeight(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	s.registers("G", "gold 14k 600g origin=recycled")
+	for range 2 {
+		run := workshop.Run{Count: 3, Label: dealer.Label{Stock: "N-1"}}
+		run.Picks = []workshop.Pick{{Item: s.item("G").Item, Take: &custodyv1.Portion{Micrograms: 2_000_000}}}
+		s.Do(s.Workshop.PlanRun(s.ctx, run))
+		WantText(t, s.reverse(s.last()).Summary(), "3 pieces")
+		m := s.Matter(s.item("G"))
+		WantEqual(t, "count and weight", fmt.Sprint(m.Count, m.Micrograms), "0 600000000")
+	}
+}
+
+func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	rings(s)
+	s.Do(s.Workshop.PlanTakingApart(s.ctx, s.item("R-1"), nil))
+	melt := workshop.Melting{Mass: Must(stocklist.Weighed("3.9g"))}
+	melt.Picks = []workshop.Pick{{Item: s.item("R-2").Item}}
+	s.Do(s.Workshop.PlanMelting(s.ctx, melt))
+	gaps := Must(s.Fresh().Supplier.Gaps(""))
+	WantEqual(t, "gaps", fmt.Sprint(len(gaps), gaps[0].Supplier, gaps[0].Items), fmt.Sprint(1, Castings, 4))
+	WantEqual(t, "invoice of the bar", Must(s.InheritedPurchase(s.item("R-2.3").Item)).Invoice, "4411")
+}
+
+func TestPurchaseKeepsItsQuantity(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	parcel := s.m.Melee(s.Shop, false)
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{parcel}, supplier.Bought{Supplier: Castings}))
+	bought := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{}))[0].Goods }
+	before := bought()
+	buyer := s.m.Trader("North Gems")
+	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, PartOf(parcel, "2ct/100")))
+	WantEqual(t, "goods", bought(), before)
+}
+
+func TestFixOfALotAndItsBuyers(t *testing.T) {
+	s := newShop(t, ledgertest.OnVersion4)
+	s.registers("E", "form=piece count=5", "gold 18k 10g count=5", "material=diamond nature=natural stage=polished count=5 mass=1ct")
+	early := s.Do(s.sale("E", 1), nil)
+	WantText(t, fmt.Sprint(messages(s.fixes("E", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), "fix on E.1")
+	late := s.Do(s.sale("E", 1), nil)
+	WantEqual(t, "warnings of a later buyer", len(Must(s.Fresh().Item(late.Item)).Concerns.Filter(dealer.IsChecked).Adverse()), 0)
+	WantEqual(t, "warnings of the rest", len(Must(s.Item(s.item("E").Item)).Concerns.Adverse()), 0)
+	fixable := Must(s.Registry.Fixable(s.ctx, early, 0))
+	WantEqual(t, "nature and metal offered", fmt.Sprint(fixable.Has("2.nature"), fixable.Has("1.material")), "true false")
+	WantEqual(t, "buyers to tell", len(messages(s.fixes("E.1", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), 1)
+
+	s.Take(t, "E", 1)
+	s.Do(s.Registry.PlanIncident(s.ctx, s.item("E"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED))
+	b := s.fixes("E", "1.material", "gold 14k")
+	WantText(t, b.Action.Question, "E and E.3 (3 pieces)", "18K, now 14K")
+	WantEqual(t, "warnings stay", len(messages(b.Warnings, registry.WarningsStay)), 1)
+	advises := func(text string) bool { return strings.Contains(text, "fix on") }
+	WantEqual(t, "advises a fix that is refused", slices.ContainsFunc(messages(b.Warnings, registry.TellBuyer), advises), false)
+}

@@ -1,0 +1,142 @@
+package features
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// happenings change goods between an action and its undo. The ledger refuses some of them.
+var happenings = []func(s, buyer shop, l *dealer.Line) (*dealer.Plan, error){
+	incident(custodyv1.IncidentKind_INCIDENT_KIND_STOLEN),
+	incident(custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED),
+	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+		d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Castings, "RU")
+		return s.Documents.PlanDocument(s.ctx, dealer.Target{Item: l.ID}, d)
+	},
+	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+		return s.Retail.PlanSale(s.ctx, dealer.Target{Item: l.ID}, Order)
+	},
+	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+		return s.Workshop.PlanTransform(s.ctx, workshop.Transformation{
+			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{l.ID}, Add: []string{"gold 18k 4g"},
+		})
+	},
+	func(s, buyer shop, l *dealer.Line) (*dealer.Plan, error) {
+		terms := client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}
+		return s.Shipping.PlanOffer(s.ctx, dealer.Target{Item: l.ID}, shipping.Sending{OfferTerms: terms})
+	},
+}
+
+func incident(kind custodyv1.IncidentKind) func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+	return func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+		return s.Registry.PlanIncident(s.ctx, dealer.Target{Item: l.ID}, kind)
+	}
+}
+
+func (s shop) goods() []*dealer.Line {
+	lines := Must(s.Fresh().Lines(book.In(book.Shelf, book.Busy)))
+	slices.SortFunc(lines, func(a, b *dealer.Line) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
+	return Must(lines, s.Describe(lines...))
+}
+
+func TestNoUndoLaunders(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(3) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			s := newShop(t, ledgertest.OnVersion4)
+			buyer := s.on(s.m.Trader("North Gems"))
+			Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
+			var rows string
+			for i := range 12 {
+				rows += fmt.Sprintf("A-%d,Oval,1.%d,F,%s,,%s\n", i, 10+i, []string{"", "Canada", "", "Russia"}[i%4], Castings)
+			}
+			s.imports(rows)
+			s.answers("diamond", inquiry.Reply{Countries: []string{"Russia", "Botswana"}[seed%2]})
+			for _, n := range random.Perm(2 * len(happenings)) {
+				goods := s.goods()
+				if p, err := happenings[n/2](s, buyer, goods[random.IntN(len(goods))]); err == nil {
+					_, _ = s.Commit(s.ctx, "", p)
+				}
+				for _, l := range Must(buyer.Fresh().Lines(book.In(book.Offered))) {
+					buyer.Do(buyer.Shipping.PlanReceipt(s.ctx, dealer.Target{Item: l.ID}, shipping.Receipt{}))
+				}
+			}
+			bought := buyer.goods()
+			actions := Must(s.Undo.Recent(undo.RecentMax))
+			undone := 0
+			for _, n := range random.Perm(len(actions)) {
+				before := s.goods()
+				undone += s.reverse(actions[n].ID).Count(undo.Undone)
+				for _, was := range before {
+					s.checkNoBetter(was)
+				}
+			}
+			for i, l := range buyer.goods() {
+				WantEqual(t, "last entry on the buyer's goods", l.Entry, bought[i].Entry)
+				WantEqual(t, "their summary", book.JSONText(l.Summary), book.JSONText(bought[i].Summary))
+			}
+			if undone == 0 || len(bought) == 0 {
+				t.Errorf("the seed tests too little: %d lines undone, %d items bought", undone, len(bought))
+			}
+		})
+	}
+}
+
+func (s shop) checkNoBetter(was *dealer.Line) {
+	now := Must(s.Item(was.ID))
+	if now.State == dealer.Gone {
+		WantEqual(s.t, was.Label+": warnings of goods whose record ended", len(was.Concerns.Adverse()), 0)
+		WantEqual(s.t, was.Label+": Russia in a record that ended", screens(was.Summary.Parts[0], "RU"), false)
+		return
+	}
+	for _, c := range was.Concerns.Adverse() {
+		withdrawn := c.Code == summary.OriginFound && now.Concerns.Has(summary.FindingWithdrawn)
+		// A withdrawn answer neither differs nor flags, but leaves a screening open. Its countries are checked below.
+		ofAnswer := now.Concerns.Has(summary.AnswerWithdrawn, summary.FindingWithdrawn, summary.DocumentWithdrawn) &&
+			(c.Code == summary.DocumentsDiffer || dealer.IsFlag(c))
+		if !now.Concerns.Has(c.Code) && !withdrawn && !ofAnswer {
+			s.t.Errorf("%s has lost the concern %s", was.Label, c.Code)
+		}
+	}
+	Must(0, s.Describe(now))
+	for i, part := range was.Summary.Parts {
+		after := now.Summary.Parts[i]
+		for _, country := range []string{"RU", "BW", "CA"} {
+			if screens(part, country) && !screens(after, country) {
+				s.t.Errorf("%s hides %s", was.Label, country)
+			}
+		}
+		for j, o := range part.Origins {
+			if after.Origins[j].Level > o.Level {
+				s.t.Errorf("%s has more evidence", was.Label)
+			}
+		}
+	}
+}
+
+func screens(part summary.Part, country string) bool {
+	names := func(s rules.Source) bool { return strings.Contains(s.Countries, country) }
+	return slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
+		return names(o.Source) || slices.ContainsFunc(o.Alternatives, names) || slices.Contains(o.Earlier.Countries, country)
+	})
+}

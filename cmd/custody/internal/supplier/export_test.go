@@ -1,7 +1,0 @@
-package supplier
-
-func (s *Service) Materials() ([]*Material, error) {
-	return s.materials()
-}
-
-const AnswerBatch = answerBatch
