@@ -33,7 +33,9 @@ test-long test-race bench-page operations-test chaos-processes mistakes historie
 # Fixed seeds decide these targets. The chaos targets, histories and fuzz draw new ones.
 test test-race: export RAPID_SEED ?= 1
 # Compiler, linker and tests trade memory for time.
-test test-race: export GOGC ?= 300
+test test-race: export GOGC ?= 400
+# Files in memory save a quarter of the CPU time. A TMPDIR that is set wins.
+test test-race: export TMPDIR ?= $(shell scripts/tmpdir.sh)
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

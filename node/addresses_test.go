@@ -8,6 +8,7 @@ import (
 // TestNodeMoves: a node that comes back at another address is found by the others and by
 // clients without anybody's configuration, also after they were restarted.
 func TestNodeMoves(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	moved, other := c.members[2], c.members[0]
 	c.stop(moved)

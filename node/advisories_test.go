@@ -14,6 +14,7 @@ import (
 )
 
 func TestOnlyTheTrueAdvisoriesGetAQuorum(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	first := c.members[0]
 	dealer := c.dealer(first, "Dealer")

@@ -13,6 +13,7 @@ import (
 // TestNodeLeftBehindTheRaftLogCatchesUp takes about a minute and a half, for
 // the raft log keeps consensus.TrailingLogsMin entries.
 func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
+	t.Parallel()
 	suitetest.NeedLong(t)
 	if racetest.Enabled {
 		t.Skip("too long for the race detector")

@@ -17,6 +17,7 @@ import (
 // TestRevokedKeyIsCutOffEverywhere: when a key is revoked, every node ends what its owner
 // watches, and none lists anything for it any more.
 func TestRevokedKeyIsCutOffEverywhere(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	for _, m := range c.members {
 		m.config.OpenReads, m.config.LocalReads = false, false

@@ -46,6 +46,7 @@ func (c *cluster) awaitFinal(size uint64, members ...*member) {
 }
 
 func TestEveryNodeHasTheFinalCheckpoint(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	c.stone(c.members[1], dealer)
@@ -86,6 +87,7 @@ func TestEveryNodeHasTheFinalCheckpoint(t *testing.T) {
 }
 
 func TestStatementsOfSeveralAssociations(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	stone := c.stone(c.members[1], dealer)
@@ -147,6 +149,7 @@ func TestStatementsOfSeveralAssociations(t *testing.T) {
 func second[T any](_ T, err error) error { return err }
 
 func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	_, others := c.leader()
@@ -182,6 +185,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 
 // While the original is down, nothing tells a copy from a node that has moved.
 func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	_, others := c.leader()
@@ -253,6 +257,7 @@ func TestEvidenceFolderIsBounded(t *testing.T) {
 }
 
 func TestFurtherKeysOfAnIdentity(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	m := c.members[0]
 	before, err := LoadIdentity(m.config.IdentityDir)
@@ -284,6 +289,7 @@ func TestFurtherKeysOfAnIdentity(t *testing.T) {
 // TestAChangeOfKeysAndQuorum has an association change its node's keys and the
 // quorum. From the handover on the new keys sign, and three must.
 func TestAChangeOfKeysAndQuorum(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	m := c.members[0]
 	part, err := AddNodeKeys(m.config.IdentityDir, rand.Reader)

@@ -76,6 +76,7 @@ func (c *cluster) asFollower(f *member, node int) (*grpc.ClientConn, tls.Certifi
 }
 
 func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
+	t.Parallel()
 	c, ctx := serve(t), t.Context()
 	source, others := c.leader()
 	anna, rival := c.dealer(source, "anna"), c.dealer(source, "rival")
@@ -162,6 +163,7 @@ func followerKeepsUp(t *testing.T, c *cluster) {
 }
 
 func TestAPassOpensStatementsAndNothingElse(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	conn, certificate := c.asFollower(c.addFollower(c.members[0], "reads-1"), 1)
 	_, sibling := c.asFollower(c.addFollower(c.members[0], "reads-2"), 1)
@@ -201,6 +203,7 @@ func (c changing) Fetch(ctx context.Context, r *custodyv1.FetchRequest, _ ...grp
 }
 
 func TestAFollowerDoesNotBelieveItsNode(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	c.stone(c.members[0], c.dealer(c.members[0], "anna"))
 	conn, _ := c.asFollower(c.addFollower(c.members[0], "reads-1"), 0)
@@ -246,6 +249,7 @@ func (l liar) GetItem(ctx context.Context, r *custodyv1.GetItemRequest) (*custod
 }
 
 func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
+	t.Parallel()
 	c, ctx := serve(t), t.Context()
 	source := c.members[0]
 	anna, ravi := c.dealer(source, "anna"), c.dealer(source, "ravi")
@@ -303,6 +307,7 @@ func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
 }
 
 func TestFollowerCertificateBindsKeyNameAndExpiry(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	dir := c.addFollower(c.members[0], "reads-1").config.IdentityDir
 	certificate, err := readTLS(dir)

@@ -40,6 +40,7 @@ func TestConfigWithByteOrderMark(t *testing.T) {
 }
 
 func TestHugeFilesAreRefusedByTheirSize(t *testing.T) {
+	t.Parallel()
 	c := found(t).members[0].config
 	paths := []string{c.Genesis, filepath.Join(c.DataDir, serverFile)}
 	for _, name := range []string{partFile, tlsCertFile, tlsKeyFile, "log.key"} {

@@ -22,6 +22,7 @@ import (
 )
 
 func TestEveryNodeTakesSubmissionsAndReads(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	seller := c.dealer(c.members[0], "Seller")
 	buyer := c.dealer(c.members[1], "Buyer")
@@ -45,6 +46,7 @@ func TestEveryNodeTakesSubmissionsAndReads(t *testing.T) {
 }
 
 func TestClientReachesAnyNode(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	for _, m := range c.members {
@@ -65,6 +67,7 @@ func TestClientReachesAnyNode(t *testing.T) {
 }
 
 func TestSameEventTenTimesAtThreeNodes(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	before, _ := c.awaitEqual()
@@ -96,6 +99,7 @@ func TestSameEventTenTimesAtThreeNodes(t *testing.T) {
 }
 
 func TestOneOfTwoOffersOnTheSameHeadStands(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	seller, one, two := c.dealer(c.members[0], "Seller"), c.dealer(c.members[0], "One"), c.dealer(c.members[0], "Two")
 	for range 5 {
@@ -126,6 +130,7 @@ func TestOneOfTwoOffersOnTheSameHeadStands(t *testing.T) {
 }
 
 func TestSubmissionsSurviveTheLossOfTheLeader(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()
@@ -188,6 +193,7 @@ func atLeast(have, want int) error {
 }
 
 func TestSubmitWithoutAMajority(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()
@@ -219,6 +225,7 @@ func TestSubmitWithoutAMajority(t *testing.T) {
 }
 
 func TestReadAtLeastSizeWaits(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	size, _ := c.awaitEqual()
@@ -247,6 +254,7 @@ func TestReadAtLeastSizeWaits(t *testing.T) {
 }
 
 func TestRestartOfAllNodes(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	c.stone(c.members[1], dealer)
@@ -265,6 +273,7 @@ func TestRestartOfAllNodes(t *testing.T) {
 }
 
 func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	for range 20 {
@@ -316,6 +325,7 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 }
 
 func TestRejoinKeepsTheLedger(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	c.stone(c.members[0], dealer)
@@ -349,6 +359,7 @@ func TestRejoinKeepsTheLedger(t *testing.T) {
 }
 
 func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
+	t.Parallel()
 	c, other := found(t), found(t)
 	good := c.members[0].config
 	for name, change := range map[string]func(*Config){
@@ -379,6 +390,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 }
 
 func TestPortInUseIsSaid(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	config := c.members[0].config
 	listener, err := net.Listen("tcp", config.ClientListen)
@@ -390,6 +402,7 @@ func TestPortInUseIsSaid(t *testing.T) {
 }
 
 func TestFoundingContinuesAfterACrash(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	config := c.members[0].config
 	// As if the process had died between the marker and the last rename.
@@ -407,6 +420,7 @@ func TestFoundingContinuesAfterACrash(t *testing.T) {
 }
 
 func TestHTTPOfANode(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	c.dealer(c.members[0], "Dealer")
 	c.awaitEqual()
@@ -442,6 +456,7 @@ func TestHTTPOfANode(t *testing.T) {
 // TestProcessMetrics is the one test that installs raft's figures, which are
 // kept once in a process.
 func TestProcessMetrics(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	for i, m := range c.members {
 		n, err := Start(m.config, Options{ProcessMetrics: i == 0})
@@ -466,6 +481,7 @@ func TestProcessMetrics(t *testing.T) {
 }
 
 func TestRunEndsWithItsContext(t *testing.T) {
+	t.Parallel()
 	c := found(t)
 	for _, m := range c.members {
 		ctx, cancel := context.WithCancel(t.Context())

@@ -23,6 +23,7 @@ import (
 )
 
 func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
+	t.Parallel()
 	var mu sync.Mutex
 	var traces []byte
 	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -65,6 +66,7 @@ func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
 }
 
 func TestEveryRefusalToStartNamesACommand(t *testing.T) {
+	t.Parallel()
 	c, other := found(t), found(t)
 	good := c.members[0].config
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
@@ -110,6 +112,7 @@ func TestOldMetricNamesAreKeptUnlessSwitchedOff(t *testing.T) {
 
 // Logs go to whoever runs the machine, so at no level do they tell who trades what.
 func TestLogsNameNobody(t *testing.T) {
+	t.Parallel()
 	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	must(t, err)
 	defer file.Close()

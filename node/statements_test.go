@@ -16,6 +16,7 @@ import (
 // Sellers who wait make checkpoints follow each other faster than the statements of a
 // bundle are gathered.
 func TestBundlesWhileCheckpointsFollowEachOther(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	var items []ledger.ItemID
@@ -45,6 +46,7 @@ func TestBundlesWhileCheckpointsFollowEachOther(t *testing.T) {
 }
 
 func TestStatementsAreKeptUntilSomethingChanges(t *testing.T) {
+	t.Parallel()
 	c := serve(t)
 	m := c.members[0]
 	dealer := c.dealer(m, "Dealer")
