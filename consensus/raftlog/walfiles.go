@@ -1,12 +1,12 @@
 package raftlog
 
 import (
+	"slices"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
 
@@ -90,7 +90,7 @@ func writeRootsAgain(path string) error {
 
 func (f *walFiles) check(info types.SegmentInfo) error {
 	path := filepath.Join(f.dir, segment.FileName(info))
-	file, err := f.readFile(path)
+	read, whole, err := f.scan(path, int64(info.SizeLimit))
 	full := !info.SealTime.IsZero()
 	switch {
 	case errors.Is(err, os.ErrNotExist) && !f.ours && !full:
@@ -99,23 +99,40 @@ func (f *walFiles) check(info types.SegmentInfo) error {
 		return fmt.Errorf("%w: %s is missing", ErrStateLost, path)
 	case err != nil:
 		return fmt.Errorf("consensus: read the write-ahead log: %w", err)
-	case f.ours && len(file) < int(info.SizeLimit):
+	case f.ours && !whole:
 		return fmt.Errorf("%w: %s is cut short", ErrStateLost, path)
 	}
-	read := readWALFile(file)
 	if read.followed || full && read.end <= int(info.IndexStart) || f.ours && !full && read.damaged {
 		return fmt.Errorf("%w: %s is damaged from raft entry %d on", ErrStateLost, path, info.BaseIndex+uint64(read.entries))
 	}
 	return nil
 }
 
-func (f *walFiles) readFile(path string) ([]byte, error) {
+// scan reads a file as far as it was written, which is often a small part of it. whole reports whether it has size bytes.
+func (f *walFiles) scan(path string, size int64) (read walRead, whole bool, err error) {
 	file, err := f.OpenReader(filepath.Split(path))
 	if err != nil {
-		return nil, err
+		return read, false, err
 	}
 	defer file.Close()
-	return io.ReadAll(io.NewSectionReader(file, 0, math.MaxInt64))
+	var start []byte
+	for length := scanBytesMin; err == nil; length *= 4 {
+		var n int
+		start = slices.Grow(start, length-len(start))
+		n, err = file.ReadAt(start[len(start):length], int64(len(start)))
+		start = start[:len(start)+n]
+		if read = readWALFile(start); !read.ranOut {
+			break
+		}
+	}
+	if err != nil && err != io.EOF {
+		return read, false, err
+	}
+	n, err := file.ReadAt(make([]byte, 1), max(size-1, 0))
+	if err == io.EOF {
+		err = nil
+	}
+	return read, n == 1, err
 }
 
 // checkList refuses a list that is older than the files: bbolt falls back to the list
@@ -130,11 +147,11 @@ func (f *walFiles) checkList(next uint64) error {
 			continue
 		}
 		path := filepath.Join(f.dir, segment.FileName(types.SegmentInfo{ID: id, BaseIndex: base}))
-		file, err := f.readFile(path)
+		read, _, err := f.scan(path, 0)
 		if err != nil {
 			return fmt.Errorf("consensus: read the write-ahead log: %w", err)
 		}
-		if readWALFile(file).entries > 0 {
+		if read.entries > 0 {
 			return fmt.Errorf("%w: %s does not name the newest file", ErrStateLost, filepath.Join(f.dir, metadb.FileName))
 		}
 	}
@@ -188,6 +205,8 @@ const (
 	// tornBytes is what a disk writes as a whole, or not at all. Disks promise 512
 	// bytes, persistent memory less.
 	tornBytes = 64
+
+	scanBytesMin = 64 << 10
 )
 
 // walRead is how far the writes of a WAL file are whole.
@@ -196,6 +215,7 @@ type walRead struct {
 	entries  int  // in whole writes
 	damaged  bool // what comes next is no write that a crash cut off
 	followed bool // what comes next is damaged, as another write came after it
+	ranOut   bool // more bytes could change the result
 }
 
 // readWALFile tells damage from the last write before a crash, of which any part may
@@ -222,13 +242,15 @@ func readWALFile(file []byte) (read walRead) {
 			read.damaged = true
 			return read
 		case crc32.Checksum(file[read.end:at], crc32.MakeTable(crc32.Castagnoli)) != uint32(value):
-			read.followed = next+frameHeaderBytes <= len(file) && binary.LittleEndian.Uint64(file[next:]) != 0
+			read.ranOut = next+frameHeaderBytes > len(file)
+			read.followed = !read.ranOut && binary.LittleEndian.Uint64(file[next:]) != 0
 			read.damaged = read.followed || !torn(file, read.end, at)
 			return read
 		default:
 			at, read.end, read.entries = next, next, entries
 		}
 	}
+	read.ranOut = true
 	return read
 }
 
