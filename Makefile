@@ -12,10 +12,8 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node ./node/localnet
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
-RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... \
-	$(addprefix ./cmd/custody/internal/,account dealer intake papers screening shipping supplier)
-# What test-concurrency leaves out, so that one machine runs all of CI within its hour. They still run without the race detector.
-RACE_SLOW ?= %/adversary %/simulation %/intake %/papers %/screening %/shipping %/supplier
+RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... \
+	$(addprefix ./cmd/custody/internal/,account book booksync cli/trade dealer importer mail meter proof shipping shoptest/features)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
 # How long the chaos targets search for faults.
@@ -32,6 +30,8 @@ test-long test-race bench-page operations-test chaos-processes mistakes historie
 
 # Fixed seeds decide these targets. The chaos targets, histories and fuzz draw new ones.
 test test-race: export RAPID_SEED ?= 1
+# The quick tests try a fifth of each property's cases.
+test test-race: export RAPID_CHECKS ?= $(if $(CUSTODY_LONG_TESTS),100,20)
 # Compiler, linker and tests trade memory for time.
 test test-race: export GOGC ?= 400
 # Files in memory save a quarter of the CPU time. A TMPDIR that is set wins.
@@ -105,9 +105,8 @@ test-all: ## run test-long, then test-concurrency
 test-long: ## run the quick and the long tests, old releases included
 	@$(MAKE) --no-print-directory test TEST_FIRST=
 
-test-concurrency: ## run the quick tests of test-race, but for RACE_SLOW, and test-simulation
-	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS= \
-		RACE_PACKAGES='$(filter-out $(RACE_SLOW),$(shell $(GO) list $(RACE_PACKAGES)))'
+test-concurrency: ## run the quick tests of test-race, and test-simulation
+	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS=
 
 test-simulation: ## run eight more fixed seeds of the simulation
 	$(GO) test ./node/simulation -vet off -count 1 -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds 8

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -212,7 +213,7 @@ func TestTwin(t *testing.T) {
 			})
 		}
 		event := encodeAll(full(body))
-		for bit := range 8 * len(event) {
+		for bit := 0; bit < 8*len(event); bit += suitetest.Size(11, 1) {
 			event[bit/8] ^= 1 << (bit % 8)
 			compare(event)
 			event[bit/8] ^= 1 << (bit % 8)

@@ -17,8 +17,10 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -319,4 +321,12 @@ func isVoter(in *member, server consensus.ServerID) bool {
 	return slices.ContainsFunc(in.running.Replica().Status().Members, func(m *custodyv1.MemberStatus) bool {
 		return m.ServerId == server.String() && m.Voter
 	})
+}
+
+// needLongOrRace skips a slow test of a cluster in 'make test'. It mostly waits, so it costs the race detector little.
+func needLongOrRace(t *testing.T) {
+	t.Helper()
+	if !racetest.Enabled {
+		suitetest.NeedLong(t)
+	}
 }

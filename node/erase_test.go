@@ -85,6 +85,7 @@ func (e *Erasure) names(path string) bool {
 }
 
 func TestErasedNameIsInNoFileButThoseNamed(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	const admitted, refused = custodyv1.InvitationState_INVITATION_STATE_ADMITTED, custodyv1.InvitationState_INVITATION_STATE_REFUSED
 	c := serve(t)

@@ -149,6 +149,7 @@ func TestStatementsOfSeveralAssociations(t *testing.T) {
 func second[T any](_ T, err error) error { return err }
 
 func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -185,6 +186,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 
 // While the original is down, nothing tells a copy from a node that has moved.
 func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

@@ -277,6 +277,7 @@ func (c *cluster) awaitAccess(calls *peer.Client, at *member, want bool) {
 
 // No node is restarted, and a connection that was open under an old key is cut.
 func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	leader, others := c.leader()
 	dealer := c.dealer(leader, "dealer")
@@ -350,6 +351,7 @@ func TestExpelledNodeCountsForNothing(t *testing.T) {
 }
 
 func TestExpelledLeaderGetsNothing(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	target, rest := c.leader()
 	now := uint64(time.Now().UnixMilli())
@@ -387,6 +389,7 @@ func TestExpelledLeaderGetsNothing(t *testing.T) {
 
 // With two nodes, and then one, every step needs the very node that it changes.
 func TestChangesOfTheSmallestClusters(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	a, b := c.members[0], c.members[1]
 	c.carry(c.removal(c.members[2]), nil, b, a)
@@ -417,6 +420,7 @@ func (c *cluster) changeNodeKeys(m, approver *member) {
 // Under rules version 1 no node says that keys have changed. A node that missed it believes the
 // new keys only with a proof, and then only as a quorum.
 func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	a, b := c.members[0], c.members[1]
@@ -452,6 +456,7 @@ func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
 
 // Each mistake is refused with its reason, and neither ledger nor raft changes.
 func TestMistakesOfAnAdministrator(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	a, b := c.members[0], c.members[1]
 	c.awaitSettled(3, c.members...)

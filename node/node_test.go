@@ -325,6 +325,7 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 }
 
 func TestRejoinKeepsTheLedger(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

@@ -25,6 +25,7 @@ func (c *cluster) mountEmptyDisk(m *member) {
 }
 
 func TestDataFolderIsAMountPoint(t *testing.T) {
+	needLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	for _, m := range c.members {

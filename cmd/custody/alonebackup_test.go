@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 const loneSheet = "recovery-corner-shop.txt"
@@ -105,6 +106,7 @@ func TestAloneMissingBook(t *testing.T) {
 }
 
 func TestAloneOlderBook(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	older := sure(os.ReadFile(c.book))
 	c.run("sell", "D-102", "--to=Customer B")
@@ -128,6 +130,7 @@ func TestAloneOlderBook(t *testing.T) {
 }
 
 func TestAloneStaleCopy(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	c.run("sell", "D-102", "--to=Customer B")
 	status, before := c.backup(), c.files()
@@ -152,6 +155,7 @@ func TestAloneStaleCopy(t *testing.T) {
 }
 
 func TestAloneRestoreAfterGoingOn(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	full := c.backup().File
 	sold, unsold := c.idOf("D-101"), c.idOf("D-102")
@@ -181,6 +185,7 @@ func (c *loneComputer) idOf(stock string) string {
 }
 
 func TestAloneRolledBackComputer(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	stopOwnNodes(c.home)
 	older := newLoneComputer(t)
@@ -198,6 +203,7 @@ func TestAloneRolledBackComputer(t *testing.T) {
 }
 
 func TestAloneDamagedFiles(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	good, before := c.backup().File, c.files()
 	sound := sure(os.ReadFile(c.book))
@@ -230,6 +236,7 @@ func TestAloneDamagedFiles(t *testing.T) {
 }
 
 func TestAloneGenerations(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	first, before := c.backup().File, c.files()
 	for _, command := range []string{"inbox", "list", "sales", "gaps", "book sync"} {
@@ -265,6 +272,7 @@ func TestAloneGenerations(t *testing.T) {
 }
 
 func TestAloneMissingDrive(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	file := c.backup().File
 	sure(0, os.Rename(c.drive, c.drive+"-unmounted"))
@@ -284,6 +292,7 @@ func TestAloneMissingDrive(t *testing.T) {
 }
 
 func TestAloneForget(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	leftover := filepath.Join(filepath.Dir(c.book), "."+filepath.Base(c.book)+".1234567")
 	sure(0, os.WriteFile(leftover, sure(os.ReadFile(c.book)), 0o600))

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestBenchWorkOnThePage makes, lends, repairs and corrects made-up goods by forms alone.
 func TestBenchWorkOnThePage(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
 	shop.registers("MEL", "--carat 4 --pieces 200 --nature natural --shape round --colour G --clarity VS2 --origin BW")
@@ -85,6 +87,7 @@ func TestBenchWorkOnThePage(t *testing.T) {
 
 // Only metal is lost at a setter's, and only once that is confirmed. All goods are made up.
 func TestLossAtASetter(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, version := range []uint32{1, ledger.RulesVersion3} {
 		shop := newPageDealer(t, pageLedgerOn(t, 1, version), 0, "Corner Shop")

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 var (
@@ -190,6 +191,7 @@ func TestPageAndTwoCommandsSellAtOnce(t *testing.T) {
 }
 
 func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
 	d.env = append(d.env, "CUSTODY_AGENT=off")

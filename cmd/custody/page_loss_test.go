@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)
 	node := n.Nodes()[0]
@@ -48,6 +50,7 @@ func TestPagesRecordALostRemovalAndALostKey(t *testing.T) {
 }
 
 func TestPagesRecordALostInvoiceInOneStep(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)
 	node := n.Nodes()[0]
@@ -76,6 +79,7 @@ func TestPagesRecordALostInvoiceInOneStep(t *testing.T) {
 }
 
 func TestPageJoinsAgainAfterALostAdmission(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)
 	node := n.Nodes()[0]

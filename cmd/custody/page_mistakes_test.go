@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func wantText(t *testing.T, text string, parts ...string) {
@@ -71,6 +72,7 @@ func TestPageCatchesMistakes(t *testing.T) {
 }
 
 func TestCorrectionsSurviveMerges(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	first := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
 	second := *first

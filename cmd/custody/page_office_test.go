@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 )
@@ -370,6 +371,7 @@ func (d *officeDay) lookAround() {
 }
 
 func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)
 	north := newPageDealer(t, n, 0, "North Gems")

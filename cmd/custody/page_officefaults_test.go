@@ -122,6 +122,7 @@ func TestOfficePageThatStaysOpenRestoresLostDecisions(t *testing.T) {
 }
 
 func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOnVersion3(t)
 	founder := newClerk(t, n, 0)

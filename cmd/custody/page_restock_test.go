@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 var hiddenInput = regexp.MustCompile(`type="hidden" name="([^"]+)" value="([^"]*)"`)
@@ -30,6 +31,7 @@ func (d *pageDealer) replies(job string, answers ...string) (page string) {
 }
 
 func TestRestockByPageAndCommand(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newPageDealer(t, pageLedgerOn(t, 1, ledger.RulesVersion4), 0, "Corner Shop")
 	const list = "SKU,Name,Metal,Qty,Gold origin\nC-1,Chain,"

@@ -4,10 +4,13 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // The goods and names are made up.
 func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
 	sure(0, os.WriteFile(filepath.Join(shop.home, "letter.txt"), []byte("A made-up letter."), 0o600))

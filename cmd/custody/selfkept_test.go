@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/report/check"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
@@ -67,6 +68,7 @@ func newSelfKeptShop(t *testing.T, name string) *pageDealer {
 }
 
 func TestSelfKeptOutputs(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d, reader := newSelfKeptShop(t, "Example Gems"), newReader(t)
 	sweep := func(withNotice bool, lines ...string) {

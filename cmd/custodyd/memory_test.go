@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // limitWith gives the runtime's limit after limitMemory has had one look.
@@ -28,6 +30,7 @@ func TestLimitMemoryHeedsTheRuntimesOwnVariable(t *testing.T) {
 }
 
 func TestMemoryLimitLeavesRoomBesideLargeCaches(t *testing.T) {
+	suitetest.NeedLong(t)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	cache := make([]byte, 2*memorySoftMax) // never touched, so the system lends no page for it
 	if got := limitWith(""); got < int64(len(cache))*5/4 {

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -200,7 +201,7 @@ func TestAnyRuns(t *testing.T) {
 	sequential(t)
 	w := story(t)
 	ledgers := [][][]byte{w.entries[1:]}
-	for i := 1; i < len(w.entries); i++ {
+	for i := 1; i < len(w.entries); i += suitetest.Size(7, 1) {
 		changed := slices.Clone(w.entries[1:])
 		changed[i-1] = flip(changed[i-1], 17*8+1+i*37%1200)
 		ledgers = append(ledgers, changed, slices.Delete(slices.Clone(w.entries[1:]), i-1, i))

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -93,7 +94,7 @@ func TestBits(t *testing.T) {
 			t.Fatal(err)
 		}
 		survived := 0
-		for i := range b {
+		for i := 0; i < len(b); i += suitetest.Size(5, 1) {
 			if _, err := Parse(b[:i]); err == nil {
 				t.Fatalf("%s: the first %d of %d bytes are a file", e.Kind(), i, len(b))
 			}

@@ -7,6 +7,8 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // Second opinions: golang.org/x/mod/sumdb/tlog makes and checks the same proofs, transparency-dev/merkle checks them.
@@ -53,7 +55,7 @@ func TestAgainstTlogAndTransparencyDev(t *testing.T) {
 	for size := uint64(1); size <= 66; size++ {
 		sizes = append(sizes, size)
 	}
-	sizes = append(sizes, 255, 256, 257, 300, 511, 512, 513, 700)
+	sizes = append(sizes, suitetest.Size([]uint64{257}, []uint64{255, 256, 257, 300, 511, 512, 513, 700})...)
 	m, _, leaves := grow(t, 700)
 	theirs := tlogTree(t, leaves)
 	for _, size := range sizes {

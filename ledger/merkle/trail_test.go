@@ -4,17 +4,19 @@ import (
 	"errors"
 	"slices"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestTrail: from every start, for every leaf, at every size, the proof is the
 // one that is made from a stored tree.
 func TestTrail(t *testing.T) {
-	const sizes = 70
+	sizes := suitetest.Size[uint64](34, 70)
 	var leaves []Hash
 	stored := map[[2]uint64]Hash{}
 	var frontiers []Frontier
 	var tree Frontier
-	for i := range uint64(sizes) {
+	for i := range sizes {
 		frontiers = append(frontiers, tree)
 		leaves = append(leaves, LeafHash([]byte{byte(i)}))
 		tree.Append(leaves[i], func(level uint8, index uint64, h Hash) { stored[[2]uint64{uint64(level), index}] = h })

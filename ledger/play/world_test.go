@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/play"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func cast(t testing.TB) *play.Cast {
@@ -19,7 +20,7 @@ func TestExpectations(t *testing.T) {
 	c := cast(t)
 	accepted, refused := 0, map[string]int{}
 	actions, done := map[string]int{}, map[string]int{}
-	for seed := range uint64(300) {
+	for seed := range suitetest.Size[uint64](60, 300) {
 		w := play.New(c, play.Options{Seed: seed, Mix: play.Everything, StepMs: 3 * 3_600_000})
 		for range 50 {
 			s := w.Next()

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,7 +33,7 @@ func TestUnknownMassNeverBecomesDocumented(t *testing.T) {
 		number int
 	}
 	weighings, raised := 0, 0
-	for seed := range uint64(30) {
+	for seed := range suitetest.Size[uint64](4, 30) {
 		h := pt.NewHistory(t, seed)
 		unweighedUntil := map[line]uint64{}
 		before := uint64(0)
@@ -69,14 +70,14 @@ func TestUnknownMassNeverBecomesDocumented(t *testing.T) {
 			}
 		}
 	}
-	if weighings < 30 || raised < 30 {
+	if least := suitetest.Size(1, 30); weighings < least || raised < least {
 		t.Errorf("the histories have only %d weighings and %d documents that raise a level", weighings, raised)
 	}
 }
 
 // Whatever was stated about goods stays with them, and passes to what is made of them.
 func TestNothingStatedIsForgotten(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range suitetest.Size[uint64](4, 30) {
 		h := pt.NewHistory(t, seed)
 		seen := map[ledger.ItemID][]string{}
 		for range 150 {

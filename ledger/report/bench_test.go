@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/report"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -49,9 +50,7 @@ func deep(t testing.TB) (*provenancetest.World, ledger.ItemID) {
 // from the verified bundle on, in bounded memory; depth does not matter. How long it
 // takes is for BenchmarkTenThousandAncestors to say.
 func TestTenThousandAncestors(t *testing.T) {
-	if testing.Short() {
-		t.Skip("writes 10,000 events")
-	}
+	suitetest.NeedLong(t)
 	w, item := deep(t)
 	_, proved := w.Bundle(item)
 	readOnce(t, proved)

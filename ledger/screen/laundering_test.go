@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -65,7 +66,7 @@ func verdictWithout(rule Rule, item *provenance.Item, skip int) (worst Verdict) 
 func TestPuttingRightLaundersNothing(t *testing.T) {
 	t.Parallel()
 	seen := map[string]int{}
-	for seed := range uint64(40) {
+	for seed := range suitetest.Size[uint64](8, 40) {
 		h := pt.NewHistoryVersion4(t, seed)
 		h.Steps(80)
 		all := h.Applied
@@ -95,7 +96,7 @@ func TestPuttingRightLaundersNothing(t *testing.T) {
 			}
 		}
 	}
-	if len(seen) != 4 {
+	if len(seen) != 4 && suitetest.Long() {
 		t.Errorf("the histories have only %v", seen)
 	}
 }

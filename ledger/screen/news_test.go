@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -85,7 +86,7 @@ func TestSaleNeverImprovesAVerdict(t *testing.T) {
 		NewScreener(&Policy{Evidence: custodyv1.Evidence_EVIDENCE_DOCUMENTED, UnknownProducerPermitted: true, Rules: []Rule{{MinedIn: []string{"PE"}}}}),
 	}
 	var seen [Flagged + 1]int
-	for seed := range uint64(12) {
+	for seed := range suitetest.Size[uint64](3, 12) {
 		h := pt.NewHistory(t, seed)
 		h.Steps(120)
 		before := h.Graph()
@@ -107,7 +108,7 @@ func TestSaleNeverImprovesAVerdict(t *testing.T) {
 			}
 		}
 	}
-	if min(seen[Clear], seen[Undetermined], seen[Flagged]) < 20 {
+	if min(seen[Clear], seen[Undetermined], seen[Flagged]) < suitetest.Size(1, 20) {
 		t.Errorf("too few of some verdict: %v", seen)
 	}
 }

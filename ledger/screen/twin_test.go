@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -366,7 +367,7 @@ func TestJudgeAgainstEveryPossibility(t *testing.T) {
 // come out where it was not clear before, and flagged not where it was clear.
 func TestLessKnownIsNeverBetter(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 2))
-	for i := range 20000 {
+	for i := range suitetest.Size(4000, 20000) {
 		p, f := randomPolicy(r), randomFacts(r)
 		before, _ := NewScreener(p).Judge(f)
 		less := *f

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -118,7 +119,7 @@ func TestNoLaterEventHidesACountry(t *testing.T) {
 		screeners[country] = screenerOf(Rule{MinedIn: []string{country}})
 	}
 	hidden := 0
-	for seed := range uint64(8) {
+	for seed := range suitetest.Size[uint64](2, 8) {
 		h := pt.NewHistory(t, seed)
 		named := map[ledger.ItemID][]string{}
 		for range 120 {
@@ -146,7 +147,7 @@ func TestNoLaterEventHidesACountry(t *testing.T) {
 			}
 		}
 	}
-	if hidden < 100 {
+	if hidden < suitetest.Size(1, 100) {
 		t.Errorf("only %d checks were about a country that the record does not have", hidden)
 	}
 }

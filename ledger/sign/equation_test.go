@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestCoefficientsDependOnEverything: whatever of a batch changes, the seed of its coefficients does.
@@ -59,7 +61,7 @@ func TestCoefficients(t *testing.T) {
 
 // TestOneEquationForManyKeys fills an equation with every mix of few and many keys.
 func TestOneEquationForManyKeys(t *testing.T) {
-	for _, keys := range []int{1, 2, 61, 62, 63, 189, 190, 191, equationMax - 1, equationMax} {
+	for _, keys := range suitetest.Size([]int{1, 190}, []int{1, 2, 61, 62, 63, 189, 190, 191, equationMax - 1, equationMax}) {
 		batch := NewVerifier(4).NewBatch()
 		items := signedBy(keys, equationMax)
 		for round := range 2 {

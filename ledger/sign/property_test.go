@@ -2,11 +2,14 @@ package sign
 
 import (
 	"bytes"
+	"slices"
 	"sync"
 	"testing"
 
 	"filippo.io/edwards25519"
 	"pgregory.net/rapid"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // damaged draws a signature that holds and, more often than not, damages it in a way that one of the clauses is for.
@@ -127,7 +130,8 @@ func TestBatchSizes(t *testing.T) {
 	if ok, out := batch.Verify(); !ok || out != nil {
 		t.Errorf("the empty batch: %v, %v", ok, out)
 	}
-	for _, size := range []int{1, 2, retryMin, retryMin + 1, 189, 190, equationMax - 1, equationMax, equationMax + 1, 2 * equationMax, 2*equationMax + 1} {
+	larger := []int{189, 190, equationMax - 1, equationMax, 2 * equationMax, 2*equationMax + 1}
+	for _, size := range slices.Concat([]int{1, 2, retryMin, retryMin + 1, equationMax + 1}, suitetest.Size(nil, larger)) {
 		for _, bad := range []int{-1, 0, size / 2, equationMax - 1, equationMax, size - 1} {
 			if bad >= size {
 				continue

@@ -149,7 +149,7 @@ func TestFillRightsBeside(t *testing.T) {
 	defer closeStore(t, s)
 	store.BeOlder(s)
 	store.FillBy(s, 3)
-	size := 20
+	size := suitetest.Size(5, 20)
 	if racetest.Enabled {
 		size = 3
 	}

@@ -13,16 +13,19 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/play"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestReadersAgreeOnVersion3 checks that after random trade under rules version 3 the store,
 // a saved audit state and the bundle of every item have the state of the twin.
 func TestReadersAgreeOnVersion3(t *testing.T) {
+	suitetest.NeedLong(t)
 	readersAgree(t, storetest.NewTradeOnVersion3(picks(3)), play.Version3,
 		"Specify", "Downgrade", "Repair", "AttestReview", "Accredit", "AccreditRevoke", "Recall", "Dismiss")
 }
 
 func TestReadersAgreeOnVersion4(t *testing.T) {
+	suitetest.NeedLong(t)
 	readersAgree(t, storetest.NewTradeOnVersion4(picks(4)), play.Version4, "Amend", "Reenter", "Transform")
 }
 

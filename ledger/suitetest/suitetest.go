@@ -10,6 +10,14 @@ import (
 // Call it from a test and not earlier, or the go command's cache misses the dependency.
 func Long() bool { return os.Getenv("CUSTODY_LONG_TESTS") != "" }
 
+// Size returns the extent of a search: full if Long is true, and quick otherwise.
+func Size[T any](quick, full T) T {
+	if Long() {
+		return full
+	}
+	return quick
+}
+
 // NeedLong skips a test unless Long is true.
 func NeedLong(tb testing.TB) {
 	tb.Helper()

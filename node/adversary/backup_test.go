@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // backup is a copy of members' data folders, taken while they stood still.
@@ -87,6 +88,7 @@ func TestOldBackupOfOne(t *testing.T) {
 
 // The majority with an old backup learns it from the one node that has more, which holds their cosignatures.
 func TestOldBackupOfMajority(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	old := n.backUp(n.goesOn(trader))
@@ -103,6 +105,7 @@ func TestOldBackupOfMajority(t *testing.T) {
 // All nodes with an old backup agree with each other. Whoever kept a later final checkpoint, or a receipt under one,
 // convicts all that sign another history afterwards, with the first final checkpoint of that size.
 func TestOldBackupOfAll(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	old := n.backUp(n.goesOn(trader))

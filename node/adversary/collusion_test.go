@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node"
 )
 
@@ -48,6 +49,7 @@ func (c *conspiracy) dated(by uint64) *forgery {
 
 // Two that lie differently never get a final head: each lie has one cosignature, and the honest node gives neither one.
 func TestTwoLieDifferently(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := conspire(t, 0)
 	size := uint64(len(c.entries))
@@ -89,6 +91,7 @@ func TestTwoCollude(t *testing.T) {
 // A final head of two that collude, of a size that is final already at the third node, is no news to it: the note is
 // refused like any old one. What it says is kept as evidence all the same, and the node goes on.
 func TestTwoColludeOnWhatIsFinal(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := conspire(t, 0)
 	forged := c.dated(1)
@@ -106,6 +109,7 @@ func TestTwoColludeOnWhatIsFinal(t *testing.T) {
 
 // With k = 3 two that collude have no final head: the third node refuses the note and goes on.
 func TestTwoColludeQuorumThree(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := conspire(t, 3)
 	forged := c.dated(1)
@@ -125,6 +129,7 @@ func TestTwoColludeQuorumThree(t *testing.T) {
 // With an outside witness two that collude have no final head for whoever asks for the witness's cosignature: it has
 // seen the true history and signs no other.
 func TestTwoColludeOutsideWitness(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	w := newWitness(t)
 	n := found(t, 0)

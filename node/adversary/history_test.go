@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // forgedHistory has a member sign a history that differs from the one it signed before, at a size where its true head
@@ -75,6 +76,7 @@ func TestNodeRewritesEntry(t *testing.T) {
 
 // An entry is left out.
 func TestNodeDropsEntry(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	forgedHistory(t, func(at uint64, entries []*ledger.Entry) []*ledger.Entry {
 		return slices.Delete(entries, int(at), int(at)+1)
@@ -83,6 +85,7 @@ func TestNodeDropsEntry(t *testing.T) {
 
 // Two entries change places.
 func TestNodeReordersEntries(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	forgedHistory(t, func(at uint64, entries []*ledger.Entry) []*ledger.Entry {
 		entries[at], entries[at-1] = entries[at-1], entries[at]

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
 )
 
@@ -66,6 +67,7 @@ func TestLeaderTellsFollowersDifferentEntries(t *testing.T) {
 
 // The same, by a leader that then has the terms run on, so that its own is long past when somebody looks.
 func TestLeaderLeavesItsTermBehind(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	tellsDifferent(t, 1_000)
 }
@@ -106,6 +108,7 @@ func tellsDifferent(t *testing.T, later uint64) {
 // itself by them: an honest leader may send in a later term what it built in an earlier one. The followers notice as
 // before and nothing becomes final, but their evidence shows that one of the histories is wrong, not who made two.
 func TestLeaderSignsInTwoTerms(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()
@@ -172,6 +175,7 @@ func TestLeaderForksFinality(t *testing.T) {
 // A leader cannot stamp time far ahead: followers refuse the entry before raft sees it, and a leader that they do not
 // follow is none.
 func TestLeaderStampsFarAhead(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()
@@ -194,6 +198,7 @@ func TestLeaderStampsFarAhead(t *testing.T) {
 
 // A leader that stamps an event earlier than another node received it has to answer for it, with that node's promise.
 func TestLeaderStampsBack(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()
@@ -219,6 +224,7 @@ func TestLeaderStampsBack(t *testing.T) {
 // event is not there past the deadline: the promise shows when the node had it, its proposals would show when the leader
 // had it, and until it answers the node that promised must.
 func TestLeaderIgnoresAssociation(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()

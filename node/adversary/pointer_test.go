@@ -8,12 +8,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // A pointer from a higher term takes the place of a follower's log, and raft asks nobody. A follower refuses one that
 // does not extend its last final checkpoint, and goes on.
 func TestPointerThatDoesNotExtend(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	old := n.goesOn(trader)
@@ -57,6 +59,7 @@ func TestPointerThatDoesNotExtend(t *testing.T) {
 // A pointer that names the true final checkpoint and a root beyond it that nobody has looks like any other. A node that
 // takes it keeps what it has, and the other nodes go on; it does not serve a ledger that it could not verify.
 func TestPointerToLedgerThatDoesNotExist(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	final := n.goesOn(trader)
@@ -86,6 +89,7 @@ func TestPointerToLedgerThatDoesNotExist(t *testing.T) {
 
 // A leader cannot stop a follower with a pointer to another ledger of the follower's own size.
 func TestPointerToAnotherLedger(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	final := n.goesOn(trader)

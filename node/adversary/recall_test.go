@@ -5,12 +5,14 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // A member that claims that another node has signed more than it has cannot keep it from starting: the node believes
 // its own signature only.
 func TestFalseRecall(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	leader, followers := n.leader()
@@ -30,6 +32,7 @@ func TestFalseRecall(t *testing.T) {
 
 // A member whose clock is far off, or that says so, does not keep the others from leading.
 func TestFalseClock(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	leader, _ := n.leader()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // A leader cannot stop its followers with an entry that says that they belong to another cluster.
@@ -29,6 +30,7 @@ func TestFalseOpening(t *testing.T) {
 
 // A member that names the last term there is does not end all elections.
 func TestLastTerm(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	leader, _ := n.leader()

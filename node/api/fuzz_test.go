@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/access"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -107,7 +108,7 @@ func TestEveryCallWithDamagedBytes(t *testing.T) {
 	check := callChecker(t, func(which uint8, request []byte) { seeds[which] = append(seeds[which], request) })
 	for which, requests := range seeds {
 		for _, request := range requests {
-			for bit := range 8 * len(request) {
+			for bit := 0; bit < 8*len(request); bit += suitetest.Size(11, 1) {
 				flipped := bytes.Clone(request)
 				flipped[bit/8] ^= 1 << (bit % 8)
 				check(t, which, flipped)
@@ -118,7 +119,7 @@ func TestEveryCallWithDamagedBytes(t *testing.T) {
 		}
 	}
 	random := rand.NewChaCha8([32]byte{})
-	for i := range 1_000_000 {
+	for i := range suitetest.Size(50_000, 1_000_000) {
 		noise := make([]byte, i%67)
 		_, _ = random.Read(noise)
 		check(t, uint8(i), noise)

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/releasedtest"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -29,14 +30,17 @@ import (
 // What a released version wrote opens for ever, and says the same as then.
 func TestReleased(t *testing.T) {
 	const commit = "652f64c"
+	t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
+	t.Run("350d5ede/alone", func(t *testing.T) { releasedAlone(t, "350d5ede") })
+	if !suitetest.Long() { // most of the time of the others goes into opening real keys
+		return
+	}
 	t.Run(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
 	t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
-	t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
 	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
 	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
 	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
 	t.Run("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
-	t.Run("350d5ede/alone", func(t *testing.T) { releasedAlone(t, "350d5ede") })
 }
 
 // released is an unpacked archive, in which today's custody is run.

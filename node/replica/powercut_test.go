@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 const (
@@ -70,7 +71,7 @@ func scenarios() []scenario {
 // log. Afterwards nothing that was acknowledged is missing, nothing stands
 // twice, and all nodes are equal and hold in an audit.
 func TestPowerCut(t *testing.T) {
-	seedsDefault := 30 // enough for every scenario
+	seedsDefault := suitetest.Size(4, 30) // 30 have every scenario
 	if racetest.Enabled {
 		seedsDefault = 8
 	}

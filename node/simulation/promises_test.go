@@ -82,7 +82,7 @@ func TestWritesResumeAfterLeaderKills(t *testing.T) {
 func TestCrashAtTheNthWrite(t *testing.T) {
 	skipUnderRace(t)
 	simulate(t, 1, 3, func(c *cluster) {
-		for n := range int64(200) {
+		for n := range suitetest.Size[int64](40, 200) {
 			m := c.members[n/10%3]
 			m.writesLeft.Store(n + 1)
 			c.until("crash", func() bool {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/racetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 var (
@@ -46,7 +47,7 @@ func TestSearch(t *testing.T) {
 	case racetest.Enabled:
 		runSeed(t, 1)
 	default:
-		for _, seed := range []uint64{1, 2, 4, firstChangeSeed} {
+		for _, seed := range suitetest.Size([]uint64{1}, []uint64{1, 2, 4, firstChangeSeed}) {
 			t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -57,7 +58,7 @@ func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
 			}
 			body := bodyOf(g, signed.Subject{Item: item.ID, CutOff: g.Size - 1})
 			hasNews := len(body.Concerns.Adverse()) > len(summary.Of(item).Concerns.Adverse())
-			for range 12 {
+			for range suitetest.Size(4, 12) {
 				policy := randomPolicy(random, g)
 				rule := policy.Rules[0]
 				s := screen.NewScreener(policy)
@@ -78,7 +79,7 @@ func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
 			}
 		}
 	})
-	if len(outcomes) != 5 && !racetest.Enabled {
+	if len(outcomes) != 5 && suitetest.Long() && !racetest.Enabled {
 		t.Errorf("the histories have only the verdicts %v", outcomes)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/advisories"
@@ -69,7 +70,7 @@ func wholeGraph(s Source, entries [][]byte) *provenance.Graph {
 
 // histories calls use with random ledgers, each a little before its end.
 func histories(t *testing.T, use func(*testing.T, Source, *provenance.Graph)) {
-	for seed := range uint64(6) {
+	for seed := range suitetest.Size[uint64](2, 6) {
 		if racetest.Enabled && seed > 0 { // a history has one goroutine
 			break
 		}

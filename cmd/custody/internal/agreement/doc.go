@@ -1,6 +1,6 @@
 // Package agreement has only TestOutputsAgree, which plays every kind of news on one ledger and reads every output.
 //
 // A new concern needs a row in news_test.go, and a new output a line in outputs_test.go. All goods and businesses are
-// made up. Outputs for one item at a time see one placement of each row, and with CUSTODY_LONG_TESTS all of them,
-// except assembly, the check page, and the show command for goods of others.
+// made up. The quick tests play one placement of each row, and outputs for one item at a time see every seventh row.
+// With CUSTODY_LONG_TESTS they see all, except assembly, the check page, and the show command for goods of others.
 package agreement

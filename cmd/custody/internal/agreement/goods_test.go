@@ -48,7 +48,8 @@ type goods struct {
 	supplier string
 
 	refused bool              // the rules refuse a sale
-	quick   bool              // in the quick suite, outputs for one item at a time see only this placement
+	quick   bool              // the quick suite has only this placement of the row
+	sampled bool              // there, outputs for one item at a time see only these rows
 	told    []summary.Concern // by JSON outputs; they give the values for the clauses in texts
 }
 

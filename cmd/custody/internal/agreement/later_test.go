@@ -24,7 +24,7 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 		for _, g := range all {
 			g.world = w
 			g.seller = seller
-			g.quick = true
+			g.quick, g.sampled = true, true
 			g.play(move)
 		}
 		return all

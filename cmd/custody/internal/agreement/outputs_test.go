@@ -88,8 +88,8 @@ func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (a
 	for i, r := range rows {
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
-			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible)}
-			if wanted(g) && businesstest.IsConfidential(i) == w.confidential {
+			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible), sampled: i%7 == 0}
+			if (g.quick || suitetest.Long()) && wanted(g) && businesstest.IsConfidential(i) == w.confidential {
 				try(w.t, g, func() {
 					g.play(move)
 					all = append(all, g)
@@ -106,7 +106,7 @@ func filter(all []*goods, keep func(*goods) bool) []*goods {
 
 func forSale(g *goods) bool { return !g.refused && !g.away }
 
-func isSampled(g *goods) bool { return g.quick || suitetest.Long() }
+func isSampled(g *goods) bool { return g.sampled || suitetest.Long() }
 
 // each is for outputs of one item at a time. Two run at once, since much of their time is spent waiting.
 func each(t *testing.T, all []*goods, f func(g *goods, id string)) {

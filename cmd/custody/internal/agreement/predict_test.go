@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -31,6 +32,7 @@ func (w *world) putOnHold(item ledger.ItemID) {
 }
 
 func TestDryRunPredictsRefusals(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	w := newWorld(t)
 	b := w.prospect

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -165,7 +166,7 @@ func (s *Syncer) contents() string {
 
 func TestComputersConverge(t *testing.T) {
 	const items = 5
-	for seed := range uint64(4) {
+	for seed := range suitetest.Size[uint64](1, 4) {
 		random, store := rand.New(rand.NewPCG(seed, 1)), newMemory()
 		if seed%2 == 1 {
 			store.random = random
@@ -251,6 +252,7 @@ func TestTheFirstItemKeepsANumberTypedTwice(t *testing.T) {
 }
 
 func TestPhotosAreSentOnceAndForgottenNamesLeave(t *testing.T) {
+	suitetest.NeedLong(t)
 	store, random := newMemory(), rand.NewChaCha8([32]byte{})
 	a, b := computer(t, store), computer(t, store)
 	const photos, photoBytes = 60, 100_000

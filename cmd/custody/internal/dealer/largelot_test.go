@@ -23,13 +23,11 @@ import (
 
 func TestLastRingOfALargeLot(t *testing.T) {
 	t.Parallel()
-	count := 110
+	count := suitetest.Size(24, 250)
 	if racetest.Enabled { // the detector makes the records of a large lot outlast the client's timeouts
 		count = 12
 	} else if os.Getenv("CUSTODY_LARGE_STOCK") != "" {
 		count = 1000
-	} else if suitetest.Long() {
-		count = 250
 	}
 	m, ctx := NewMarket(t), t.Context()
 	maker, shop, rival := m.Trader("Example Maker"), m.Trader("Corner Shop"), m.Trader("Rival Shop")

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -36,7 +37,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 		}
 		return all
 	}
-	for step := range 900 {
+	for step := range suitetest.Size(200, 900) {
 		s, other := shops[random.IntN(3)], shops[random.IntN(3)]
 		if step%100 == 0 {
 			items = append(items, s.Stone("", stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+random.IntN(5)), "")...))

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -210,6 +211,7 @@ func TestRecoveryAfterARevivedKey(t *testing.T) {
 }
 
 func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, removed, sheet := g.revive()
 	g.Backend.Advance(time.Since(g.Now()))

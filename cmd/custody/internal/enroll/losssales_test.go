@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func (c counter) carryOut(p *shipping.ShipmentPlan, err error) string {
@@ -56,6 +57,7 @@ func card(amount string) book.Payment {
 var saleWithDeposit = retail.Sale{Customer: "Customer A", Price: money.Stored("900 EUR"), Payments: []book.Payment{card("100")}}
 
 func TestLostMemoSale(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, shop := g.shop(), g.shop()
 	item := owner.stone("A").Item
@@ -78,6 +80,7 @@ func TestLostMemoSale(t *testing.T) {
 }
 
 func TestLatePaymentsFollowASaleThatIsRecordedAgain(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	a, _ := g.member()
 	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))
@@ -98,6 +101,7 @@ func TestLatePaymentsFollowASaleThatIsRecordedAgain(t *testing.T) {
 }
 
 func TestLostInvoiceOutlivesItsComputer(t *testing.T) {
+	suitetest.NeedLong(t)
 	g := newGuild(t, honest)
 	a, sheet := g.member()
 	seller, buyer := g.counter(a), g.shop()
@@ -116,6 +120,7 @@ func TestLostInvoiceOutlivesItsComputer(t *testing.T) {
 }
 
 func TestWaitingSaleOfALostMemo(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, shop := g.shop(), g.shop()
 	stone := owner.stone("A")
@@ -177,6 +182,7 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 }
 
 func TestPaymentForASaleThatOnlyTheLedgerHas(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	a, _ := g.member()
 	office, till := g.counter(a), g.counter(g.addComputer(a, "Till", "all"))

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -91,6 +92,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 }
 
 func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, shop := g.shop(), g.shop()
 	gone, held, declined := owner.stone("GONE"), owner.stone("B"), owner.stone("C")
@@ -112,6 +114,7 @@ func TestLostMemoNamesTheLineThatCannotGo(t *testing.T) {
 }
 
 func TestLostAnswerToAShipmentThatRemains(t *testing.T) {
+	suitetest.NeedLong(t)
 	g := newGuild(t, honest)
 	seller, buyer := g.shop(), g.shop()
 	id := seller.ship(shipping.SaleShipment, buyer, seller.stone("A"), seller.stone("B"))
@@ -125,6 +128,7 @@ func TestLostAnswerToAShipmentThatRemains(t *testing.T) {
 }
 
 func TestLostPartKeepsItsNumber(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	seller, buyer := g.shop(), g.shop()
 	must(buyer.Signer())
@@ -154,6 +158,7 @@ func TestLostPartKeepsItsNumber(t *testing.T) {
 }
 
 func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	seller, buyer := g.shop(), g.shop()
 	stone := seller.stone("A")

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 type parts = map[string]string
@@ -32,6 +34,7 @@ func workbookWith(changed parts) []byte {
 }
 
 func TestWorkbookLimits(t *testing.T) {
+	suitetest.NeedLong(t)
 	const (
 		rows   = "<w><sheetData>%s</sheetData></w>"
 		sheets = "<w><sheets>%s</sheets></w>"

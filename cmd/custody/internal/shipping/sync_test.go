@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -62,6 +63,7 @@ func TestGoodsTextOfParts(t *testing.T) {
 }
 
 func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, discreet := range []bool{false, true} {
 		m, ctx := NewMarket(t), t.Context()

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // salesByCustomer returns each sale as its cash, its clash, and whether it waits.
@@ -25,6 +26,7 @@ func salesByCustomer(s *Shop) string {
 }
 
 func TestTwoComputersSellOneMemoPiece(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	cash := func(amount string) book.Payment { return book.Payment{Means: "cash", Amount: money.Stored(amount)} }
 	for _, name := range []string{"both wait", "one is recorded", "record missing", "canceled and paid", "canceled and recorded"} {

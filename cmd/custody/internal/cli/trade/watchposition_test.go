@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -17,6 +18,7 @@ import (
 
 // TestWatchResumesAndRetries uses a node with local reads, which shows everything to this machine.
 func TestWatchResumesAndRetries(t *testing.T) {
+	suitetest.NeedLong(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("the command is for sh")
 	}

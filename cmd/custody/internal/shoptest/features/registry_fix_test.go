@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -180,6 +181,7 @@ func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
 }
 
 func TestAnyFixIsExactOrRefused(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	goods := [][]string{
 		{HeatedRuby}, {stonesOfFive}, {"gold 18k 40g origin=PE"}, {"material=pearl nature=cultured mass=9ct count=3"},

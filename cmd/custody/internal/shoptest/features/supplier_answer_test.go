@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -31,6 +32,7 @@ func gapsCount(s *Shop) (count int) {
 }
 
 func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	_, s := NewBuyer(t)
 	const count = 200
@@ -62,6 +64,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 }
 
 func TestLongestAnswersFitAGroup(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s := newBuyerOnVersion4(t)
 	s.BuyRings(Castings, "R", supplier.AnswerBatch)

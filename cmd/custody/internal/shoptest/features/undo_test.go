@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -116,6 +117,7 @@ func TestUndoRestoresTheShopHoweverItIsInterrupted(t *testing.T) {
 }
 
 func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newShop(t, ledgertest.OnVersion4)
 	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	rows := "RU,Round,2.50,G,Russia,,\n"

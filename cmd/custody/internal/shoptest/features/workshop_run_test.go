@@ -13,9 +13,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func TestRunSplitsLotsInBatches(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	b.enter("CAST", "gold 14k 66g form=part count=33")
 	b.refuses(fault.Invalid)(b.run(34, "R-001", "CAST"))
