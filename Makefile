@@ -13,7 +13,7 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 TEST_FIRST ?= ./node ./node/localnet
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... \
-	$(addprefix ./cmd/custody/internal/,account book booksync cli/trade dealer importer mail meter proof shipping shoptest/features)
+	$(addprefix ./cmd/custody/internal/,cli/trade dealer local/... shop/shipping shop/stockimport shoptest/features value/meter verify/proof)
 # How long each fuzz test runs.
 FUZZTIME ?= 10s
 # How long the chaos targets search for faults.
@@ -127,7 +127,7 @@ chaos-processes: ## inject faults into real nodes for DURATION, on Linux; ARGS='
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestChaos$$' -chaos $(DURATION) $(ARGS)
 
 chaos-shops: ## search for faults on the dealer's side for DURATION; ARGS='-seed 5' repeats one life
-	$(GO) test ./cmd/custody/internal/shoplives -count 1 -timeout 0 -v -run '^TestShopLives$$' -search $(DURATION) $(ARGS)
+	$(GO) test ./cmd/custody/internal/shoptest/shoplives -count 1 -timeout 0 -v -run '^TestShopLives$$' -search $(DURATION) $(ARGS)
 
 chaos-properties: ## run the packages that have property tests with new seeds; a failure prints its -rapid.seed
 	$(GO) test -vet off -count 1 -timeout 0 $$(grep -rl --include '*_test.go' 'rapid\.Check' ./cmd ./ledger ./node | sed 's,/[^/]*$$,,' | sort -u) $(ARGS)
@@ -135,7 +135,7 @@ chaos-properties: ## run the packages that have property tests with new seeds; a
 mistakes: ## show that the searches, and the tests of the promises, find mistakes that are put in on purpose
 	$(GO) test ./node/simulation -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/localnet -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
-	$(GO) test ./cmd/custody/internal/shoplives -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
+	$(GO) test ./cmd/custody/internal/shoptest/shoplives -count 1 -timeout 0 -v -run '^TestMistakes$$' -mistakes
 	$(GO) test ./node/mistaketest -count 1 -timeout 0 -v -mistakes
 
 check: $(TOOLS)/.built ## format, vet, staticcheck, generated code, compatibility, import order, dependencies

@@ -3,10 +3,10 @@
 package main
 
 import (
-	"io"
 	"cmp"
 	"context"
 	"crypto/rand"
+	"io"
 	"os"
 	"os/signal"
 	"runtime"
@@ -17,11 +17,11 @@ import (
 	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 )
 
 func main() {

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -36,7 +36,7 @@ type shopMonth struct {
 // TestShopMonth prints the clicks of each task with -v.
 func TestShopMonth(t *testing.T) {
 	b := browsertest.New(t)
-	options := localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: businesstest.IsConfidential(1)}
+	options := localnet.Options{RulesVersion: ledger.RulesVersion4, Confidential: shoptest.IsConfidential(1)}
 	m := &shopMonth{t: t, net: pageLedgerWith(t, 1, options)}
 	m.office = officeOf(t, m.net)
 	for range 5 {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )

@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"path/filepath"
 	"fmt"
 	"go/scanner"
 	"go/token"
@@ -12,47 +13,14 @@ import (
 
 const clientRoot = "cmd/custody/internal/"
 
-// clientLayers is the import order below clientRoot. A package imports only later layers.
-var clientLayers = [][]string{
-	{"agreement", "shoptest/features"},
-	{"cli/trade", "cli/admin", "cli/audit"},
-	{"cli"},
-	{"web"},
-	{"web/shop", "web/association"},
-	{"web/site"},
-	{"office", "shoplives"},
-	{"enroll"},
-	{"businesstest"},
-	{"business"},
-	{"intake", "received", "carry", "stocktake", "till", "oversight", "papers", "undo"},
-	{"supplier", "registry", "recovery"},
-	{"documents", "shipping"},
-	{"screening", "retail"},
-	{"workshop", "delivery"},
-	{"dealer"},
-	{"declaration"},
-	{"importer", "proof", "restate", "shopbackup", "shopdata", "watchlist"},
-	{"account", "declaration/released"},
-	{"booksync"},
-	{"book", "mail"},
-	{"keylog", "grid"},
-	{"builtinrules", "stocklist", "inquiry", "sanctions", "orderfile"},
-	{"format", "platform"},
-	{"money"},
-	{"parse"},
-	{"sheet", "tag", "words"},
-	{"fault", "lazyregexp", "meter", "wire"},
-}
+// clientGroups are the folders below clientRoot. A package imports only its own group and later ones.
+var clientGroups = []string{"shoptest", "cli", "web", "office", "enroll", "shop", "dealer", "verify", "local", "files", "value"}
 
 var commandLineLibraries = []string{"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"}
 
-func clientLayer(name string) int {
-	return slices.IndexFunc(clientLayers, func(layer []string) bool { return slices.Contains(layer, name) })
-}
-
-// isBusiness reports whether a package is the core, a feature, or joins them. Their tests run a whole business.
-func isBusiness(name string) bool {
-	return clientLayer("businesstest") <= clientLayer(name) && clientLayer(name) <= clientLayer("dealer")
+func groupOf(name string) string {
+	group, _, _ := strings.Cut(name, "/")
+	return group
 }
 
 // checkClient returns the violations of a file below clientRoot.
@@ -61,46 +29,53 @@ func checkClient(f file) (bad []string) {
 	if !ok {
 		return nil
 	}
-	if clientLayer(name) < 0 {
-		return []string{fmt.Sprintf("%s: has no layer in scripts/layout", f.dir)}
+	position := slices.Index(clientGroups, groupOf(name))
+	if position < 0 {
+		return []string{fmt.Sprintf("%s: is in no group of scripts/layout", f.dir)}
+	}
+	if f.isTest() && position <= slices.Index(clientGroups, "dealer") { // it may run a whole business
+		position = min(position, slices.Index(clientGroups, "shop"))
 	}
 	for _, imported := range f.imports {
 		other, ours := strings.CutPrefix(imported, module+"/"+clientRoot)
-		testsBusiness := f.isTest() && isBusiness(name) && isBusiness(other)
-		if ours && other != name && !testsBusiness && clientLayer(other) <= clientLayer(name) {
-			bad = append(bad, fmt.Sprintf("%s: imports %s, which is not in a later layer", f, other))
+		isHarness := f.isTest() && other == "shoptest" && position <= slices.Index(clientGroups, "shop")
+		if ours && !isHarness && slices.Index(clientGroups, groupOf(other)) < position {
+			bad = append(bad, fmt.Sprintf("%s: imports %s, which is in an earlier group", f, other))
 		}
-		if slices.Contains(commandLineLibraries, imported) && !below(name, "cli") {
+		if slices.Contains(commandLineLibraries, imported) && groupOf(name) != "cli" {
 			bad = append(bad, fmt.Sprintf("%s: imports %s, which only cli may", f, imported))
 		}
 	}
 	return bad
 }
 
-func TestCheckerKeepsFeaturesOutOfTheCore(t *testing.T) {
-	for _, feature := range slices.Concat(clientLayers[clientLayer("business"):clientLayer("dealer")]...) {
-		for _, c := range []struct {
-			dir, name, imported string
-			want                int
-		}{
-			{"dealer", "a.go", feature, 1},
-			{"dealer", "a_test.go", feature, 0},
-			{"book", "a_test.go", feature, 1},
-			{feature, "a.go", "dealer", 0},
-		} {
-			f := file{dir: clientRoot + c.dir, name: c.name, imports: []string{module + "/" + clientRoot + c.imported}}
-			if bad := check([]file{f}); len(bad) != c.want {
-				t.Errorf("%s imports %s: complaints %q, want %d", f, c.imported, bad, c.want)
-			}
+func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
+	for _, c := range []struct {
+		dir, name, imported string
+		want                int
+	}{
+		{"dealer", "a.go", "shop/retail", 1},
+		{"dealer", "a.go", "shoptest", 1},
+		{"dealer", "a_test.go", "shop/retail", 0},
+		{"dealer", "a_test.go", "shoptest", 0},
+		{"dealer", "a_test.go", "enroll", 1},
+		{"local/book", "a_test.go", "shoptest", 1},
+		{"value/parse", "a.go", "files/sheet", 1},
+		{"shop/retail", "a.go", "shop/workshop", 0},
+		{"shop/retail", "a.go", "dealer", 0},
+	} {
+		f := file{dir: clientRoot + c.dir, name: c.name, imports: []string{module + "/" + clientRoot + c.imported}}
+		if bad := check([]file{f}); len(bad) != c.want {
+			t.Errorf("%s imports %s: complaints %q, want %d", f, c.imported, bad, c.want)
 		}
 	}
 }
 
-func TestOnlyBusinessOpensTheCore(t *testing.T) {
+func TestOnlyShopOpensTheCore(t *testing.T) {
 	opens := regexp.MustCompile(`\bdealer\.(Open\(|Hooks\{)`)
 	for path, source := range texts(t) {
-		if strings.HasSuffix(path, ".go") && !below(path, clientRoot+"business") && opens.MatchString(source) {
-			t.Errorf("%s opens or connects the core; use package business", path)
+		if strings.HasSuffix(path, ".go") && filepath.ToSlash(filepath.Dir(path)) != clientRoot+"shop" && opens.MatchString(source) {
+			t.Errorf("%s opens or connects the core; use package shop", path)
 		}
 	}
 }

@@ -81,7 +81,7 @@ var manualFiles = []string{
 	"deploy/*.*", "deploy/policies/*.yaml", "deploy/policies/*.csv",
 	"deploy/compose/compose.yaml", "deploy/kubernetes/*.yaml",
 	"cmd/*/*.md", "consensus/*.md", "ledger/*.md", "ledger/*/*.md", "node/*.md", "node/*/*.md",
-	"cmd/custody/internal/*/*.md", "cmd/internal/*/*.md",
+	"cmd/custody/internal/*/*.md", "cmd/custody/internal/*/*/*.md", "cmd/internal/*/*.md",
 	"ledger/testdata/vectors/rules.jsonl", "ledger/ledgertest/testdata/rules.txt",
 }
 

@@ -11,14 +11,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/delivery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -40,7 +40,7 @@ type Action struct {
 	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
 	TakesPart bool
 	// ByNumber, if set, plans for a stock number that has deliveries. It returns no plans for any other name.
-	ByNumber func(s *business.Service, number string) ([]*dealer.Plan, error)
+	ByNumber func(s *shop.Service, number string) ([]*dealer.Plan, error)
 
 	strict    bool
 	requestID string
@@ -70,8 +70,8 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 }
 
 // Run is Commit with one plan for each named item.
-func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*business.Service, dealer.Target) (*dealer.Plan, error)) error {
-	return c.Commit(ctx, a, func(s *business.Service) (plans []*dealer.Plan, err error) {
+func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, dealer.Target) (*dealer.Plan, error)) error {
+	return c.Commit(ctx, a, func(s *shop.Service) (plans []*dealer.Plan, err error) {
 		for _, item := range items {
 			t, err := c.target(a, item, c.Prefer...)
 			if c.ByNumber != nil && c.prev == "" && (err == nil || fault.CodeOf(err) == dealer.SeveralDeliveries) {
@@ -106,7 +106,7 @@ type ItemlessPlanner[Request any] func(context.Context, Request) (*dealer.Plan, 
 // Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
 // which later commands may need.
 func Perform[Request any](
-	a *App, c *Action, item string, planner func(*business.Service) Planner[Request], request Request, done string,
+	a *App, c *Action, item string, planner func(*shop.Service) Planner[Request], request Request, done string,
 ) error {
 	c.Print = func(r *dealer.Result) error {
 		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
@@ -116,13 +116,13 @@ func Perform[Request any](
 		}
 		return a.Print(w)
 	}
-	return c.Run(a.Context(), a, []string{item}, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return c.Run(a.Context(), a, []string{item}, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		return planner(s)(a.Context(), t, request)
 	})
 }
 
 // PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
-func PerformPlan[Request any](a *App, c *Action, planner func(*business.Service) ItemlessPlanner[Request], request Request) error {
+func PerformPlan[Request any](a *App, c *Action, planner func(*shop.Service) ItemlessPlanner[Request], request Request) error {
 	c.Print = func(r *dealer.Result) error {
 		w := a.Executed(r, r.Text)
 		if r.Item != (ledger.ItemID{}) {
@@ -130,14 +130,14 @@ func PerformPlan[Request any](a *App, c *Action, planner func(*business.Service)
 		}
 		return a.Print(w)
 	}
-	return c.Commit(a.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+	return c.Commit(a.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 		p, err := planner(s)(a.Context(), request)
 		return []*dealer.Plan{p}, err
 	})
 }
 
 // Commit executes plans and prints the outcome.
-func (c *Action) Commit(ctx context.Context, a *App, plan func(*business.Service) ([]*dealer.Plan, error)) error {
+func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([]*dealer.Plan, error)) error {
 	s, op, err := c.operation(a)
 	if err != nil {
 		return err
@@ -162,7 +162,7 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*business.Service
 }
 
 // operation returns the shop, and the options that the command line gives.
-func (c *Action) operation(a *App) (*business.Service, dealer.Operation, error) {
+func (c *Action) operation(a *App) (*shop.Service, dealer.Operation, error) {
 	if a.running.Flags().Lookup("dry-run") == nil {
 		panic("cli: " + a.running.CommandPath() + " signs for goods, and lacks DryRunFlag")
 	}

@@ -1,11 +1,11 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 )
 
 var aloneAdvice = advice{

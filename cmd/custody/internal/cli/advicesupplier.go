@@ -1,6 +1,6 @@
 package cli
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 
 var supplierAdvice = advice{
 	supplier.UnknownSupplier:  "'custody gaps' lists your suppliers, and 'custody bought' says from whom goods came.",

@@ -15,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/version"
 )
@@ -45,8 +45,8 @@ type App struct {
 	// writes tells whether the command records events.
 	writes bool
 
-	ctx          context.Context   // of Run
-	shop         *business.Service // nil until it is needed
+	ctx          context.Context // of Run
+	shop         *shop.Service   // nil until it is needed
 	args         []string
 	selfKeptFile bool // the command checks a file of a self-kept ledger
 	running      *cobra.Command

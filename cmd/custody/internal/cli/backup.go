@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 

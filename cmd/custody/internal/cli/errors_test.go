@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 func TestFileIsNamedAsFlagOnlyWhereItIsOne(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 

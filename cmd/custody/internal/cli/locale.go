@@ -3,10 +3,10 @@ package cli
 import (
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 )
 
 // ParsePrice is [money.Parse], with a sign such as $ read as the shop's own currency.

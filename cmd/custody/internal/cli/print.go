@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // Result is what a command found or did: as JSON by its tags, as text by Text.

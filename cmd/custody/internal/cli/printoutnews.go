@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 )
 
 // AddNews adds a node's news to a printout, or warns that it cannot.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
 // CommitShipment is Commit for an action on a shipment. A terminal always asks, after it has printed what shown
 // returns. shown may be nil.
 func (c *Action) CommitShipment(
-	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error),
+	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*shop.Service) (*shipping.ShipmentPlan, error),
 ) error {
 	done, err := c.ExecuteShipment(a, shown, plan)
 	if err != nil {
@@ -32,7 +32,7 @@ func (c *Action) CommitShipment(
 
 // ExecuteShipment is CommitShipment without the output.
 func (c *Action) ExecuteShipment(
-	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*business.Service) (*shipping.ShipmentPlan, error),
+	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*shop.Service) (*shipping.ShipmentPlan, error),
 ) (dealer.Outcome, error) {
 	s, op, err := c.operation(a)
 	if err != nil {
@@ -111,8 +111,8 @@ func (r shipped) Text(w io.Writer) {
 }
 
 // RunBatch is Run for one item whose batch has a dealer.Action. It asks and prints as for a shipment.
-func (c *Action) RunBatch(a *App, item string, plan func(*business.Service, dealer.Target) (*dealer.Batch, error)) error {
-	return c.CommitBatch(a, func(s *business.Service) (*dealer.Batch, error) {
+func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, dealer.Target) (*dealer.Batch, error)) error {
+	return c.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
 		t, err := c.target(a, item, c.Prefer...)
 		if err != nil {
 			return nil, err
@@ -122,7 +122,7 @@ func (c *Action) RunBatch(a *App, item string, plan func(*business.Service, deal
 }
 
 // CommitBatch is RunBatch for a planner that finds its goods itself.
-func (c *Action) CommitBatch(a *App, plan func(*business.Service) (*dealer.Batch, error)) error {
+func (c *Action) CommitBatch(a *App, plan func(*shop.Service) (*dealer.Batch, error)) error {
 	s, op, err := c.operation(a)
 	if err != nil {
 		return err

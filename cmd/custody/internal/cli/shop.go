@@ -7,20 +7,20 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // Shop gives the chosen party's shop, which lasts until the command ends. Without a party, or a
 // place for its book, it has an absent book: ids work then, and nothing private can be kept.
-func (a *App) Shop() (_ *business.Service, err error) {
+func (a *App) Shop() (_ *shop.Service, err error) {
 	if a.shop == nil {
-		if a.shop, err = business.Open(&a.Account); err == nil {
+		if a.shop, err = shop.Open(&a.Account); err == nil {
 			a.shop.ForPrograms = a.Output == "json"
 			a.shop.DryRun = a.DryRun
 		}
@@ -29,7 +29,7 @@ func (a *App) Shop() (_ *business.Service, err error) {
 }
 
 // ReopenShop is like Shop, but opens the book again, which may have been absent.
-func (a *App) ReopenShop() (*business.Service, error) {
+func (a *App) ReopenShop() (*shop.Service, error) {
 	if a.shop != nil {
 		_ = a.shop.Close() // every change is on disk already
 		a.shop = nil
@@ -38,7 +38,7 @@ func (a *App) ReopenShop() (*business.Service, error) {
 }
 
 // OwnShop is Shop for a command that needs a party.
-func (a *App) OwnShop() (*business.Service, error) {
+func (a *App) OwnShop() (*shop.Service, error) {
 	s, err := a.Shop()
 	if err == nil {
 		_, err = a.KeyFile()
@@ -51,7 +51,7 @@ func (a *App) OwnShop() (*business.Service, error) {
 
 // SyncedShop is OwnShop with the ledger's latest. If no node answers, the key is refused or the disk is full,
 // it gives what the book has, and the command ends with that error after it has printed.
-func (a *App) SyncedShop() (*business.Service, error) {
+func (a *App) SyncedShop() (*shop.Service, error) {
 	s, err := a.CopiedShop()
 	if err == nil && a.syncErr == nil {
 		err = s.SyncSummaries(a.Context())
@@ -60,7 +60,7 @@ func (a *App) SyncedShop() (*business.Service, error) {
 }
 
 // CopiedShop is SyncedShop for a command that reads no cached summary.
-func (a *App) CopiedShop() (*business.Service, error) {
+func (a *App) CopiedShop() (*shop.Service, error) {
 	s, err := a.OwnShop()
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (a *App) CopiedShop() (*business.Service, error) {
 }
 
 // InboxShop is SyncedShop for a command that prints the shop's warnings itself.
-func (a *App) InboxShop() (*business.Service, error) {
+func (a *App) InboxShop() (*shop.Service, error) {
 	a.isInbox = true
 	return a.SyncedShop()
 }
@@ -96,7 +96,7 @@ func isLockedOut(err error) bool {
 }
 
 // SyncedIfOwnShop is SyncedShop for a party, and Shop for a reader that has none.
-func (a *App) SyncedIfOwnShop() (*business.Service, error) {
+func (a *App) SyncedIfOwnShop() (*shop.Service, error) {
 	s, err := a.Shop()
 	if err != nil || s.Party == (ledger.PartyID{}) {
 		return s, err
@@ -108,7 +108,7 @@ func (a *App) SyncedIfOwnShop() (*business.Service, error) {
 }
 
 // sync asks once a command.
-func (a *App) sync(s *business.Service) error {
+func (a *App) sync(s *shop.Service) error {
 	if !a.synced && s.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
 		if revived := s.LossCheck.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
@@ -119,7 +119,7 @@ func (a *App) sync(s *business.Service) error {
 }
 
 // shopIfAny is the shop if a book exists: naming things makes none.
-func (a *App) shopIfAny() *business.Service {
+func (a *App) shopIfAny() *shop.Service {
 	if a.shop == nil && a.BookPath() != "" {
 		_, _ = a.Shop()
 	}
@@ -153,8 +153,8 @@ func (a *App) Price(text string) (money.Price, error) {
 }
 
 // ShopCommand makes a command without flags that works in the party's own shop.
-func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *business.Service, []string) error) *cobra.Command {
-	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+func (a *App) ShopCommand(use, short string, run func(context.Context, *App, *shop.Service, []string) error) *cobra.Command {
+	return &cobra.Command{Use: use, Short: short, RunE: With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 		return run(cmd.Context(), a, s, args)
 	})}
 }

@@ -3,7 +3,7 @@ package dealer
 import (
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 

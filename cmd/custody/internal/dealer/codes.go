@@ -1,6 +1,6 @@
 package dealer
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 
 // NothingToDeclare is the code of the error for a choice without goods.
 const NothingToDeclare fault.Code = "nothing-to-declare"

@@ -6,13 +6,13 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Hooks are the only calls from the core to the features. Package business sets all of them.
+// Hooks are the only calls from the core to the features. Package shop sets all of them.
 type Hooks struct {
 	// CheckUnreserved refuses to offer, release or transform goods that the book has promised to somebody.
 	CheckUnreserved func(...ledger.ItemID) error

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
 // Records and advisories need a quorum and a current index, and no command may hang on them.

@@ -3,7 +3,7 @@ package dealer
 import (
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 )
 
 // unitSample is the number of goods that decide a shop's unit.

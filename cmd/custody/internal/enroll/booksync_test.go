@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
 func TestRemovedComputerReadsNothingNew(t *testing.T) {
@@ -18,7 +18,7 @@ func TestRemovedComputerReadsNothingNew(t *testing.T) {
 	code := must(InviteComputer(first, ComputerInviteRequest{Name: "Counter", May: "counter", File: path}))
 	answer := must(JoinComputer(second, ComputerJoinRequest{File: path, Code: code, Key: testKeyOptions})).AnswerFile
 	must(AdmitComputer(ctx, first, answer))
-	office, counter := must(business.Open(first)), must(business.Open(second))
+	office, counter := must(shop.Open(first)), must(shop.Open(second))
 	defer office.Book.Close()
 	defer counter.Book.Close()
 	oldKey := must(second.OpenKey()).Private

@@ -1,8 +1,6 @@
 package enroll
 
-import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-)
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 
 // Codes of the errors of joining.
 const (

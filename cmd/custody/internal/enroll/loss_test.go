@@ -5,25 +5,25 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 // counter is one run of a program on a computer.
 type counter struct {
-	*business.Service
+	*shop.Service
 	t *testing.T
 }
 
 func (g *guild) counter(a *account.Account) counter {
-	s := must(business.Open(a))
+	s := must(shop.Open(a))
 	g.t.Cleanup(func() { s.Book.Close() })
 	return counter{s, g.t}
 }
@@ -54,7 +54,7 @@ func (c counter) wantStock(want ...string) {
 	}
 }
 
-func (c counter) wantLosses(count int) []recovery.Loss {
+func (c counter) wantLosses(count int) []lostentries.Loss {
 	c.t.Helper()
 	losses, err := c.Recovery.FindLosses(c.t.Context())
 	if err != nil || len(losses) != count {

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -76,7 +76,7 @@ func TestLostRemovalComesFirst(t *testing.T) {
 				t.Fatalf("the removal is not first: %v", losses)
 			}
 			_, err := c.Recovery.PlanAgain(ctx, losses[1].Event)
-			wantCode(t, err, recovery.LossWaits)
+			wantCode(t, err, lostentries.LossWaits)
 			wantCode(t, c.Recovery.DismissLoss(losses[0].Event), fault.Invalid)
 			c.recordAgain(2)
 			thief.wantRevoked()

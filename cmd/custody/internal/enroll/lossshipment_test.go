@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -61,7 +61,7 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 			restore()
 
 			_, err := seller.Recovery.PlanAgain(ctx, seller.wantLosses(3)[2].Event)
-			wantCode(t, err, recovery.LossWaits)
+			wantCode(t, err, lostentries.LossWaits)
 			seller.recordAgain(3)
 			sh := buyer.wantShipment("3 open", "300 EUR")
 			switch lost := buyer.wantLosses(2)[0]; way {
@@ -171,7 +171,7 @@ func TestLostLineAtANewPriceNeedsAnAnswer(t *testing.T) {
 	}))
 	syncBooks(buyer)
 	_, err := buyer.Recovery.PlanAgain(ctx, buyer.wantLosses(1)[0].Event)
-	wantCode(t, err, recovery.LossWaits)
+	wantCode(t, err, lostentries.LossWaits)
 	buyer.acceptAll(id)
 	if got := must(buyer.Book.Trades(book.Purchases)); len(got) != 1 || got[0].Price.String() != "10 EUR" {
 		t.Errorf("purchases %+v, want one for 10 EUR", got)

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -65,7 +65,7 @@ func unusedName(name string, taken func(string) bool) string {
 }
 
 // openShop opens the book and client of the account's party. The caller closes the book.
-func openShop(a *account.Account) (*business.Service, error) {
+func openShop(a *account.Account) (*shop.Service, error) {
 	if _, _, err := a.Genesis(); err != nil {
 		return nil, err
 	}
@@ -75,5 +75,5 @@ func openShop(a *account.Account) (*business.Service, error) {
 	if _, err := a.OwnParty(); err != nil {
 		return nil, err
 	}
-	return business.Open(a)
+	return shop.Open(a)
 }

@@ -9,19 +9,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 // backUpNote syncs a new note on a computer.
-func (g *guild) backUpNote(a *account.Account, subject string) *business.Service {
+func (g *guild) backUpNote(a *account.Account, subject string) *shop.Service {
 	must(a.OpenKey())
-	s := must(business.Open(a))
+	s := must(shop.Open(a))
 	g.t.Cleanup(func() { s.Book.Close() })
 	noError(g.t, s.Book.SetNote(book.Telephone, subject, "555-0100"))
 	noError(g.t, s.SyncBook(g.t.Context()))

@@ -6,9 +6,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -19,7 +19,7 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if own, _ := r.account.OwnParty(); own != r.Party || r.NewLedger {
 		return sheet, fault.New(fault.Invalid, "", "this sheet is not that of the business on this computer; print it on one of its own")
 	}
-	s, err := business.Open(r.account)
+	s, err := shop.Open(r.account)
 	if err != nil {
 		return sheet, err
 	}

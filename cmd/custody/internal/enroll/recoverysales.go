@@ -5,12 +5,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // BackupLines returns the lines of descent in a backup folder. It needs only the sheet's key.
@@ -57,7 +57,7 @@ func (r *RecoveryPlan) compareSales(ctx context.Context, result *Recovered) erro
 }
 
 // earlierSales names the sales that only the earlier profile has, in its book or its ledger, as far as those can be read.
-func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *business.Service) []string {
+func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *shop.Service) []string {
 	a := r.account.Fork(account.NoPrompt)
 	defer a.Close()
 	a.Use(r.earlier)

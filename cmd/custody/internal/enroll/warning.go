@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 

@@ -7,8 +7,8 @@ package office
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -17,12 +17,12 @@ type Service struct {
 	Account *account.Account
 	Client  *client.Client
 	// Dealer plans and records the association's events, and has its address book.
-	Dealer *business.Service
+	Dealer *shop.Service
 }
 
 // Open returns the service of an account with a governance key or a reader's key. The caller closes it.
 func Open(_ context.Context, a *account.Account) (*Service, error) {
-	d, err := business.Open(a)
+	d, err := shop.Open(a)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func Open(_ context.Context, a *account.Account) (*Service, error) {
 }
 
 // New returns a service that shares an open dealer's service, which its owner closes.
-func New(a *account.Account, d *business.Service) *Service {
+func New(a *account.Account, d *shop.Service) *Service {
 	return &Service{Account: a, Client: d.Client, Dealer: d}
 }
 

@@ -1,8 +1,8 @@
 package shopdata
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 

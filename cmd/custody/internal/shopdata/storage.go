@@ -1,8 +1,8 @@
 package shopdata
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
 )
 
 // Storage is the state of the book's file and of its copy of the ledger.

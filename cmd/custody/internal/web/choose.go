@@ -3,12 +3,12 @@ package web
 import (
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
+	shoppage "github.com/custodyledger/custodyledger/cmd/custody/internal/web/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -18,7 +18,7 @@ func (h *host) newPage(a *account.Account) (*site.Server, error) {
 		return nil, err
 	}
 	isAssociation := association.ActsForOne(a)
-	service, err := business.Open(a)
+	service, err := shop.Open(a)
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func (h *host) newPage(a *account.Account) (*site.Server, error) {
 	}
 	var page site.Page
 	if !isAssociation {
-		page, err = shop.Open(h.ctx, a, service, h.reopen)
+		page, err = shoppage.Open(h.ctx, a, service, h.reopen)
 		isAssociation = err == nil && service.MayPost() // it has joined since this computer last asked
 	}
 	if isAssociation {

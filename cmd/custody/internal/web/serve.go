@@ -6,7 +6,7 @@ import (
 	"context"
 	"net/netip"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 

@@ -7,12 +7,12 @@ import (
 	"os"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 var errStillWorking = errors.New("the open business is still working or waiting for your answer; finish that first")
@@ -68,7 +68,7 @@ func stopOf(a *account.Account) (problem site.Problem) {
 	if a.OwnNode() == nil {
 		return problem
 	}
-	s, err := business.Open(a)
+	s, err := shop.Open(a)
 	if err != nil {
 		return problem // choosing the business reports it
 	}

@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopbackup"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -74,7 +74,7 @@ func (s ownBackupStatus) Text(w io.Writer) {
 	}
 }
 
-func printOwnBackupStatus(a *cli.App, s *business.Service, verified bool) error {
+func printOwnBackupStatus(a *cli.App, s *shop.Service, verified bool) error {
 	status := ownBackupStatus{Status: s.OwnBackup.Inspect(), verified: verified}
 	if status.Stop != nil {
 		_ = s.SyncLedger(a.Context()) // the stop is worth printing without the sales
@@ -90,7 +90,7 @@ func printOwnBackupStatus(a *cli.App, s *business.Service, verified bool) error 
 }
 
 // goOnAlone is 'custody book status --dismiss' for a shop on its own.
-func goOnAlone(a *cli.App, s *business.Service) error {
+func goOnAlone(a *cli.App, s *shop.Service) error {
 	accepted, err := s.OwnBackup.GoOn(a.Context())
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func goOnAlone(a *cli.App, s *business.Service) error {
 }
 
 // syncAlone is 'custody book sync' for a shop on its own.
-func syncAlone(a *cli.App, s *business.Service, off bool) error {
+func syncAlone(a *cli.App, s *shop.Service, off bool) error {
 	switch {
 	case off:
 		return errors.New("a shop on its own sends its book nowhere, so there is nothing to switch off")

@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -26,13 +26,13 @@ const lossDigits = 8
 var errSomeNotRecorded = errors.New("some entries were not recorded again")
 
 type lossReport struct {
-	Recorded []string        `json:"recorded,omitempty"`
-	Planned  []cli.Preview   `json:"planned,omitempty"` // by a dry run
-	Lost     []recovery.Loss `json:"lost"`              // one for each entry
+	Recorded []string           `json:"recorded,omitempty"`
+	Planned  []cli.Preview      `json:"planned,omitempty"` // by a dry run
+	Lost     []lostentries.Loss `json:"lost"`              // one for each entry
 	// Notices name what removed computers have signed.
 	Notices []string `json:"notices,omitempty"`
 
-	rows  []recovery.Loss         // one for each shipment or list
+	rows  []lostentries.Loss      // one for each shipment or list
 	tried map[ledger.EventID]bool // the lines of the shipments that were recorded
 }
 
@@ -58,7 +58,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lost [ID...]",
 		Short: "List your entries that a recovery of the ledger lost, and record them again",
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, ids []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, ids []string) error {
 			if _, err := a.CopiedShop(); err != nil && !dealer.IsKeyLost(err) {
 				return err
 			}
@@ -84,12 +84,12 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 					err = recordAgain(a, s, l, yes, report)
 				}
 				if record && err == nil && wasLockedOut && !s.Mail.KeyLog().LockedOut() {
-					var rest []recovery.Loss // which the node shows only to a key that it knows
+					var rest []lostentries.Loss // which the node shows only to a key that it knows
 					if rest, err = s.Recovery.FindLosses(a.Context()); len(ids) == 0 {
 						chosen = append(chosen[:i+1], rest...)
 					}
 				}
-				if fault.CodeOf(err) == recovery.LossWaits || errors.Is(err, client.ErrRefused) {
+				if fault.CodeOf(err) == lostentries.LossWaits || errors.Is(err, client.ErrRefused) {
 					waits[l.Event.String()], err = "Not recorded: "+err.Error(), nil
 					a.AfterOutput = errSomeNotRecorded
 				}
@@ -110,8 +110,8 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 					report.rows[i].Needs = words.Join(" ", report.rows[i].Needs, waits[line.Event.String()])
 				}
 			}
-			report.Lost = recovery.LostEntries(report.rows)
-			if slices.ContainsFunc(report.Lost, func(l recovery.Loss) bool { return report.tried[l.Event] }) {
+			report.Lost = lostentries.LostEntries(report.rows)
+			if slices.ContainsFunc(report.Lost, func(l lostentries.Loss) bool { return report.tried[l.Event] }) {
 				a.AfterOutput = cmp.Or(a.AfterOutput, errSomeNotRecorded)
 			}
 			return a.Show(report, err)
@@ -127,23 +127,23 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 }
 
 // chooseLosses returns the named losses, or all, in the order in which to record them.
-func chooseLosses(s *business.Service, ids []string) ([]recovery.Loss, error) {
+func chooseLosses(s *shop.Service, ids []string) ([]lostentries.Loss, error) {
 	all, err := s.Recovery.Losses()
 	if err != nil || len(ids) == 0 {
 		return all, err
 	}
-	names := func(id string, l recovery.Loss) bool {
+	names := func(id string, l lostentries.Loss) bool {
 		return len(id) >= lossDigits && strings.HasPrefix(l.Event.String(), id)
 	}
 	for _, id := range ids {
-		if !slices.ContainsFunc(slices.Concat(all, recovery.LostEntries(all)), func(l recovery.Loss) bool { return names(id, l) }) {
+		if !slices.ContainsFunc(slices.Concat(all, lostentries.LostEntries(all)), func(l lostentries.Loss) bool { return names(id, l) }) {
 			return nil, fmt.Errorf("%.70q is not one of the ids that 'custody book lost' lists", id)
 		}
 	}
-	unnamed := func(l recovery.Loss) bool {
+	unnamed := func(l lostentries.Loss) bool {
 		return !slices.ContainsFunc(ids, func(id string) bool { return names(id, l) })
 	}
-	var chosen []recovery.Loss
+	var chosen []lostentries.Loss
 	for _, l := range all {
 		if !unnamed(l) || l.Lines != nil && !slices.ContainsFunc(l.Lines, unnamed) {
 			chosen = append(chosen, l)
@@ -154,7 +154,7 @@ func chooseLosses(s *business.Service, ids []string) ([]recovery.Loss, error) {
 	return chosen, nil
 }
 
-func recordAgain(a *cli.App, s *business.Service, l recovery.Loss, yes bool, report *lossReport) error {
+func recordAgain(a *cli.App, s *shop.Service, l lostentries.Loss, yes bool, report *lossReport) error {
 	done, err := s.Execute(a.Context(), dealer.Operation{
 		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.Recovery.PlanAgain(a.Context(), l.Event)) },
 		Decide:       func(b *dealer.Batch) error { return confirmAgain(a, b.Plans[0], yes) },

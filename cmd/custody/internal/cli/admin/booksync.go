@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -59,7 +59,7 @@ func (s bookStatus) Text(w io.Writer) {
 	}
 }
 
-func printBookStatus(a *cli.App, s *business.Service) error {
+func printBookStatus(a *cli.App, s *shop.Service) error {
 	if s.OwnBackup != nil {
 		return printOwnBackupStatus(a, s, false)
 	}
@@ -72,7 +72,7 @@ func bookStatusCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Say when the book was last backed up and synced",
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 			if dismiss && s.OwnBackup != nil {
 				return goOnAlone(a, s)
 			}
@@ -100,7 +100,7 @@ Other commands do the same by themselves, but for a few seconds at most. This on
 until all is done, which can take long after you have added many photos or a computer.
 
 For a shop on its own, this checks the book and the newest backup, and writes a new one if needed.`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, _ []string) (err error) {
 			if s.OwnBackup != nil {
 				return syncAlone(a, s, off)
 			}
@@ -130,7 +130,7 @@ For a shop on its own, this checks the book and the newest backup, and writes a 
 }
 
 // syncBook syncs completely. The second round sends what the ledger and the settling of stock numbers have added.
-func syncBook(a *cli.App, s *business.Service) error {
+func syncBook(a *cli.App, s *shop.Service) error {
 	if err := s.BookSyncer().Sync(a.Context()); err != nil {
 		return err
 	}

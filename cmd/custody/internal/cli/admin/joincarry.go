@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/carry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
 )
 
 // carryStock is 'custody join --carry'.
@@ -27,7 +27,7 @@ func carryStock(a *cli.App, f joinFlags) error {
 	if err != nil {
 		return err
 	}
-	from, err := business.Open(source)
+	from, err := shop.Open(source)
 	if err != nil {
 		return err
 	}

@@ -2,8 +2,8 @@ package audit
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 )
 
 func verifyDisclosure(d *shipping.Disclosure, trust proof.Trust) (cli.Result, error) {

@@ -9,13 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/sanctions"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/watchlist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -47,7 +47,7 @@ A list replaces the one of the same name; you are asked if that drops many names
 OFAC's files do not say how old they are, so give the day with --date;
 results otherwise say that it is not stated.`,
 		Example: "  custody sanctions add sdn.csv alt.csv add.csv --date 2026-03-01",
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, paths []string) error {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, paths []string) error {
 			lists, err := a.ReadLists(paths, source)
 			if err != nil {
 				return err
@@ -89,14 +89,14 @@ func (r addedLists) Text(w io.Writer) {
 	fmt.Fprintln(w, "To screen your goods and partners: custody screen --stock")
 }
 
-func removeList(_ context.Context, a *cli.App, s *business.Service, args []string) error {
+func removeList(_ context.Context, a *cli.App, s *shop.Service, args []string) error {
 	if err := s.Watchlists.RemoveList(args[0]); err != nil {
 		return err
 	}
 	return a.Say("The list %s is no longer used.", args[0])
 }
 
-func chooseRules(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
+func chooseRules(ctx context.Context, a *cli.App, s *shop.Service, args []string) error {
 	rules, err := cli.ReadRules(args[0])
 	if err == nil {
 		err = s.Watchlists.SetRules(rules)
@@ -114,7 +114,7 @@ type screeningSetup struct {
 	Lists   []watchlist.ListSummary `json:"lists"`
 }
 
-func showSetup(_ context.Context, a *cli.App, s *business.Service, _ []string) error {
+func showSetup(_ context.Context, a *cli.App, s *shop.Service, _ []string) error {
 	rules, err := s.Watchlists.Rules()
 	if err != nil {
 		return err
@@ -247,7 +247,7 @@ holds for this name and this entry, also in later editions of the list.
   different  the match no longer counts; needs --reason if the names are equal
   undecided  takes your decision back`,
 		Example: `  custody sanctions decide "Example Gems" different --reason "in Antwerp since 1980"`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			d.Name = args[0]
 			d.Finding = screening.Finding(strings.ToLower(args[1]))
 			matches, err := s.Screening.Decide(d)

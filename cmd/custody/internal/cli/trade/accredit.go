@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -26,7 +26,7 @@ It needs rules version 3, and replaces any earlier accreditation. The party and 
 association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			request.Party = party
-			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Accreditation] {
+			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Accreditation] {
 				return s.Oversight.PlanAccreditation
 			}
 			return cli.PerformPlan(a, &action, planner, request)
@@ -62,7 +62,7 @@ func accreditRevokeCommand(a *cli.App) *cobra.Command {
 			if request.Party, err = a.PartyOf(args); err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.AccreditationEnd] {
+			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.AccreditationEnd] {
 				return s.Oversight.PlanAccreditationEnd
 			}
 			return cli.PerformPlan(a, &action, planner, request)

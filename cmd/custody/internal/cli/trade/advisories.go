@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -28,7 +28,7 @@ customer: recalls, withdrawn or reused documents, contrary findings and stolen n
 An association or auditor gets those of the whole ledger, or --of one party, each with the
 event that 'custody dismiss' takes.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *business.Service, args []string) (err error) {
+		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) (err error) {
 			var item ledger.ItemID
 			if len(args) > 0 {
 				if item, err = a.Item(args[0]); err != nil {
@@ -47,7 +47,7 @@ event that 'custody dismiss' takes.`,
 	return cli.Everyday(cmd)
 }
 
-func markHandled(_ context.Context, a *cli.App, _ *business.Service, args []string) error {
+func markHandled(_ context.Context, a *cli.App, _ *shop.Service, args []string) error {
 	s, err := a.SyncedShop()
 	if err != nil {
 		return err

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -34,7 +34,7 @@ them only when you say --use-standing.`,
 		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
   custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
   custody answer "Example Castings" --use-standing`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) (err error) {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) (err error) {
 			typed := slices.ContainsFunc([]string{
 				"source", "countries", "grown-in", "owners", "producer", "refiner", "refiner-id", "file", "invoice", "standing",
 			}, cmd.Flags().Changed)
@@ -45,7 +45,7 @@ them only when you say --use-standing.`,
 				ended, err := s.Supplier.EndStanding(args[0], t.Material)
 				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
 			case use:
-				return run.perform(a, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanStanding(args[0]) })
+				return run.perform(a, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanStanding(args[0]) })
 			}
 			t.Supplier = args[0]
 			if t.Items, err = itemsNamed(a, args[1:]); err == nil && path != "" {
@@ -54,7 +54,7 @@ them only when you say --use-standing.`,
 			if err != nil {
 				return err
 			}
-			return run.perform(a, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanTypedAnswer(t) })
+			return run.perform(a, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanTypedAnswer(t) })
 		}),
 	}
 	f := cmd.Flags()

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -21,7 +21,7 @@ type answerRun struct {
 	check, yes, skipErrors, rows bool
 }
 
-func (run answerRun) perform(a *cli.App, plan func(*business.Service) (*supplier.Answer, error)) error {
+func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*supplier.Answer, error)) error {
 	if s, err := a.Shop(); err == nil && run.check {
 		s.DryRun = true
 	}
@@ -69,7 +69,7 @@ type answerResult struct {
 	*supplier.Answer
 	Checked bool `json:"checked_only"`
 
-	shop        *business.Service
+	shop        *shop.Service
 	rows, shown bool
 }
 

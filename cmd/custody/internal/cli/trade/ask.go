@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -34,7 +34,7 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 		Example: `  custody ask "Example Castings" --to sales@example.org
   custody ask --all --out requests`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if all == (len(args) > 0) || all && to != "" {
 				return cli.Usage(cmd, "name one supplier, with --to if you like, or else say --all")
 			}
@@ -59,7 +59,7 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 	return cli.Everyday(cmd)
 }
 
-func gapsToAsk(s *business.Service, supplierName string, all bool) ([]*supplier.SupplierGaps, error) {
+func gapsToAsk(s *shop.Service, supplierName string, all bool) ([]*supplier.SupplierGaps, error) {
 	if !all {
 		g, err := s.Supplier.GapsOf(supplierName)
 		return []*supplier.SupplierGaps{g}, err
@@ -68,7 +68,7 @@ func gapsToAsk(s *business.Service, supplierName string, all bool) ([]*supplier.
 	return slices.DeleteFunc(gaps, func(g *supplier.SupplierGaps) bool { return g.Supplier == "" }), err
 }
 
-func writeInquiry(s *business.Service, g *supplier.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
+func writeInquiry(s *shop.Service, g *supplier.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
 	q, err := s.Supplier.PlanInquiry(g, to)
 	if err == nil {
 		err = os.MkdirAll(folder, 0o700)

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -33,7 +33,7 @@ func copiesCommand(a *cli.App) *cobra.Command {
 You see each document as it was filed, and nothing of who filed it or has the goods.
 Fill in the column verdict of the --csv file, and give it to 'custody attest answer'.`,
 		Args: cobra.NoArgs,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, _ []string) error {
 			copies, err := s.Documents.Copies(cmd.Context())
 			if !all {
 				copies = slices.DeleteFunc(copies, func(c documents.FiledCopy) bool { return c.Answer != "" })
@@ -90,7 +90,7 @@ or on several stones is answered only by a row with sha256 or event.
 copy of the very file is then confirmed. A copy that is another file, or states more than your
 row has, is neither confirmed nor denied: it is listed for you to look at.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if len(args) == 0 && folder == "" {
 				return cli.Usage(cmd, "give a table of your records, or --files")
 			}
@@ -113,7 +113,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 			}
 			action.Print = func(*dealer.Result) error { return nil }
 			for _, round := range documents.AnswerRounds(r.Answered) {
-				plan := func(s *business.Service) ([]*dealer.Plan, error) {
+				plan := func(s *shop.Service) ([]*dealer.Plan, error) {
 					return s.Documents.PlanAnswers(cmd.Context(), round)
 				}
 				if err := action.Commit(cmd.Context(), a, plan); err != nil {

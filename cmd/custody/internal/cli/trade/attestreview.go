@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -35,7 +35,7 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 			if err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, func(s *business.Service) cli.ItemlessPlanner[documents.Review] {
+			return cli.PerformPlan(a, &action, func(s *shop.Service) cli.ItemlessPlanner[documents.Review] {
 				return func(ctx context.Context, r documents.Review) (*dealer.Plan, error) {
 					return s.Documents.PlanReview(ctx, target, r)
 				}

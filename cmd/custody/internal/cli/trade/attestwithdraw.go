@@ -3,9 +3,9 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -25,7 +25,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.Planner[documents.DocumentWithdrawal] {
+			planner := func(s *shop.Service) cli.Planner[documents.DocumentWithdrawal] {
 				return s.Documents.PlanDocumentWithdrawal
 			}
 			return cli.Perform(a, &action, args[0], planner, request,

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -94,7 +94,7 @@ func (f *transformFlags) runTask(a *cli.App, cmd *cobra.Command, action *cli.Act
 		result.isTask = true
 		return a.Print(result)
 	}
-	return action.Commit(cmd.Context(), a, func(s *business.Service) (_ []*dealer.Plan, err error) {
+	return action.Commit(cmd.Context(), a, func(s *shop.Service) (_ []*dealer.Plan, err error) {
 		if err := f.resolve(a, items); err != nil {
 			return nil, err
 		}

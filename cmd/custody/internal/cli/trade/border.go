@@ -3,11 +3,11 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -29,7 +29,7 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 				return cli.Usage(cmd, "--prev is about one item")
 			case !isSingle:
 				action.Print = func(r *dealer.Result) error { return a.Print(crossed{a.Executed(r, r.Text), r.Products}) }
-				return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 					goods, err := consignment(a, s, args, shipment)
 					if err != nil {
 						return nil, err
@@ -39,7 +39,7 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 					return []*dealer.Plan{p}, err
 				})
 			}
-			planner := func(s *business.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }
+			planner := func(s *shop.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s crosses from "+request.From+" to "+request.To+".")
 		},
@@ -62,7 +62,7 @@ type crossed struct {
 	Items []ledger.ItemID `json:"items"`
 }
 
-func consignment(a *cli.App, s *business.Service, items []string, shipment string) (goods registry.Consignment, err error) {
+func consignment(a *cli.App, s *shop.Service, items []string, shipment string) (goods registry.Consignment, err error) {
 	if err := s.SyncCopy(a.Context()); err != nil {
 		return goods, err
 	}

@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -31,7 +31,7 @@ them by the supplier or invoice that they have now. What you leave out stays as 
 Names, invoices and files stay in your private book. Nothing is signed or sent.`,
 		Example: `  custody bought R-1 R-2 --supplier "Example Castings" --invoice 4411 --date 2026-03-02
   custody bought --of-invoice 4411 --file invoice.pdf`,
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if (len(args) == 0) == (supplier+invoice == "") {
 				return cli.Usage(cmd, "name the items, or else choose them with --of-supplier or --of-invoice")
 			}

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -19,7 +19,7 @@ func Business(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "business [--name NAME] [--address ADDRESS] [--telephone NUMBER]",
 		Short: "Show or change your own name and address, for printouts and your card",
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 			own, err := s.Settings.SetLetterhead(change)
 			return a.Show(letterhead(own), err)
 		}),
@@ -44,7 +44,7 @@ func Card(a *cli.App) *cobra.Command {
 		Long: `Print your business card, or write it to FILE. It has your name, telephone number and
 party id. Send it to partners, or put it under your e-mails. A partner gives it once in
 place of your name, or to 'custody contact add'.`,
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			own, err := s.AddressBook.Card()
 			if err != nil {
 				return err

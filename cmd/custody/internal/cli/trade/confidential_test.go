@@ -3,16 +3,16 @@ package trade
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 func TestHistoryWarns(t *testing.T) {
 	t.Parallel()
-	m := businesstest.NewMarket(t, ledgertest.Confidential)
+	m := shoptest.NewMarket(t, ledgertest.Confidential)
 	owner := m.Dealer()
 	shop := m.Open(owner)
 	item := shop.Stone("A-1").Item.String()
@@ -23,9 +23,9 @@ func TestHistoryWarns(t *testing.T) {
 	c := newShop(t, m.World, owner.Party(), m.KeyOf(owner.Party()), m.Server)
 	for _, command := range []string{"report", "lineage"} {
 		_, stderr := c.must(0, command, item)
-		businesstest.WantText(t, stderr, warnings[0].Message, "--summary")
+		shoptest.WantText(t, stderr, warnings[0].Message, "--summary")
 	}
-	open := businesstest.NewMarket(t)
+	open := shoptest.NewMarket(t)
 	if got := papers.HistoryWarnings(t.Context(), open.Open(open.Dealer()).Client); got != nil {
 		t.Errorf("warnings on an open ledger: %+v", got)
 	}
@@ -33,15 +33,15 @@ func TestHistoryWarns(t *testing.T) {
 
 func TestBoughtPart(t *testing.T) {
 	t.Parallel()
-	m := businesstest.NewMarket(t, ledgertest.Confidential)
+	m := shoptest.NewMarket(t, ledgertest.Confidential)
 	owner := m.Dealer()
 	seller := m.Open(m.Dealer())
 	buyer := m.Open(owner)
-	sent := seller.Ship(shipping.SaleShipment, buyer, businesstest.PartOf(m.Melee(seller, false), "1ct/50"))
+	sent := seller.Ship(shipping.SaleShipment, buyer, shoptest.PartOf(m.Melee(seller, false), "1ct/50"))
 	part := buyer.Fresh().AcceptAll(sent).Lines[0].Received.String()
 	c := newShop(t, m.World, owner.Party(), m.KeyOf(owner.Party()), m.Server)
 	shown, _ := c.must(0, "show", part)
-	businesstest.WantText(t, shown, "part of a lot", "earlier trade", telling.SellerNote)
+	shoptest.WantText(t, shown, "part of a lot", "earlier trade", telling.SellerNote)
 	history, _ := c.must(0, "history", part, "-o", "json")
-	businesstest.WantText(t, history, `"code": "confidential"`)
+	shoptest.WantText(t, history, `"code": "confidential"`)
 }

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
 // Contact is 'custody contact'.
@@ -37,11 +37,11 @@ func (r contacts) Text(w io.Writer) {
 	}
 }
 
-func listContacts(_ context.Context, a *cli.App, s *business.Service, _ []string) error {
+func listContacts(_ context.Context, a *cli.App, s *shop.Service, _ []string) error {
 	return a.Print(contacts{s.AddressBook.FindContacts(""), a.IDs})
 }
 
-func addContact(_ context.Context, a *cli.App, s *business.Service, args []string) (err error) {
+func addContact(_ context.Context, a *cli.App, s *shop.Service, args []string) (err error) {
 	cards := cli.ReadCards(args[len(args)-1])
 	if len(args) == 2 {
 		if len(cards) != 1 {
@@ -65,7 +65,7 @@ func addContact(_ context.Context, a *cli.App, s *business.Service, args []strin
 	return a.Say("%s", strings.Join(added, "\n"))
 }
 
-func removeContact(_ context.Context, a *cli.App, s *business.Service, args []string) error {
+func removeContact(_ context.Context, a *cli.App, s *shop.Service, args []string) error {
 	party, err := a.Party(args[0])
 	if err != nil {
 		return err

@@ -3,11 +3,11 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -56,7 +56,7 @@ stay listed until you withdraw the offer, or it is accepted.`,
 				return correctDown(a, cmd, &action, args, downgrade)
 			}
 			request.WithHolder = action.Draft != ""
-			planner := func(s *business.Service) cli.Planner[registry.Correction] { return s.Registry.PlanCorrection }
+			planner := func(s *shop.Service) cli.Planner[registry.Correction] { return s.Registry.PlanCorrection }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"What was registered of item %s is corrected.")
 		},
@@ -88,7 +88,7 @@ func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []str
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}
 	}
-	return action.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.Registry.PlanDowngrade(cmd.Context(), t, request)
 	})
 }

@@ -4,10 +4,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
 
 // misreadFlags are those of 'custody correct --misread', which alone takes any number of items.
@@ -35,7 +35,7 @@ func (f *misreadFlags) add(cmd *cobra.Command) {
 }
 
 func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
-	return action.CommitBatch(a, func(s *business.Service) (*dealer.Batch, error) {
+	return action.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
 		request := registry.Misread{Right: f.right}
 		for _, item := range items {
 			t, err := a.Target(item)

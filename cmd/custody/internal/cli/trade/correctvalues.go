@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // fixFlags are those of 'custody correct' that leave the choice of events to the service.
@@ -55,7 +55,7 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 		}
 		f.Values[name] = value
 	}
-	return action.RunBatch(a, item, func(s *business.Service, t dealer.Target) (*dealer.Batch, error) {
+	return action.RunBatch(a, item, func(s *shop.Service, t dealer.Target) (*dealer.Batch, error) {
 		b, err := s.Registry.PlanFix(a.Context(), t, f.Fix)
 		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" {
 			err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)

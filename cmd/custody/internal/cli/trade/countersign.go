@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -27,15 +27,15 @@ next signer. Read what it says: your signature is your word.
 
 Name a draft by its number in 'custody inbox', by its id, or as a file. A file is written
 back for the next signer, unless an association says --post.`,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if isPostedDraft(args[0]) {
 				action.Print = func(r *dealer.Result) error { return a.Print(a.Executed(r, r.Text)) }
-				return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 					return countersignPosted(cmd.Context(), a, s, args[0], action.Yes)
 				})
 			}
 			action.Print = func(r *dealer.Result) error { return finishDraft(a, s, args[0], r) }
-			return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 				return countersign(a, s, args[0], action.Yes, post)
 			})
 		}),
@@ -46,7 +46,7 @@ back for the next signer, unless an association says --post.`,
 	return action.AddRequestFlags(a, cmd)
 }
 
-func readDraft(s *business.Service, path string) (*dealer.ReceivedDraft, error) {
+func readDraft(s *shop.Service, path string) (*dealer.ReceivedDraft, error) {
 	content, err := keyfile.ReadText(path, dealer.DraftBytesMax)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func confirmDraft(a *cli.App, d *dealer.ReceivedDraft, yes bool) error {
 }
 
 // countersign shows and signs a draft. If others have yet to sign, it writes the draft back and returns no plan.
-func countersign(a *cli.App, s *business.Service, path string, yes, post bool) ([]*dealer.Plan, error) {
+func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*dealer.Plan, error) {
 	d, err := readDraft(s, path)
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func countersign(a *cli.App, s *business.Service, path string, yes, post bool) (
 }
 
 // finishDraft prints the result and removes the file. On a repeat the file may be gone, or hold another draft.
-func finishDraft(a *cli.App, s *business.Service, path string, r *dealer.Result) error {
+func finishDraft(a *cli.App, s *shop.Service, path string, r *dealer.Result) error {
 	d, err := readDraft(s, path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
 
 var draftReference = lazyregexp.New(`^([0-9]{1,5}|[0-9a-fA-F]{6,64})$`)
@@ -27,7 +27,7 @@ func isPostedDraft(text string) bool {
 }
 
 // countersignPosted shows and signs a posted draft. If others have yet to sign, it returns no plan.
-func countersignPosted(ctx context.Context, a *cli.App, s *business.Service, which string, yes bool) ([]*dealer.Plan, error) {
+func countersignPosted(ctx context.Context, a *cli.App, s *shop.Service, which string, yes bool) ([]*dealer.Plan, error) {
 	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), which)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func postedDraftCommands(a *cli.App) []*cobra.Command {
 	}
 }
 
-func closeDraft(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
+func closeDraft(ctx context.Context, a *cli.App, s *shop.Service, args []string) error {
 	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), args[0])
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func closeDraft(ctx context.Context, a *cli.App, s *business.Service, args []str
 	return a.PrintPosting(posting)
 }
 
-func showDraft(ctx context.Context, a *cli.App, s *business.Service, args []string) error {
+func showDraft(ctx context.Context, a *cli.App, s *shop.Service, args []string) error {
 	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), args[0])
 	return a.Show(shownDraft{d}, err)
 }
@@ -80,7 +80,7 @@ func (d shownDraft) Text(w io.Writer) {
 	fmt.Fprintf(w, "%s: %s. All that it says:\n\n%s", d.What, d.Status, d.Fields)
 }
 
-func listDrafts(ctx context.Context, a *cli.App, s *business.Service, _ []string) error {
+func listDrafts(ctx context.Context, a *cli.App, s *shop.Service, _ []string) error {
 	drafts, warnings, err := s.Drafts.PostedDrafts(ctx)
 	for _, warning := range cli.Advised(warnings) {
 		a.Warn(errors.New(warning))

@@ -14,13 +14,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 

@@ -3,10 +3,10 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -21,7 +21,7 @@ func Decline(a *cli.App) *cobra.Command {
 		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.Shipping.PlanDecline(cmd.Context(), t, reason)
 			})
 		},

@@ -3,10 +3,10 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 )
 
 // Dispute is 'custody dispute'.
@@ -17,7 +17,7 @@ func Dispute(a *cli.App) *cobra.Command {
 		Use:   "dispute ITEM --ground title",
 		Short: "Dispute an item whose record you appear in; its title is frozen until a ruling",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[oversight.Dispute] { return s.Oversight.PlanDispute }
+			planner := func(s *shop.Service) cli.Planner[oversight.Dispute] { return s.Oversight.PlanDispute }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is disputed; it cannot be sold or altered until a ruling.")
 		},

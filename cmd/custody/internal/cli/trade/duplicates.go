@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 )
 
 // claimsOf returns the claims that were found, after a warning if there may be more.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -22,7 +22,7 @@ func Files(a *cli.App) *cobra.Command {
 		Short: "List or save the invoices and suppliers' answers in your private book",
 		Example: `  custody files R-1
   custody files --save invoice.pdf --out copy.pdf`,
-		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, args []string) (err error) {
+		RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, args []string) (err error) {
 			var item ledger.ItemID
 			if len(args) > 0 {
 				if item, err = a.Item(args[0]); err != nil {

@@ -3,11 +3,11 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
 
 // FillIn is 'custody fill-in'.
@@ -25,7 +25,7 @@ count=, fineness= and nature=. --bill adds a part to a piece that was registered
 with --bill-incomplete, in the words of 'custody register'.`,
 		Example: `  custody fill-in R-1 --line "1 gold 18k 3.9g" --line "2 count=12 nature=natural"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.Registry.PlanDetails(cmd.Context(), t, request)
 			})
 		},

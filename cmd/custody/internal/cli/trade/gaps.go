@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -29,7 +29,7 @@ and imitation stones are left out.
 
 'custody ask' writes the requests to your suppliers.`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) (err error) {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) (err error) {
 			if r.Suppliers, err = s.Supplier.Gaps(strings.Join(args, " ")); err != nil {
 				return err
 			}

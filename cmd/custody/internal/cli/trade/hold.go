@@ -3,10 +3,10 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -18,7 +18,7 @@ func Hold(a *cli.App) *cobra.Command {
 		Use:   "hold ITEM --authority court --order FILE --second ASSOCIATION",
 		Short: "Association: stop an item, together with a second association",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[oversight.Hold] { return s.Oversight.PlanHold }
+			planner := func(s *shop.Service) cli.Planner[oversight.Hold] { return s.Oversight.PlanHold }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is held.")
 		},
@@ -44,7 +44,7 @@ func holdReleaseCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			request.Hold = hold
-			planner := func(s *business.Service) cli.Planner[oversight.HoldRelease] { return s.Oversight.PlanHoldRelease }
+			planner := func(s *shop.Service) cli.Planner[oversight.HoldRelease] { return s.Oversight.PlanHoldRelease }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"A hold on item %s is released.")
 		},

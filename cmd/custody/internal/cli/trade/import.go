@@ -13,14 +13,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/received"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -139,7 +139,7 @@ func (i *listImport) takeAnswer(returned *supplier.Returned) error {
 		return errors.New("this is a supplier's answer; leave out --supplier, --invoice, --date and --file, which are for stock lists")
 	}
 	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
-	return run.perform(i.app, func(s *business.Service) (*supplier.Answer, error) { return s.Supplier.PlanReturned(returned) })
+	return run.perform(i.app, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanReturned(returned) })
 }
 
 // show prints a part of the report as soon as it is known. JSON is printed once, at the end.

@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -74,7 +74,7 @@ func questionText(q *stocklist.Question) string {
 }
 
 // decide settles doubts and updates by flags or questions, and has the dealer confirm what is signed.
-func (i *listImport) decide(ctx context.Context, s *business.Service) (err error) {
+func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
 	plan := i.report.Plan
 	if err := i.decideDoubts(ctx); err != nil {
 		return err

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -78,7 +78,7 @@ func (i *listImport) askChoices(ctx context.Context) error {
 }
 
 // decideChoices settles how differences are recorded, and has the corrections confirmed.
-func (i *listImport) decideChoices(ctx context.Context, s *business.Service) error {
+func (i *listImport) decideChoices(ctx context.Context, s *shop.Service) error {
 	err := i.chooseByFlags()
 	if i.asks && i.flags.record == nil {
 		err = i.askChoices(ctx)

@@ -7,8 +7,8 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 

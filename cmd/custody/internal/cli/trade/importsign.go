@@ -12,12 +12,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -65,7 +65,7 @@ func (i *listImport) register(ctx context.Context) error {
 }
 
 // notePurchase gives the list's items the purchase of the flags, and proposes standing answers.
-func (i *listImport) notePurchase(ctx context.Context, s *business.Service, imported []importedItem) error {
+func (i *listImport) notePurchase(ctx context.Context, s *shop.Service, imported []importedItem) error {
 	standing, err := s.Supplier.StandingAnswers()
 	if len(standing)+len(imported) == 0 || err != nil {
 		return err
@@ -95,7 +95,7 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *business.Service, options intake.ImportOptions) error {
+func (i *listImport) send(ctx context.Context, s *shop.Service, options intake.ImportOptions) error {
 	r := &i.report
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64

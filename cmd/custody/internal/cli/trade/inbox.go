@@ -11,13 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -36,7 +36,7 @@ meaning until this window shows the inbox again, whatever arrives meanwhile.
 
 An association sees requests to join, drafts to countersign, votes, problems of the nodes,
 and the disputes, unconfirmed findings and thefts that concern its members.`,
-		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *business.Service, _ []string) (err error) {
+		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *shop.Service, _ []string) (err error) {
 			if keepWords {
 				if err := dealer.DismissReworded(s.Core); err != nil {
 					return err
@@ -87,7 +87,7 @@ type inbox struct {
 	Warnings   []string              `json:"warnings,omitempty"`
 	Unanswered []supplier.Unanswered `json:"unanswered_requests,omitempty"`
 	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
-	shop       *business.Service
+	shop       *shop.Service
 	ids        bool
 }
 

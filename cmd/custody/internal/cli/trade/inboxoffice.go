@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // officeInbox is the inbox of an association. It keeps the JSON fields of a dealer's.
@@ -21,7 +21,7 @@ type officeInbox struct {
 	*office.Inbox
 }
 
-func showOfficeInbox(ctx context.Context, a *cli.App, s *business.Service, warnings []string) error {
+func showOfficeInbox(ctx context.Context, a *cli.App, s *shop.Service, warnings []string) error {
 	in, err := office.New(&a.Account, s).Inbox(ctx)
 	if err != nil {
 		return err

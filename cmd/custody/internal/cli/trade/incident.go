@@ -3,11 +3,11 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -26,7 +26,7 @@ func Incident(a *cli.App) *cobra.Command {
 			if err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			planner := func(s *business.Service) cli.Planner[custodyv1.IncidentKind] { return s.Registry.PlanIncident }
+			planner := func(s *shop.Service) cli.Planner[custodyv1.IncidentKind] { return s.Registry.PlanIncident }
 			return cli.Perform(a, &action, args[0], planner, kind,
 				"Item %s is reported "+words.Of(kind)+".")
 		},

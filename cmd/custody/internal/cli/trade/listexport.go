@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -26,7 +26,7 @@ func checkExport(a *cli.App, workbook bool, path string) error {
 }
 
 // exportList writes lines, oldest first, to a new file or to standard output.
-func exportList(a *cli.App, s *business.Service, of ledger.PartyID, lines []*dealer.Line, workbook bool, path string) error {
+func exportList(a *cli.App, s *shop.Service, of ledger.PartyID, lines []*dealer.Line, workbook bool, path string) error {
 	slices.SortStableFunc(lines, func(a, b *dealer.Line) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
 	table, err := s.Papers.Export(of, a.Names(), lines, workbook)
 	if err != nil {

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -72,14 +72,14 @@ type itemList struct {
 	Totals dealer.Totals `json:"totals"`
 	Next   string        `json:"next_cursor,omitempty"`
 
-	shop     *business.Service
+	shop     *shop.Service
 	lines    []*dealer.Line
 	title    string
 	ids      bool
 	scripted bool // in the layout that scripts know
 }
 
-func newItemList(a *cli.App, s *business.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
+func newItemList(a *cli.App, s *shop.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
 	l := &itemList{
 		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party,
 	}
@@ -137,7 +137,7 @@ func (l *itemList) Text(w io.Writer) {
 	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))
 }
 
-func numberOf(s *business.Service, l *dealer.Line, ids bool) string {
+func numberOf(s *shop.Service, l *dealer.Line, ids bool) string {
 	switch {
 	case ids:
 		return words.Join(" ", l.ID.String(), words.OneLine(l.Stock))

@@ -6,15 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -72,7 +72,7 @@ func sendToNonMember(a *cli.App, items []string, flags sendFlags, to *shipping.N
 		return err
 	}
 	flags.TakesPart = sale.Part != nil
-	return flags.Run(a.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return flags.Run(a.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		switch {
 		case flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
 			return s.Retail.PlanSaleToHolder(a.Context(), t, sale)

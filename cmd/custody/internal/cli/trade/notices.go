@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
 // Notices is 'custody notices'.
@@ -23,7 +23,7 @@ one an hour. It names no goods and no business. The node keeps the address.
 Without a flag, this shows the present address.`,
 		Example: "  custody notices --address shop@example.org",
 		Args:    cobra.NoArgs,
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, _ []string) error {
 			if off || address != "" {
 				if err := s.Mail.SetNoticeAddress(cmd.Context(), address); err != nil {
 					return err

@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
 
 // Pay is 'custody pay'.
@@ -50,7 +50,7 @@ func Pay(a *cli.App) *cobra.Command {
 			}
 			change := confirmedPayment(a, yes)
 			if undo {
-				change = func(s *business.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+				change = func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
 					return s.Retail.RemovePayment(ctx, r)
 				}
 			}
@@ -69,11 +69,11 @@ func Pay(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-type paymentChange func(*business.Service, context.Context, retail.PaymentRequest) (*dealer.Result, error)
+type paymentChange func(*shop.Service, context.Context, retail.PaymentRequest) (*dealer.Result, error)
 
 // confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
 func confirmedPayment(a *cli.App, yes bool) paymentChange {
-	return func(s *business.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+	return func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
 		result, err := s.Retail.Pay(ctx, r)
 		if fault.CodeOf(err) != dealer.PaymentMismatch {
 			return result, err

@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // Purchases is 'custody purchases'.
@@ -24,7 +24,7 @@ func Purchases(a *cli.App) *cobra.Command {
 Cost and invoice are those that you gave to 'custody receive', 'register' or 'take-in'.
 Goods from an imported list are not among them.`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			q.Text = strings.Join(args, " ")
 			records, err := s.Retail.Purchases(q)
 			return a.Show(purchaseList{records}, err)

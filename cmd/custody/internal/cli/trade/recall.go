@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -28,7 +28,7 @@ version 3. A recall only warns; to stop an item, use 'custody hold'.`,
 					return err
 				}
 			}
-			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Recall] { return s.Oversight.PlanRecall }
+			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Recall] { return s.Oversight.PlanRecall }
 			return cli.PerformPlan(a, &action, planner, request)
 		},
 	}
@@ -62,7 +62,7 @@ func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
 		Short: short,
 		RunE: cli.On(ledger.ParseEventID, func(_ *cobra.Command, event ledger.EventID, _ []string) error {
 			request.Event = event
-			planner := func(s *business.Service) cli.ItemlessPlanner[oversight.Dismissal] { return s.Oversight.PlanDismissal }
+			planner := func(s *shop.Service) cli.ItemlessPlanner[oversight.Dismissal] { return s.Oversight.PlanDismissal }
 			return cli.PerformPlan(a, &action, planner, request)
 		}),
 	}

@@ -3,13 +3,13 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -68,7 +68,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	flags.Prefer = []dealer.State{dealer.Waiting}
 	flags.Scripted = func(*dealer.Result) string { return "Item %s is received." }
 	var last *dealer.Plan
-	err = flags.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	err = flags.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		if flags.disclosure != "" {
 			content, err := keyfile.ReadText(flags.disclosure, shipping.DisclosureBytesMax)
 			if err != nil {

@@ -3,8 +3,8 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -20,7 +20,7 @@ func Reclaim(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.Planner[ledger.PartyID] { return s.Registry.PlanReclaim }
+			planner := func(s *shop.Service) cli.Planner[ledger.PartyID] { return s.Registry.PlanReclaim }
 			return cli.Perform(a, &action, args[0], planner, found.ID,
 				"Item %s is reclaimed.")
 		},

@@ -3,11 +3,11 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Reenter is 'custody reenter'.
@@ -41,7 +41,7 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 // Run takes the items back.
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
 	action.Prefer = []dealer.State{dealer.Gone, dealer.Out}
-	return action.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		for _, name := range f.with {
 			item, err := s.ResolveItem(cmd.Context(), name, dealer.Out)
 			if err != nil {

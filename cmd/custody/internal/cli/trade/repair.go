@@ -3,10 +3,10 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
 // Repair is 'custody repair'.
@@ -26,7 +26,7 @@ Pieces that other shops sold cannot be taken in this way.`,
 			if request.HandBack {
 				action.Prefer = []dealer.State{dealer.InRepair}
 			}
-			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.Workshop.PlanRepair(cmd.Context(), t, request)
 			})
 		},

@@ -3,10 +3,10 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
 // Reweigh is 'custody reweigh'.
@@ -17,7 +17,7 @@ func Reweigh(a *cli.App) *cobra.Command {
 		Use:   "reweigh ITEM --mass 1.01ct",
 		Short: "Say what your scales show; what is known of the origin keeps its totals",
 		RunE: func(_ *cobra.Command, args []string) error {
-			planner := func(s *business.Service) cli.Planner[workshop.Weighing] { return s.Workshop.PlanReweigh }
+			planner := func(s *shop.Service) cli.Planner[workshop.Weighing] { return s.Workshop.PlanReweigh }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"Item %s is weighed again.")
 		},

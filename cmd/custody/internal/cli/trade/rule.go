@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -28,7 +28,7 @@ laboratory must be accredited for grading or origin reports.`,
 			if (request.Dispute == nil) == (request.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")
 			}
-			planner := func(s *business.Service) cli.Planner[oversight.Ruling] { return s.Oversight.PlanRuling }
+			planner := func(s *shop.Service) cli.Planner[oversight.Ruling] { return s.Oversight.PlanRuling }
 			return cli.Perform(a, &action, args[0], planner, request,
 				"The ruling on item %s is recorded ("+words.Of(request.Outcome)+").")
 		},

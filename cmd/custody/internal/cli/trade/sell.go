@@ -6,13 +6,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -118,7 +118,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 
 func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) error {
 	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
-		return f.CommitShipment(a, nil, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+		return f.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 			item, err := s.ResolveItem(cmd.Context(), items[0], dealer.Borrowed)
 			if err != nil {
 				return nil, err
@@ -127,12 +127,12 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 		})
 	}
 	f.TakesPart = f.Count > 0 || f.Cut != nil || f.Part != nil
-	f.ByNumber = func(s *business.Service, number string) ([]*dealer.Plan, error) {
+	f.ByNumber = func(s *shop.Service, number string) ([]*dealer.Plan, error) {
 		sale := f.Sale
 		sale.Number = number
 		return s.Retail.PlanByNumber(cmd.Context(), reason, sale)
 	}
-	return f.Run(cmd.Context(), a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return f.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		return s.Retail.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
 }

@@ -5,12 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/delivery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // sellOrQueue calls sell, and queues the sale instead if no node answers and nothing was sent.
@@ -26,7 +26,7 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 		return err
 	}
 	a.AfterOutput = nil // it has not failed for want of a node
-	return f.CommitBatch(a, func(s *business.Service) (*dealer.Batch, error) {
+	return f.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
 		item, err := s.ResolveItem(a.Context(), name, dealer.InStock)
 		if err != nil && fault.CodeOf(err) != dealer.SeveralDeliveries {
 			return nil, err
@@ -47,7 +47,7 @@ func (f *saleFlags) record(a *cli.App, cmd *cobra.Command, name string) error {
 			return cli.Usage(cmd, "--record-waiting records the sale as it was entered; leave out --%s", flag)
 		}
 	}
-	return f.Commit(a.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+	return f.Commit(a.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 		item, err := s.Retail.ResolveWaiting(a.Context(), name)
 		if err != nil {
 			return nil, err

@@ -6,14 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -103,7 +103,7 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	flags.Scripted = func(sent *dealer.Result) string {
 		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
-	return flags.Run(ctx, a, items, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+	return flags.Run(ctx, a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 		if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) && flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {
 			return nil, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status)
 		}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
 
 // Share is 'custody share'.
@@ -26,7 +26,7 @@ who owns or will own signs: 'custody countersign' on the draft, one after the ot
 			if err != nil {
 				return err
 			}
-			planner := func(s *business.Service) cli.Planner[[]registry.Stake] { return s.Registry.PlanStakes }
+			planner := func(s *shop.Service) cli.Planner[[]registry.Stake] { return s.Registry.PlanStakes }
 			return cli.Perform(a, &action, args[0], planner, stakes,
 				"The owners of item %s are changed.")
 		},

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -66,7 +66,7 @@ func (f *linkFlags) add(cmd *cobra.Command, days int) {
 }
 
 // open reads the flags, opens the shop, and says what a link reveals.
-func (f *linkFlags) open(a *cli.App) (*business.Service, papers.LinkTerms, error) {
+func (f *linkFlags) open(a *cli.App) (*shop.Service, papers.LinkTerms, error) {
 	until, err := a.Deadline(f.until)
 	if err != nil {
 		return nil, papers.LinkTerms{}, fmt.Errorf("--until: %w", err)

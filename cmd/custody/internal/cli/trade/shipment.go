@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -40,7 +40,7 @@ func shipmentList(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the shipments that you sent and received, the latest first",
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 			all, err := s.Shipping.Shipments(limit)
 			return a.Show(shipments{all}, err)
 		}),
@@ -68,7 +68,7 @@ func shipmentShow(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show SHIPMENT",
 		Short: "Show a shipment's lines, prices and documents; of one that waits for you also origin and screening",
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			sh, err := s.Shipping.FindShipment(args[0], nil)
 			if err != nil {
 				return err
@@ -177,7 +177,7 @@ func shipmentWithdraw(a *cli.App) *cobra.Command {
 		Short: "Take back all lines of a shipment that have no answer yet",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-			return action.CommitShipment(a, shown, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 				sh, err := s.Shipping.FindShipment(args[0], (*shipping.Shipment).CanWithdraw)
 				if err != nil {
 					return nil, err

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -53,7 +53,7 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 			if len(args) == 0 && flags.list == "" {
 				return cli.Usage(cmd, "name the goods, or give a --list")
 			}
-			plan := func(s *business.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
+			plan := func(s *shop.Service) (*shipping.ShipmentPlan, error) { return flags.plan(a, s, args) }
 			if !a.DryRun {
 				return flags.CommitShipment(a,
 					func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, plan)
@@ -89,7 +89,7 @@ type shipmentPreview struct {
 
 func (r shipmentPreview) Text(w io.Writer) { r.shipmentView.Text(w) }
 
-func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []string) (_ *shipping.ShipmentPlan, err error) {
+func (flags *shipmentSendFlags) plan(a *cli.App, s *shop.Service, args []string) (_ *shipping.ShipmentPlan, err error) {
 	r := flags.request
 	r.Kind = shipping.ShipmentKind(flags.kind)
 	if r.To, r.NonMember, err = flags.to.resolve(a, !flags.Yes); err != nil {
@@ -126,7 +126,7 @@ func (flags *shipmentSendFlags) plan(a *cli.App, s *business.Service, args []str
 	return s.Shipping.PlanShipment(a.Context(), r)
 }
 
-func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines []shipping.LineRequest) error {
+func (flags *shipmentSendFlags) addParts(a *cli.App, s *shop.Service, lines []shipping.LineRequest) error {
 	for _, text := range flags.parts {
 		name, part, _ := strings.Cut(text, "=")
 		item, err := s.ResolveItem(a.Context(), name, dealer.InStock, dealer.Borrowed)
@@ -141,7 +141,7 @@ func (flags *shipmentSendFlags) addParts(a *cli.App, s *business.Service, lines 
 	return nil
 }
 
-func (flags *shipmentSendFlags) ticks(s *business.Service, lines []shipping.LineRequest) (map[string]bool, error) {
+func (flags *shipmentSendFlags) ticks(s *shop.Service, lines []shipping.LineRequest) (map[string]bool, error) {
 	ticks := map[string]bool{}
 	for i, name := range slices.Concat(flags.with, flags.without) {
 		files, err := s.Shipping.LineFiles(lines)
@@ -246,7 +246,7 @@ func answerShipmentCommand(
 	answer := &shipping.ShipmentAnswer{}
 	cmd := &cobra.Command{RunE: func(cmd *cobra.Command, args []string) error {
 		shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-		return action.CommitShipment(a, shown, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+		return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 			sh, err := s.Shipping.FindShipment(args[0], awaitsAnswer)
 			if err != nil {
 				return nil, err
@@ -280,7 +280,7 @@ A memo to a non-member is settled by you alone, with --keep and --return.`,
 		Example: `  custody shipment settle MEMO-0001 --keep AL-101,AL-107 --return rest
   custody shipment settle MEMO-0001`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.CommitShipment(a, nil, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 				sh, err := s.Shipping.FindShipment(args[0], func(sh *shipping.Shipment) bool { return !sh.Settled() })
 				if err != nil {
 					return nil, err
@@ -329,7 +329,7 @@ func shipmentCancelSale(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel-sale ITEM",
 		Short: "Cancel a sale that still waits for the owner's invoice, or for a node",
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			item, err := s.Retail.ResolveWaiting(cmd.Context(), args[0])
 			if err != nil {
 				return err

@@ -9,15 +9,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
 func shipmentPrint(a *cli.App) *cobra.Command {
 	var packingList bool
-	cmd := shipmentFileCommand(a, ".html", nil, func(s *business.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
+	cmd := shipmentFileCommand(a, ".html", nil, func(s *shop.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
 		what := sh.Title()
 		if packingList {
 			what = "the packing list of " + what
@@ -32,7 +32,7 @@ func shipmentPrint(a *cli.App) *cobra.Command {
 
 func shipmentExport(a *cli.App) *cobra.Command {
 	sent := func(sh *shipping.Shipment) bool { return !sh.Incoming }
-	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *business.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
+	cmd := shipmentFileCommand(a, mail.FileSuffix, sent, func(s *shop.Service, w io.Writer, sh *shipping.Shipment) (string, error) {
 		return sh.Title(), s.Shipping.ExportShipment(a.Context(), w, sh.ID)
 	})
 	cmd.Use = "export SHIPMENT"
@@ -44,11 +44,11 @@ in with 'custody shipment import'.`
 }
 
 // shipmentWriter writes a file about a shipment, and says what it wrote.
-type shipmentWriter func(*business.Service, io.Writer, *shipping.Shipment) (string, error)
+type shipmentWriter func(*shop.Service, io.Writer, *shipping.Shipment) (string, error)
 
 func shipmentFileCommand(a *cli.App, suffix string, prefer func(*shipping.Shipment) bool, write shipmentWriter) *cobra.Command {
 	var path string
-	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+	cmd := &cobra.Command{RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 		sh, err := s.Shipping.FindShipment(args[0], prefer)
 		if err != nil {
 			return err
@@ -75,7 +75,7 @@ func shipmentImport(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "import FILE",
 		Short: "Take in the prices and documents of a shipment that came as a file",
-		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			file, err := os.Open(args[0])
 			if err != nil {
 				return err

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -28,7 +28,7 @@ For memo goods, see 'custody shipment settle'.`,
 		Example: "  custody shipment return INV-0001\n  custody shipment return INV-0001 --only S-0002 --part S-0003=0.5ct/25",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			shown := func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }
-			return action.CommitShipment(a, shown, func(s *business.Service) (*shipping.ShipmentPlan, error) {
+			return action.CommitShipment(a, shown, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 				sh, err := s.Shipping.FindShipment(args[0], func(sh *shipping.Shipment) bool { return len(sh.Returnable()) > 0 })
 				if err != nil {
 					return nil, err

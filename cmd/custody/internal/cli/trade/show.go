@@ -13,13 +13,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -123,7 +123,7 @@ type shownItem struct {
 	inherited  *book.Trade
 }
 
-func newShownItem(ctx context.Context, s *business.Service, view *custodyv1.ItemView) (*shownItem, error) {
+func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView) (*shownItem, error) {
 	line, duplicates, err := s.Look(ctx, view)
 	if err != nil {
 		return nil, err
@@ -165,7 +165,7 @@ func lotOf(ctx context.Context, c *client.Client, view *custodyv1.ItemView) *for
 }
 
 // followPiece shows a part in the state of its outermost piece, as far as the reader may see that.
-func (r *shownItem) followPiece(ctx context.Context, s *business.Service, view *custodyv1.ItemView) error {
+func (r *shownItem) followPiece(ctx context.Context, s *shop.Service, view *custodyv1.ItemView) error {
 	for seen := map[string]bool{}; len(view.Within) > 0 && !seen[string(view.Within)]; {
 		seen[string(view.Within)] = true
 		piece, err := s.Client.GetItem(ctx, ledger.ItemID(view.Within), client.Linearizable)

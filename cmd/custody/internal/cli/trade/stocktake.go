@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/tag"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -23,14 +23,14 @@ func StockTake(a *cli.App) *cobra.Command {
 			Use:     "count ITEM QUANTITY",
 			Short:   "Note how much of a lot or parcel is there",
 			Example: "  custody stock-take count MEL 188\n  custody stock-take count GOLD 41.5g",
-			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 				return printScans(a, s, 1, s.Stocktake.CountLot(args[0], args[1]))
 			}),
 		}),
 		cli.Everyday(&cobra.Command{
 			Use:   "undo CODE",
 			Short: "Remove a wrong scan",
-			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 				return printScans(a, s, 0, s.Stocktake.UndoScan(args[0]))
 			}),
 		}),
@@ -38,7 +38,7 @@ func StockTake(a *cli.App) *cobra.Command {
 		cli.Everyday(&cobra.Command{
 			Use:   "clear",
 			Short: "Delete all scans, to start a new count",
-			RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+			RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 				return printScans(a, s, 0, s.Stocktake.ClearStockTake())
 			}),
 		}),
@@ -54,7 +54,7 @@ func scanCommand(a *cli.App) *cobra.Command {
 		Long: `Note goods as found. Without a CODE, read one a line from a scanner or a file, to the end of
 input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a repeat counts once.`,
 		Example: "  custody stock-take scan\n  custody stock-take scan < scanner.txt",
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			if len(args) > 0 {
 				added, err := s.Stocktake.AddScans(args...)
 				return printScans(a, s, added, err)
@@ -65,7 +65,7 @@ input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a
 }
 
 // readScans saves codes as they arrive. All that has arrived is one write, so a file is quick.
-func readScans(a *cli.App, s *business.Service) error {
+func readScans(a *cli.App, s *shop.Service) error {
 	for codes, err := range tag.Read(a.Context(), a.In) {
 		if err != nil {
 			return err
@@ -113,7 +113,7 @@ type scansResult struct {
 }
 
 // printScans prints the latest scans and the total, unless the change before it failed.
-func printScans(a *cli.App, s *business.Service, latest int, changeErr error) error {
+func printScans(a *cli.App, s *shop.Service, latest int, changeErr error) error {
 	if changeErr != nil {
 		return changeErr
 	}
@@ -144,7 +144,7 @@ func stockTakeResultCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "result",
 		Short: "List what is missing or unexpected",
-		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *business.Service, _ []string) error {
+		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 			result, err := s.Stocktake.Result()
 			if err != nil {
 				return err

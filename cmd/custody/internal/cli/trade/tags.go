@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -24,7 +24,7 @@ func tagsCommand(a *cli.App) *cobra.Command {
 every command and on the page. It is no link, and shows a stranger nothing.`,
 		Example: "  custody paper tags R-1 R-2 --paper roll --html tags.html",
 		Args:    cobra.ArbitraryArgs,
-		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.CopiedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 			on, err := s.Papers.Stationery(paper)
 			if err != nil {
 				return err

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/oversight"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -28,7 +28,7 @@ or a --party, and where it is now.
 
 An association or auditor gets all of it. A dealer gets the goods that it has or had, up
 to its own sale, with the buyers to call from its private book.`,
-		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *business.Service, args []string) (err error) {
+		RunE: cli.With(a.SyncedIfOwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) (err error) {
 			if len(args) > 0 {
 				if from.Item, err = a.Item(args[0]); err != nil {
 					return err

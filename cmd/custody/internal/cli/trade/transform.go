@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -79,7 +79,7 @@ A line of --out or --add is made of key=value words:
 			}
 			action.TakesPart = (len(flags.take) > 0 || process == custodyv1.Process_PROCESS_SPLIT) && !flags.asksName(a)
 			action.Print = func(r *dealer.Result) error { return a.Print(newTransformed(a, words.Of(process), r)) }
-			return action.Commit(cmd.Context(), a, func(s *business.Service) ([]*dealer.Plan, error) {
+			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
 					return nil, err
 				}

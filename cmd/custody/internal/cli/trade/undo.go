@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 type undoFlags struct {
@@ -35,7 +35,7 @@ You see what will happen first. Each line that cannot be undone is named, with t
 reason; the others are done, and the exit code is 1. If an undo is interrupted, run
 it again.`,
 		Example: "  custody undo\n  custody undo k3xw7qa2 --dry-run\n  custody undo --sale R-1",
-		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *business.Service, args []string) error {
+		RunE: cli.With(a.SyncedShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			switch {
 			case len(args) > 0 && (f.sale != "" || f.answers):
 				return cli.Usage(cmd, "name an action, or say --sale or --answers, but not both")
@@ -64,7 +64,7 @@ it again.`,
 	return cli.Everyday(cmd)
 }
 
-func (f undoFlags) voidSale(a *cli.App, s *business.Service) error {
+func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {
 	t, err := a.Target(f.sale, dealer.Gone)
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func (f undoFlags) voidSale(a *cli.App, s *business.Service) error {
 	return f.reverse(a, s, id)
 }
 
-func (f undoFlags) reverse(a *cli.App, s *business.Service, id string) error {
+func (f undoFlags) reverse(a *cli.App, s *shop.Service, id string) error {
 	r, err := s.Undo.Plan(a.Context(), id)
 	if err != nil || a.DryRun {
 		return a.Show(reversal{r}, err)

@@ -3,9 +3,9 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -18,7 +18,7 @@ func Void(a *cli.App) *cobra.Command {
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 				if strict {
 					return s.Registry.PlanStrictVoid(cmd.Context(), t, reason)
 				}

@@ -3,9 +3,9 @@ package trade
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
 // Withdraw is 'custody withdraw'.
@@ -19,7 +19,7 @@ func Withdraw(a *cli.App) *cobra.Command {
 		Short: "Take back an item that you sent and that is not received yet",
 		Long:  "Take back an item that you sent and that is not received yet. If the goods had\nleft already, you state that you have them back.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *business.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
 				return s.Shipping.PlanWithdrawal(cmd.Context(), t)
 			})
 		},

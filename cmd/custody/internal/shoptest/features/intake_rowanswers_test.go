@@ -3,9 +3,9 @@ package features
 import (
 	"testing"
 
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 )
 
 func TestAnswerHoldsOnlyForItsRows(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -19,7 +19,7 @@ import (
 // All goods are made up.
 func TestAdviceAndStatementsFitTheDestination(t *testing.T) {
 	t.Parallel()
-	m := businesstest.NewMarket(t, ledgertest.OnVersion4)
+	m := shoptest.NewMarket(t, ledgertest.OnVersion4)
 	shop := m.Trader("Corner Shop")
 	const stone = "material=diamond form=single nature=natural stage=polished mass=1.6ct origin="
 	ring := func(origin string) ledger.ItemID {
@@ -45,9 +45,9 @@ func TestAdviceAndStatementsFitTheDestination(t *testing.T) {
 		{"EU", rings, "2 [] []"},
 		{"", rings, "0 [] [rule-flags]"},
 	} {
-		d := businesstest.Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: c.to, Items: c.goods}))
+		d := shoptest.Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: c.to, Items: c.goods}))
 		var files strings.Builder
-		businesstest.Must(0, cmp.Or(d.WriteDocument(&files), d.WriteJSON(&files)))
+		shoptest.Must(0, cmp.Or(d.WriteDocument(&files), d.WriteJSON(&files)))
 		var kinds, warnings []string
 		for _, s := range d.Statements {
 			kinds = append(kinds, s.Kind)
@@ -71,14 +71,14 @@ func TestAdviceAndStatementsFitTheDestination(t *testing.T) {
 
 func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	t.Parallel()
-	m, ctx := businesstest.NewMarket(t, ledgertest.OnVersion4), t.Context()
+	m, ctx := shoptest.NewMarket(t, ledgertest.OnVersion4), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(seller, 4, "100USD")
 	id := seller.Ship(shipping.SaleShipment, buyer, lines...)
 	buyer.SyncedShipment(id)
 	accepted := []ledger.ItemID{lines[1].Item, lines[2].Item, lines[3].Item}
 	buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: id, Accept: accepted}))
-	d := businesstest.Must(buyer.Fresh().Papers.Declare(ctx, papers.DeclareRequest{
+	d := shoptest.Must(buyer.Fresh().Papers.Declare(ctx, papers.DeclareRequest{
 		For: declaration.US, Shipment: id, MadeIn: "IN", MadeInByLine: map[string]string{"3-4": "Belgium"},
 		HSCodes: map[string]string{"": "7102.39", "4": "7113.19"},
 	}))
@@ -86,8 +86,8 @@ func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
 	for _, l := range d.Lines {
 		got = append(got, fmt.Sprint(l.Numbers, l.MadeIn.Own, l.TariffMisfits()))
 	}
-	businesstest.WantEqual(t, "lines", fmt.Sprint(d.Declarant.Omitted, got), "[line 1] [[2]INfalse [3]BEfalse [4]BEtrue]")
+	shoptest.WantEqual(t, "lines", fmt.Sprint(d.Declarant.Omitted, got), "[line 1] [[2]INfalse [3]BEfalse [4]BEtrue]")
 	var invoice strings.Builder
-	businesstest.Must(0, buyer.Shipping.PrintShipment(&invoice, id, true))
-	businesstest.WantText(t, invoice.String(), ">4</")
+	shoptest.Must(0, buyer.Shipping.PrintShipment(&invoice, id, true))
+	shoptest.WantText(t, invoice.String(), ">4</")
 }

@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -22,8 +22,8 @@ import (
 // All goods in this file are made up.
 const polishedDiamond = "material=diamond nature=natural stage=polished "
 
-func registerNamed(t *testing.T, shop *businesstest.Shop, name, is string, bill ...string) ledger.ItemID {
-	r := businesstest.Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...))
+func registerNamed(t *testing.T, shop *shoptest.Shop, name, is string, bill ...string) ledger.ItemID {
+	r := shoptest.Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...))
 	r.Label.Name = name
 	return shop.Do(shop.Registry.PlanRegistration(t.Context(), r)).Item
 }
@@ -34,7 +34,7 @@ func hasAdvice(d *papers.Declared, code fault.Code) bool {
 
 func TestDeclarantsWordIsScreened(t *testing.T) {
 	t.Parallel()
-	shop := businesstest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
 	const stone, graded = polishedDiamond + "form=single mass=1.5ct origin=", " colour=G clarity=VS1"
 	ring := registerNamed(t, shop, "", "form=piece", "gold 18k 4g origin=CA", stone+"BW")
 	honest, russian := registerNamed(t, shop, "", stone+"BW"+graded), registerNamed(t, shop, "", stone+"RU"+graded)
@@ -66,9 +66,9 @@ func TestDeclarantsWordIsScreened(t *testing.T) {
 		"declared industrial":       {plain, "US", code("7102.29"), screen.Clear, 0, papers.StatementWaived, false},
 	} {
 		c.word.For, c.word.Items = c.to, []ledger.ItemID{c.item}
-		d := businesstest.Must(shop.Papers.Declare(t.Context(), c.word))
+		d := shoptest.Must(shop.Papers.Declare(t.Context(), c.word))
 		isMisfit := func(c *declaration.Cause) bool { return c.Code == declaration.TariffMisfit }
-		businesstest.WantEqual(t, name+": misfit on the paper", slices.ContainsFunc(d.Adverse(), isMisfit), c.advice == papers.RecordDiffers)
+		shoptest.WantEqual(t, name+": misfit on the paper", slices.ContainsFunc(d.Adverse(), isMisfit), c.advice == papers.RecordDiffers)
 		verdict := screen.Clear
 		for _, cause := range d.Screening.RuleCauses() {
 			verdict = max(verdict, cause.Verdict)
@@ -81,20 +81,20 @@ func TestDeclarantsWordIsScreened(t *testing.T) {
 
 func TestDeclaringOnOldNodesAsksForTheirUpgrade(t *testing.T) {
 	t.Parallel()
-	m := businesstest.NewMarket(t, ledgertest.OnVersion3)
+	m := shoptest.NewMarket(t, ledgertest.OnVersion3)
 	shop := m.Trader("Corner Shop")
 	stone := shop.Stone("D-1").Item
 	shop = m.WithoutSummaries(shop).Fresh()
 	_, err := shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: declaration.US, Items: []ledger.ItemID{stone}})
-	businesstest.WantEqual(t, "code", fault.CodeOf(err), proof.NodesOutdated)
+	shoptest.WantEqual(t, "code", fault.CodeOf(err), proof.NodesOutdated)
 }
 
-func certify(t *testing.T, shop *businesstest.Shop, item ledger.ItemID) (page string, warnings []fault.Code) {
+func certify(t *testing.T, shop *shoptest.Shop, item ledger.ItemID) (page string, warnings []fault.Code) {
 	c, warned, err := shop.Fresh().Papers.Certificate(t.Context(), papers.CertificateRequest{
 		Item: item, LinkTerms: papers.LinkTerms{Site: "https://ledger.example.org", Until: shop.Now().AddDate(1, 0, 0)},
 	})
 	var html strings.Builder
-	businesstest.Must(0, businesstest.Must(c, err).HTML(&html))
+	shoptest.Must(0, shoptest.Must(c, err).HTML(&html))
 	for _, w := range warned {
 		warnings = append(warnings, w.Code)
 	}
@@ -103,33 +103,33 @@ func certify(t *testing.T, shop *businesstest.Shop, item ledger.ItemID) (page st
 
 func TestCertificateDescribesOnePiece(t *testing.T) {
 	t.Parallel()
-	shop := businesstest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
 	const name = "Diamond studs 1/2 ctw"
 	page, warnings := certify(t, shop, registerNamed(t, shop, name, "form=piece count=3 mass=7.5g",
 		"gold 14k 7.2g form=part count=3", polishedDiamond+"count=6 mass=1.5ct"))
-	businesstest.WantText(t, page, name, "0.50 ct", "2.40 g", "2.50 g", "14K gold")
+	shoptest.WantText(t, page, name, "0.50 ct", "2.40 g", "2.50 g", "14K gold")
 	for _, ofTheLot := range []string{"1.50 ct", "7.20 g", "7.50 g", "6 diamonds"} {
 		if strings.Contains(page, ofTheLot) {
 			t.Errorf("the certificate has %q", ofTheLot)
 		}
 	}
-	businesstest.WantEqual(t, "name withheld", slices.Contains(warnings, papers.NameNotPrinted), false)
+	shoptest.WantEqual(t, "name withheld", slices.Contains(warnings, papers.NameNotPrinted), false)
 }
 
 func TestNameOfAReplacedStoneIsNotPrinted(t *testing.T) {
 	t.Parallel()
-	shop := businesstest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
+	shop := shoptest.NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
 	const name = "Dia solitaire ring 1.02ct G SI1"
 	for _, stone := range []string{"mass=0.7ct colour=K clarity=I1", "mass=1.02ct"} {
 		ring := registerNamed(t, shop, name, "form=piece", "gold 14k 3g", polishedDiamond+"form=single mass=1.02ct")
 		page, _ := certify(t, shop, ring)
-		businesstest.WantText(t, page, name)
+		shoptest.WantText(t, page, name)
 
 		replacement := workshop.Replacement{Old: workshop.Kept}
 		replacement.Picks = []workshop.Pick{{Item: registerNamed(t, shop, "", polishedDiamond+"form=single "+stone)}}
 		shop.Do(shop.Fresh().Workshop.PlanReplacement(t.Context(), dealer.Target{Item: ring}, replacement))
 		page, warnings := certify(t, shop, ring)
-		d := businesstest.Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: declaration.Customer, Items: []ledger.ItemID{ring}}))
+		d := shoptest.Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: declaration.Customer, Items: []ledger.ItemID{ring}}))
 		if strings.Contains(page, "SI1") || !slices.Contains(warnings, papers.NameNotPrinted) || d.Lines[0].Name != "ring" {
 			t.Errorf("with %s: warnings %v, declared as %q", stone, warnings, d.Lines[0].Name)
 		}

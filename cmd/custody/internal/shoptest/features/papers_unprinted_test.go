@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )

@@ -12,18 +12,18 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/received"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
+	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -175,7 +175,7 @@ func TestRefusals(test *testing.T) {
 	bt.Must(t.shop.AddressBook.ResolveParty(bt.Must(t.market.Trader("North Gems").AddressBook.Card()).String()))
 }
 
-const recalled = "../../declaration/testdata/c7ac53a6/recalled/proof.zip"
+const recalled = "../../verify/declaration/testdata/c7ac53a6/recalled/proof.zip"
 
 func TestReleasedArchiveUnpacked(test *testing.T) {
 	t := newTrade(test)

@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

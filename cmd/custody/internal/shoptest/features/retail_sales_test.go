@@ -3,9 +3,9 @@ package features
 import (
 	"testing"
 
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 

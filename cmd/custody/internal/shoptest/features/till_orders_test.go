@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
-	. "github.com/custodyledger/custodyledger/cmd/custody/internal/businesstest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/orderfile"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/till"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 

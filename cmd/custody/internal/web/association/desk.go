@@ -10,12 +10,12 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
@@ -44,7 +44,7 @@ type visit struct {
 
 // Open returns the page of an association. It logs in if the account can ask for the passphrase.
 // With an association's key it needs no node.
-func Open(ctx context.Context, a *account.Account, shop *business.Service) (site.Page, error) {
+func Open(ctx context.Context, a *account.Account, shop *shop.Service) (site.Page, error) {
 	file, err := a.KeyFile()
 	if err != nil {
 		return nil, err

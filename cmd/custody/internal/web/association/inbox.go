@@ -10,9 +10,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -37,7 +37,7 @@ type inboxSection struct {
 type inboxLine struct {
 	key  any
 	Text string
-	Loss recovery.Loss // zero unless the line is a lost entry
+	Loss lostentries.Loss // zero unless the line is a lost entry
 }
 
 func (s *inboxSection) add(key any, text string) {

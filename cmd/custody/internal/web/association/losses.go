@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -43,18 +43,18 @@ func (d *desk) recoverySections(ctx context.Context) []*inboxSection {
 	return []*inboxSection{recovered, lost}
 }
 
-func (d *desk) lossText(l recovery.Loss) string {
+func (d *desk) lossText(l lostentries.Loss) string {
 	return telling.Capital(d.service.Dealer.Named(strings.TrimPrefix(l.Text, "Countersign: ")))
 }
 
 // loss returns the form's lost entry, and a review that names it.
-func (t *task) loss() (l recovery.Loss, r site.Review, err error) {
+func (t *task) loss() (l lostentries.Loss, r site.Review, err error) {
 	event := site.Parsed(t, "event", ledger.ParseEventID)
 	losses, err := t.Dealer.Recovery.Losses()
 	if err != nil {
 		return l, r, err
 	}
-	at := slices.IndexFunc(losses, func(l recovery.Loss) bool { return l.Event == event })
+	at := slices.IndexFunc(losses, func(l lostentries.Loss) bool { return l.Event == event })
 	if at < 0 {
 		return l, r, fault.New(fault.Invalid, "", "this entry is not missing any more")
 	}

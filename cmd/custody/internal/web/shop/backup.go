@@ -3,10 +3,10 @@ package shop
 import (
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/recovery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -68,7 +68,7 @@ func (v *visit) Backup() string {
 
 type backupPage struct {
 	booksync.Status
-	Losses  []recovery.Loss
+	Losses  []lostentries.Loss
 	Nodes   []string // addresses
 	Reading meter.Reading
 }

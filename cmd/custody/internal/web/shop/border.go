@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 

@@ -1,9 +1,9 @@
 package shop
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/carry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -19,7 +19,7 @@ func carryStock(t *task) error {
 		return err
 	}
 	defer source.Close()
-	from, err := business.Open(source)
+	from, err := shop.Open(source)
 	if err != nil {
 		return err
 	}

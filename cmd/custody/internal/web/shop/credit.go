@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )

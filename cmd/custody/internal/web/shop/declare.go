@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/grid"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/lazyregexp"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/grid"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // gridPrompt is an import that waits for the review of its materials. The review has a route of its own, so that an

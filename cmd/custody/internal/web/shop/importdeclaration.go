@@ -3,11 +3,11 @@ package shop
 import (
 	"cmp"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/received"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 )
 
 // takeDeclaration shows a declaration of another ledger as a purchase, and records it once that is confirmed.

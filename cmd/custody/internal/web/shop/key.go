@@ -1,8 +1,6 @@
 package shop
 
-import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-)
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 
 func unlockKey(t *task) error {
 	if _, err := t.Dealer.Signer(); err != nil { // it renews the login too

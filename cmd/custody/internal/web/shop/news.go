@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -30,7 +30,7 @@ func (s *server) Topics() (map[string]site.Topic, error) {
 	return topics, err
 }
 
-func readTopics(shop *business.Service) (map[string]site.Topic, error) {
+func readTopics(shop *shop.Service) (map[string]site.Topic, error) {
 	notices, err := shop.Inbox()
 	if err != nil {
 		return nil, err

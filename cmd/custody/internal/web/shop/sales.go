@@ -3,7 +3,7 @@ package shop
 import (
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 

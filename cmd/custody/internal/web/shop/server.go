@@ -8,14 +8,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -48,7 +48,7 @@ type visit struct {
 }
 
 // Open returns the page of a shop. The page calls reopen when the ledger names its party as an association.
-func Open(ctx context.Context, a *account.Account, service *business.Service, reopen func(*site.Server)) (site.Page, error) {
+func Open(ctx context.Context, a *account.Account, service *shop.Service, reopen func(*site.Server)) (site.Page, error) {
 	if _, err := a.KeyFile(); err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func Open(ctx context.Context, a *account.Account, service *business.Service, re
 }
 
 // warmUp logs in and loads the stock, so that the first page is fast.
-func warmUp(ctx context.Context, s *business.Service) error {
+func warmUp(ctx context.Context, s *shop.Service) error {
 	size, err := s.Storage.Synced()
 	if err != nil {
 		return err

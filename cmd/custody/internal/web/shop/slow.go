@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 )
 

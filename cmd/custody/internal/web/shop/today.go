@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -83,7 +83,7 @@ func (v *visit) readDay() (d day, err error) {
 }
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
-func (d *day) groupShipments(shop *business.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
+func (d *day) groupShipments(shop *shop.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
 	open, err := shop.Shipping.OpenShipments(notices)
 	grouped := map[ledger.ItemID]bool{}
 	d.Single = map[ledger.ItemID]*shipping.Shipment{}

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"html/template"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 )
 
 func localeFuncs(l format.Locale) template.FuncMap {

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // Page is what one kind of page adds to a Server.
@@ -45,7 +45,7 @@ type Server struct {
 	Ctx        context.Context
 	Running    sync.WaitGroup
 	Account    *account.Account
-	Dealer     *business.Service
+	Dealer     *shop.Service
 	Jobs       Jobs
 	Locks      atomic.Uint64 // counts how often the key was locked here
 	CannotSign error         // if Start sets it, AgreeToSign returns it
@@ -58,7 +58,7 @@ type Server struct {
 }
 
 // NewServer starts a page, and takes over the account and the service.
-func NewServer(ctx context.Context, g *Gate, a *account.Account, service *business.Service, p Page) *Server {
+func NewServer(ctx context.Context, g *Gate, a *account.Account, service *shop.Service, p Page) *Server {
 	s := &Server{Page: p, Account: a, Dealer: service, gate: g, copy: ledgerCopy{turn: make(chan struct{}, 1)}}
 	service.WithSigns = true
 	s.Ctx, s.stop = context.WithCancel(ctx)

@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -24,7 +24,7 @@ type Task struct {
 
 	// Each task opens the key for itself, so that without an agent it is locked again afterwards.
 	Account *account.Account
-	Dealer  *business.Service
+	Dealer  *shop.Service
 
 	server          *Server
 	fromPhone       bool
@@ -46,7 +46,7 @@ func (t *Task) Execute(run func() error) (err error) {
 	}
 	t.Account = t.server.Account.Fork(t.askPassphrase)
 	defer t.Account.Close()
-	if t.Dealer, err = business.Open(t.Account); err != nil {
+	if t.Dealer, err = shop.Open(t.Account); err != nil {
 		return err
 	}
 	defer t.Dealer.Close()

@@ -6,8 +6,8 @@ import (
 	"html/template"
 	"io/fs"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )

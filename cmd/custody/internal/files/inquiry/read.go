@@ -1,0 +1,139 @@
+package inquiry
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// ErrNotAnswer says that a file has no table of a request. It may be a stock list.
+var ErrNotAnswer = errors.New("this is no answer to a request for origins")
+
+// Answered is a row that came back. Its Reference is zero if the row has none that can be read.
+type Answered struct {
+	Row
+	Line int // in the sheet, from 1
+}
+
+// HasReply reports whether the supplier filled in any of the row's origin.
+func (a Answered) HasReply() bool { return a.Reply != Reply{} }
+
+// Read returns the rows of a returned request that have a reply or a remark. content is a workbook, delimited text,
+// or an e-mail with either attached. Rows of all sheets and attachments are returned, hidden ones too.
+func Read(content []byte) (rows []Answered, err error) {
+	files := parse.Attachments(content)
+	if files == nil {
+		files = [][]byte{content}
+	}
+	found := false
+	for _, file := range files {
+		sheets, err := sheet.Read(file, sheet.Format{}, isHeader)
+		if errors.Is(err, sheet.ErrTooLarge) { // the reader of stock lists reports other errors
+			return nil, err
+		}
+		for _, s := range sheets {
+			more, err := readSheet(s)
+			if errors.Is(err, ErrNotAnswer) {
+				continue
+			}
+			if err != nil {
+				return nil, err
+			}
+			found = true
+			rows = append(rows, more...)
+		}
+	}
+	if !found {
+		return nil, ErrNotAnswer
+	}
+	return rows, nil
+}
+
+var headerKeys = func() (keys []string) {
+	for _, c := range columns {
+		keys = append(keys, parse.Key(c.header))
+	}
+	return keys
+}()
+
+func isHeader(text string) bool { return slices.Contains(headerKeys, parse.Key(text)) }
+
+func readSheet(s *sheet.Sheet) (rows []Answered, err error) {
+	header, _ := s.Header(isHeader)
+	places, err := findColumns(header)
+	if err != nil {
+		return nil, err
+	}
+	for row := range s.Rows {
+		if row.Broken > 0 {
+			return nil, fmt.Errorf("row %d has a quotation mark without its partner; save the table as .xlsx", row.Line)
+		}
+		a := Answered{Line: row.Line}
+		for i, c := range columns {
+			at, ok := places[headerKeys[i]]
+			switch {
+			case !ok:
+			case c.header == headerRemarks:
+				a.Remarks = remarks(header, row)
+			case c.cell == nil:
+				a.Reference = parseReference(cellText(row.Cell(at)))
+			default:
+				*c.cell(&a.Row) = cellText(row.Cell(at))
+			}
+		}
+		isHeading := parse.Key(a.Countries) == parse.Key(headerCountries) || row.Line <= header.Line && a.Reference == Reference{}
+		if !isHeading && (a.HasReply() || a.Remarks != "") {
+			rows = append(rows, a)
+		}
+	}
+	return rows, nil
+}
+
+// remarks joins a row's remarks, for which a supplier may have added a column.
+func remarks(header, row sheet.Row) (text string) {
+	for i, cell := range header.Cells {
+		if parse.Key(cell) == parse.Key(headerRemarks) {
+			text = words.Join("; ", text, cellText(row.Cell(i)))
+		}
+	}
+	return text
+}
+
+// findColumns returns the index of each known header, by its key.
+func findColumns(header sheet.Row) (map[string]int, error) {
+	places := map[string]int{}
+	twice := ""
+	for i, cell := range header.Cells {
+		if _, seen := places[parse.Key(cell)]; seen && parse.Key(cell) != parse.Key(headerRemarks) {
+			twice = cell
+		}
+		if isHeader(cell) {
+			places[parse.Key(cell)] = i
+		}
+	}
+	has := func(header string) bool {
+		_, ok := places[parse.Key(header)]
+		return ok
+	}
+	// Without its references a request must still not pass for a stock list.
+	if !has(headerReference) && !(has(headerStanding) && has(headerCountries)) {
+		return nil, ErrNotAnswer
+	}
+	for _, needed := range []string{headerReference, headerSource, headerCountries} {
+		if !has(needed) {
+			return nil, fmt.Errorf("the answer lacks the column %q; ask the supplier to fill in the workbook as it was sent", needed)
+		}
+	}
+	if twice != "" {
+		return nil, fmt.Errorf("the answer has the column %.40q twice; delete the one that does not count", twice)
+	}
+	return places, nil
+}
+
+// cellText removes the apostrophe that keeps a cell of a text file from being a formula.
+func cellText(cell string) string { return strings.TrimPrefix(words.OneLine(cell), "'") }

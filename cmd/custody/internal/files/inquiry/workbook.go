@@ -1,0 +1,150 @@
+package inquiry
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// WholeInvoice begins the goods of a row that answers for one material of a whole invoice.
+const WholeInvoice = "Whole invoice"
+
+const (
+	tableSheet   = "Origin"
+	countrySheet = "Countries"
+	textFormat   = 49 // the built-in number format "@": what is typed stays as it is
+)
+
+func (r Request) instructions() []string {
+	return []string{
+		"Where did these materials come from? A request" + words.After(" from ", r.Shop) + " to " + r.Supplier,
+		"Please fill in the yellow cells. A bold row answers for that material in the whole invoice; a row below it that you fill in takes precedence.",
+		"Name the country of mining, not of cutting or export. If several are possible, type them all: Botswana/Canada. If you do not know, choose unknown.",
+		"Countries, mining companies, refiners and earlier owners go into a shared record that later buyers can read. Your name, invoices and remarks do not.",
+		"Of cultured pearls and laboratory-grown stones, say where they were farmed or grown. " +
+			"List the owners before you without names, the earliest first: " + OwnersExample,
+	}
+}
+
+// Workbook returns the request as an .xlsx file. Every cell is text, so none is a formula.
+func (r Request) Workbook() ([]byte, error) {
+	w := &writer{File: excelize.NewFile()}
+	defer w.Close()
+	w.check(w.SetSheetName(w.GetSheetName(0), tableSheet))
+	notes := r.instructions()
+	for i, note := range notes {
+		w.check(w.SetCellStr(tableSheet, cellName(0, i+1), note))
+	}
+	w.check(w.SetCellStyle(tableSheet, "A1", "A1", w.style(true, "", false)))
+	header := len(notes) + 1
+	w.addTable(header, r.Rows)
+	w.addChoices(header+1, header+len(r.Rows))
+	content, err := w.WriteToBuffer()
+	if err := errors.Join(w.err, err); err != nil {
+		return nil, fmt.Errorf("write the workbook: %w", err)
+	}
+	return content.Bytes(), nil
+}
+
+// writer keeps the first error.
+type writer struct {
+	*excelize.File
+	err error
+}
+
+func (w *writer) check(err error) {
+	if w.err == nil {
+		w.err = err
+	}
+}
+
+func cellName(column, row int) string { return fmt.Sprintf("%c%d", 'A'+column, row) }
+
+func (w *writer) style(bold bool, fill string, wrap bool) int {
+	style := &excelize.Style{
+		NumFmt:    textFormat,
+		Font:      &excelize.Font{Bold: bold, Family: "Calibri", Size: 11},
+		Alignment: &excelize.Alignment{WrapText: wrap, Vertical: "top"},
+	}
+	if fill != "" {
+		style.Fill = excelize.Fill{Type: "pattern", Pattern: 1, Color: []string{fill}}
+		for _, side := range []string{"left", "right", "top", "bottom"} {
+			style.Border = append(style.Border, excelize.Border{Type: side, Color: "BBBBBB", Style: 1})
+		}
+	}
+	id, err := w.NewStyle(style)
+	w.check(err)
+	return id
+}
+
+func (w *writer) addTable(header int, rows []Row) {
+	type look struct{ bold, answer bool }
+	const white, yellow, grey = "FFFFFF", "FFF8D6", "E3E3E3"
+	styles := map[look]int{
+		{false, false}: w.style(false, white, true), {false, true}: w.style(false, yellow, true),
+		{true, false}: w.style(true, white, true), {true, true}: w.style(true, yellow, true),
+	}
+	set := func(column, row int, text string, style int) {
+		name := cellName(column, row)
+		if text != "" {
+			w.check(w.SetCellStr(tableSheet, name, text))
+		}
+		w.check(w.SetCellStyle(tableSheet, name, name, style))
+	}
+	headerStyle := w.style(true, grey, true)
+	for x, c := range columns {
+		letter := string(rune('A' + x))
+		w.check(w.SetColWidth(tableSheet, letter, letter, c.width))
+		set(x, header, c.header, headerStyle)
+	}
+	for y, row := range rows {
+		for x, c := range columns {
+			text := row.Reference.String()
+			if c.cell != nil {
+				text = *c.cell(&row)
+			}
+			set(x, header+1+y, text, styles[look{row.Stock == "", c.answer}])
+		}
+	}
+	w.check(w.AutoFilter(tableSheet, cellName(0, header)+":"+cellName(len(columns)-1, header+len(rows)), nil))
+	w.check(w.SetPanes(tableSheet, &excelize.Panes{
+		Freeze: true, YSplit: header, TopLeftCell: cellName(0, header+1), ActivePane: "bottomLeft",
+	}))
+}
+
+// addChoices adds the drop-downs. They refuse nothing, since several countries can be typed.
+func (w *writer) addChoices(first, last int) {
+	var names []string
+	for _, code := range ledger.Countries() {
+		if !slices.Contains(unmined, code) {
+			names = append(names, telling.Country(code))
+		}
+	}
+	slices.Sort(names)
+	names = slices.Insert(names, 0, "unknown")
+	_, err := w.NewSheet(countrySheet)
+	w.check(err)
+	w.check(w.SetSheetCol(countrySheet, "A1", &names))
+	w.check(w.SetSheetVisible(countrySheet, false))
+	for x, c := range columns {
+		choice := excelize.NewDataValidation(true)
+		choice.Sqref = cellName(x, first) + ":" + cellName(x, last)
+		switch c.header {
+		case headerSource:
+			w.check(choice.SetDropList(Sources))
+		case headerStanding:
+			w.check(choice.SetDropList([]string{"yes", "no"}))
+		case headerCountries, headerGrownIn:
+			choice.SetSqrefDropList(fmt.Sprintf("%s!$A$1:$A$%d", countrySheet, len(names)))
+		default:
+			continue
+		}
+		w.check(w.AddDataValidation(tableSheet, choice))
+	}
+}

@@ -1,0 +1,199 @@
+package orderfile
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// column is the meaning of a column.
+type column string
+
+const (
+	colOrder       column = "receipt"
+	colDay         column = "date"
+	colTime        column = "time"
+	colSKU         column = "SKU"
+	colQuantity    column = "quantity"
+	colGoods       column = "goods"
+	colUnitPrice   column = "price"
+	colNet         column = "net"
+	colTotal       column = "total"
+	colDiscount    column = "discount"
+	colTax         column = "tax"
+	colCurrency    column = "currency"
+	colMeans       column = "payment"
+	colPaid        column = "paid"
+	colPaidOn      column = "date paid"
+	colFirstName   column = "first name"
+	colLastName    column = "last name"
+	colCustomer    column = "customer"
+	colRowType     column = "type"
+	colStatus      column = "status"
+	colDetails     column = "details"
+	colFulfilment  column = "fulfilment"
+	colCancelled   column = "cancelled"
+	colRefunded    column = "refunded"
+	colOrderOff    column = "order discount"
+	colStreet      column = "street"
+	colCity        column = "city"
+	colZip         column = "zip"
+	colCountry     column = "country"
+	colTransaction column = "transaction"
+	colKept        column = "quantity after refunds"
+	colCompleted   column = "completed"
+	colIgnore      column = "ignore"
+)
+
+// orderColumns has the headers of each column as parse.Key returns them, the best first.
+var orderColumns = map[column]string{
+	colOrder: "receipt receiptno saleid ordernumber orderno order orderid transactionid invoice invoicenumber invoiceno " +
+		"receiptnumber receiptid ticket transaction",
+	colDay:        "createdat date saledate orderdate datetime day",
+	colTime:       "time",
+	colSKU:        "lineitemsku sku customsku itemsku productsku stocknumber stockno stock",
+	colQuantity:   "lineitemquantity quantity qty",
+	colGoods:      "lineitemname item itemname description product productname",
+	colUnitPrice:  "lineitemprice unitprice priceeach price itemprice retail",
+	colNet:        "netsales subtotal",
+	colTotal:      "linetotal total totalprice amount itemtotal",
+	colDiscount:   "lineitemdiscount discount discounts itemdiscount linediscount",
+	colTax:        "tax salestax",
+	colCurrency:   "currency currencycode ordercurrency",
+	colMeans:      "paymentmethodtitle paymentmethod payment paymenttype tender tendertype paidby",
+	colPaid:       "paid ispaid paidyn fullypaid paidinfull paymentreceived amountpaid paidamount totalpaid bezahlt pagado paye betaald",
+	colPaidOn:     "datepaid paiddate paidat paidon paymentdate",
+	colFirstName:  "firstnamebilling billingfirstname customerfirstname firstname firstnameshipping shippingfirstname",
+	colLastName:   "lastnamebilling billinglastname customerlastname lastname surname lastnameshipping shippinglastname",
+	colCustomer:   "billingname customername customer shippingname fullnamebilling shipname buyer",
+	colRowType:    "linetype eventtype",
+	colStatus:     "orderstatus status financialstatus",
+	colDetails:    "details",
+	colFulfilment: "lineitemfulfillmentstatus",
+	colCancelled:  "cancelledat canceledat cancelled canceled voided void",
+	colRefunded:   "refundedamount refundamount orderrefundamount totalrefunded",
+	colOrderOff:   "discountamount orderdiscount cartdiscount cartdiscountamount",
+	colStreet:     "billingstreet address address12billing billingaddress1",
+	colCity:       "billingcity citybilling",
+	colZip:        "billingzip postcodebilling billingpostcode",
+	colCountry: "shippingcountry shipcountry shiptocountry deliverycountry shippingcountrycode countrycodeshipping " +
+		"countrynameshipping countryshipping destinationcountry",
+	colTransaction: "transactionid",
+	colKept:        "quantityrefund",
+	colCompleted:   "completed iscompleted complete iscomplete",
+}
+
+var (
+	statusHeader      = lazyregexp.New(`status|statut|^estadodel|^(order|sale|payment)state$`)
+	otherStatusHeader = lazyregexp.New(`tax|stock|ship|fulfil|deliver|customer|product|sync|export|mail|date`)
+)
+
+// chooseOrderColumns applies the file's profile, and then the user's choices.
+func (t *table) chooseOrderColumns(choices []string) error {
+	t.profile = platform.FindOrders(t.keys)
+	for meaning, keys := range t.profile.Columns {
+		t.useFirst(column(meaning), keys)
+	}
+	for _, meaning := range t.profile.Unused {
+		delete(t.columns, column(meaning))
+	}
+	var ignored []int
+	for _, choice := range choices {
+		name, header, found := strings.Cut(choice, "=")
+		names := append(slices.Sorted(maps.Keys(orderColumns)), colIgnore)
+		n := slices.IndexFunc(names, func(c column) bool { return parse.Key(string(c)) == parse.Key(name) })
+		if !found || n < 0 {
+			return fault.New(fault.Invalid, "column", "%.60q: expected a meaning and a header, as in status=Stage; the meanings are %s",
+				choice, strings.Trim(fmt.Sprintf("%q", names), "[]"))
+		}
+		at := slices.Index(t.header.Cells, strings.TrimSpace(header))
+		if at < 0 && parse.Key(header) != "" {
+			at = slices.Index(t.keys, parse.Key(header))
+		}
+		if at < 0 {
+			return fault.New(fault.Invalid, "column", "the file has no column %.60q; write its header as it is in the file", header)
+		}
+		maps.DeleteFunc(t.columns, func(_ column, used int) bool { return used == at })
+		if slices.Contains(priceColumns, names[n]) { // no other may outrank it
+			delete(t.columns, colUnitPrice)
+			delete(t.columns, colNet)
+		}
+		if names[n] == colIgnore {
+			ignored = append(ignored, at)
+		} else {
+			t.columns[names[n]] = at
+		}
+	}
+	t.statuses = []column{colStatus}
+	used := slices.AppendSeq(ignored, maps.Values(t.columns))
+	for at, key := range t.keys {
+		switch {
+		case slices.Contains(used, at) || t.profile.OrderTotals:
+		case statusHeader.MatchString(key) && !otherStatusHeader.MatchString(key) && len(t.statuses) < statusesMax:
+			c := colStatus
+			if t.has(c) {
+				c = column(fmt.Sprint(colStatus, " ", len(t.statuses)+1))
+				t.statuses = append(t.statuses, c)
+			}
+			t.columns[c] = at
+		default:
+			t.watched = append(t.watched, newWatch(at, key))
+		}
+	}
+	return nil
+}
+
+const statusesMax = 8
+
+var priceColumns = []column{colUnitPrice, colNet, colTotal}
+
+func (t *table) hasPrice() bool { return slices.ContainsFunc(priceColumns, t.has) }
+
+// Column is a column of an export.
+type Column struct {
+	Header  string `json:"header"`
+	Meaning string `json:"meaning,omitempty"` // empty if it is ignored
+}
+
+// Columns are in the order of the file.
+type Columns []Column
+
+func (t *table) describeColumns() Columns {
+	all := make(Columns, len(t.keys))
+	for at, header := range t.header.Cells {
+		all[at].Header = fmt.Sprintf("%.60s", words.OneLine(header))
+	}
+	for _, c := range slices.Sorted(maps.Keys(t.columns)) {
+		if at := t.columns[c]; all[at].Meaning == "" {
+			all[at].Meaning = string(c)
+		}
+	}
+	return slices.DeleteFunc(all, func(c Column) bool { return c.Header == "" })
+}
+
+// Sentences names the used and the ignored columns.
+func (all Columns) Sentences() []string {
+	var used, ignored []string
+	for _, c := range all {
+		switch {
+		case c.Meaning == "":
+			ignored = append(ignored, c.Header)
+		case strings.EqualFold(c.Meaning, c.Header):
+			used = append(used, c.Header)
+		default:
+			used = append(used, c.Header+" as "+c.Meaning)
+		}
+	}
+	sentences := []string{"Columns used: " + strings.Join(used, ", ") + "."}
+	if ignored != nil {
+		sentences = append(sentences, "Columns ignored: "+words.Some(ignored, 100, "and")+".")
+	}
+	return sentences
+}

@@ -1,0 +1,217 @@
+// Package orderfile reads the sales that a till or a web shop exports, and writes the file that updates Shopify's
+// products. It knows nothing of the stock.
+package orderfile
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+)
+
+// Limits of a file.
+const (
+	FileBytesMax = 32 << 20
+	RowsMax      = 50_000
+
+	quantityMax = 100_000
+	centsMax    = 100_000_000_00 // of one cell
+	keyBytesMax = 100            // of an order number or a SKU
+)
+
+// Options settle what a file leaves open.
+type Options struct {
+	Country   string         // the shop's, ISO 3166-1
+	Currency  string         // of prices that name none; by default the country's
+	Dates     parse.DayOrder // unless the file proves it; by default month first in the US
+	Columns   []string       // as MEANING=HEADER
+	Completed []string       // further statuses of a completed sale
+}
+
+// ParseDates reads "day-first" or "month-first". Empty text leaves the order open.
+func ParseDates(text string) (parse.DayOrder, error) {
+	order, ok := map[string]parse.DayOrder{"": 0, "day-first": parse.DayFirst, "month-first": parse.MonthFirst}[text]
+	if !ok {
+		return 0, errors.New("expected day-first or month-first")
+	}
+	return order, nil
+}
+
+// Kind is what a line reports.
+type Kind string
+
+// The kinds.
+const (
+	Sale     Kind = "sale"
+	Return   Kind = "return"   // a negative quantity, perhaps on a receipt of its own
+	Reversed Kind = "reversed" // the order's own line was cancelled, restocked or refunded in full
+	Ignored  Kind = "ignored"  // no sale of stock, or not yet
+	Unclear  Kind = "unclear"
+)
+
+// Line has all rows of one order, day, SKU and kind.
+type Line struct {
+	Row        int // the first, from 1
+	Kind       Kind
+	Reason     string // why it is Reversed, Ignored or Unclear
+	Order, SKU string
+	Day        string // as 2027-01-31
+	Quantity   uint32
+
+	Status    string // as the file has it
+	Completed bool   // the file says so
+	Open      bool   // it is Ignored until the receipt is completed
+
+	Cents    uint64 // for the whole quantity, after discounts
+	Currency string // empty without a price
+	Tax      uint64 // on top of Cents, if a till states it
+	Payments []Payment
+	Itemized bool // the payments have rows of their own; otherwise they follow from the price
+	PaidOff  bool // it is a closed layaway or sale on account
+
+	Customer, Address, Country string
+	// PartlyRefunded marks the sales of an order with a refund that names no line.
+	PartlyRefunded bool
+	// Check is what a person should add after the sale is recorded.
+	Check string
+
+	clock       string // as 15:04:05; may be empty
+	transaction string // see KeepNumbers
+}
+
+// Payment is a line's share of a payment.
+type Payment struct {
+	Means string
+	Cents uint64
+	Day   string // empty for the day of the line
+}
+
+// File is what an export says.
+type File struct {
+	Source      string   // such as "Shopify"
+	Assumptions []string // sentences
+	Lines       []Line   // oldest first
+	Columns     Columns
+
+	rows []Line // before merging
+}
+
+// Read reads an export as CSV or workbook. A row that cannot be read becomes an Unclear line.
+func Read(content []byte, o Options) (*File, error) {
+	t, err := findTable(content, orderColumns, o.Columns...)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.chooseOrderColumns(o.Columns); err != nil {
+		return nil, err
+	}
+	for _, c := range []column{colOrder, colDay, colSKU, colQuantity} {
+		if !t.has(c) {
+			return nil, fault.New(fault.Invalid, "file", "it has no column %q: expected Shopify's order export, or a till's "+
+				"export by item with receipt, date, SKU, quantity and price; if it has another header, name the column, as in %[1]s=HEADER", c)
+		}
+	}
+	if err := t.readRows(); err != nil {
+		return nil, err
+	}
+	r, err := newReader(t, o)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{Source: cmp.Or(t.profile.Name, "a till")}
+	read := r.tillOrder
+	if t.profile.OrderTotals {
+		read = r.shopifyOrder
+	}
+	if t.profile.Caveat != "" {
+		r.assume(t.profile.Caveat)
+	}
+	for _, rows := range r.orders() {
+		f.rows = append(f.rows, read(rows)...)
+	}
+	if r.err != nil {
+		return nil, r.err
+	}
+	if !t.has(colStatus) && !t.has(colCompleted) {
+		r.assume("No column has a status, so the orders count as completed.")
+	}
+	if !t.hasPrice() {
+		r.assume("No column has a price, so none is recorded.")
+	}
+	f.rows = chronological(f.rows)
+	f.Lines = merged(f.rows)
+	f.Assumptions = r.assumptions
+	f.Columns = t.describeColumns()
+	return f, nil
+}
+
+// KeepNumbers makes the transaction id the order number of the rows that were imported under it, so that they are
+// not sold twice. Some releases preferred that column.
+func (f *File) KeepNumbers(imported func(order, sku string) bool) {
+	for i, l := range f.rows {
+		if l.transaction != "" && l.transaction != l.Order && imported(l.transaction, l.SKU) {
+			f.rows[i].Order = l.transaction
+		}
+	}
+	f.Lines = merged(f.rows)
+}
+
+// chronological sorts lines by time. Where that is equal, it follows the direction of the file.
+func chronological(lines []Line) []Line {
+	byTime := func(a, b Line) int { return cmp.Or(strings.Compare(a.Day, b.Day), strings.Compare(a.clock, b.clock)) }
+	slices.SortStableFunc(lines, func(a, b Line) int { return a.Row - b.Row })
+	sales := slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return l.Kind == Return || l.Day == "" })
+	if len(sales) > 1 {
+		first, last := sales[0], sales[len(sales)-1]
+		if cmp.Or(byTime(first, last), len(first.Order)-len(last.Order), strings.Compare(first.Order, last.Order)) > 0 {
+			slices.Reverse(lines)
+		}
+	}
+	slices.SortStableFunc(lines, byTime)
+	returned := map[[3]string]int{}
+	for i, l := range lines { // a return on the receipt of its sale comes after it
+		key := [3]string{l.Order, l.SKU, l.Day}
+		if at, found := returned[key]; found && l.Kind == Sale {
+			lines[at], lines[i], returned[key] = l, lines[at], i
+		} else if !found && l.Kind == Return {
+			returned[key] = i
+		}
+	}
+	return lines
+}
+
+// merged adds up rows, so that a line is the same however an export splits or sorts them.
+func merged(lines []Line) (all []Line) {
+	places := map[[5]string]int{}
+	for _, l := range lines {
+		key := [5]string{string(l.Kind), l.Order, l.SKU, l.Day, l.Currency}
+		at, found := places[key]
+		if !found || l.Kind == Unclear || l.Kind == Ignored {
+			places[key] = len(all)
+			l.Payments = slices.Clone(l.Payments)
+			all = append(all, l)
+			continue
+		}
+		sum := &all[at]
+		sum.Tax += l.Tax
+		sum.Row, sum.Cents, sum.Payments = min(sum.Row, l.Row), sum.Cents+l.Cents, addPayments(sum.Payments, l.Payments...)
+		if sum.Quantity += l.Quantity; sum.Quantity > quantityMax {
+			sum.unclear("its rows add up to more than %d pieces", quantityMax)
+		}
+	}
+	return all
+}
+
+func addPayments(sum []Payment, more ...Payment) []Payment {
+	for _, p := range more {
+		if at := slices.IndexFunc(sum, func(q Payment) bool { return q.Means == p.Means && q.Day == p.Day }); at >= 0 {
+			sum[at].Cents += p.Cents
+		} else {
+			sum = append(sum, p)
+		}
+	}
+	return sum
+}

@@ -1,0 +1,151 @@
+package orderfile
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// table is the rows below a header.
+type table struct {
+	profile  platform.Orders
+	header   sheet.Row
+	keys     []string // of the header's cells
+	columns  map[column]int
+	statuses []column // all of them must allow a sale
+	watched  []watch  // columns without a meaning, which may still have a status
+	sheet    *sheet.Sheet
+	rows     []record
+}
+
+// record is a row with only the cells that have a meaning, so that a wide file takes no more memory.
+type record struct {
+	line    int
+	cells   []cell
+	broken  bool // its quotation marks do not match
+	tooWide bool
+	total   bool  // it begins like a sum
+	doubt   doubt // from a watched column
+}
+
+type cell struct {
+	at   int
+	text string
+}
+
+func (r record) at(index int) string {
+	for _, c := range r.cells {
+		if c.at == index {
+			return c.text
+		}
+	}
+	return ""
+}
+
+// findTable finds the sheet that has most of the columns, counting those of the choices NAME=HEADER.
+func findTable(content []byte, columns map[column]string, choices ...string) (*table, error) {
+	if len(content) > FileBytesMax {
+		return nil, fault.New(fault.Invalid, "file", "it is larger than %d MB; export less at a time", FileBytesMax>>20)
+	}
+	headers := map[string]bool{}
+	for _, keys := range columns {
+		for key := range strings.FieldsSeq(keys) {
+			headers[key] = true
+		}
+	}
+	for _, choice := range choices {
+		_, header, _ := strings.Cut(choice, "=")
+		headers[parse.Key(header)] = true
+	}
+	known := func(header string) bool { return headers[parse.Key(header)] }
+	sheets, err := sheet.Read(content, sheet.Format{}, known)
+	if err != nil {
+		return nil, fault.At("file", err)
+	}
+	t, most := &table{columns: map[column]int{}}, 0
+	for _, s := range sheets {
+		if header, count := s.Header(known); count > most && !s.Hidden {
+			t.sheet = s
+			t.header = header
+			most = count
+		}
+	}
+	for _, cell := range t.header.Cells {
+		t.keys = append(t.keys, parse.Key(cell))
+	}
+	for c, keys := range columns {
+		t.useFirst(c, keys)
+	}
+	return t, nil
+}
+
+// readRows needs a table that has columns.
+func (t *table) readRows() error {
+	for row := range t.sheet.Rows {
+		if row.Line > t.header.Line && !slices.Equal(row.Cells, t.header.Cells) {
+			t.rows = append(t.rows, t.record(row))
+		}
+		if len(t.rows) > RowsMax {
+			return fault.New(fault.Invalid, "file", "it has more than %d rows; export less at a time", RowsMax)
+		}
+	}
+	return nil
+}
+
+func (t *table) record(row sheet.Row) record {
+	r := record{line: row.Line, broken: row.Broken > 0, total: parse.Total(row.Cell(0))}
+	r.tooWide = len(row.Cells) > len(t.keys) && cmp.Or(row.Cells[len(t.keys):]...) != ""
+	for _, at := range t.columns {
+		if text := row.Cell(at); text != "" {
+			r.cells = append(r.cells, cell{at, text})
+		}
+	}
+	for _, w := range t.watched {
+		if w.at >= len(row.Cells) {
+			break
+		}
+		if text := row.Cells[w.at]; text != "" {
+			if s := w.status(text); s > r.doubt.status {
+				r.doubt = t.newDoubt(s, w.at, text)
+			}
+		}
+	}
+	return r
+}
+
+// useFirst gives a meaning to the column with the first of the headers that the table has.
+func (t *table) useFirst(c column, keys string) {
+	for key := range strings.FieldsSeq(keys) {
+		if at := slices.Index(t.keys, key); at >= 0 {
+			t.columns[c] = at
+			return
+		}
+	}
+}
+
+func (t *table) headed(key string) bool { return slices.Contains(t.keys, key) }
+
+func (t *table) has(c column) bool {
+	_, ok := t.columns[c]
+	return ok
+}
+
+// raw returns a cell as it is written, or "" without such a column.
+func (t *table) raw(row record, c column) string {
+	if at, ok := t.columns[c]; ok {
+		return row.at(at)
+	}
+	return ""
+}
+
+func (t *table) cell(row record, c column) string {
+	return strings.TrimSpace(words.OneLine(t.raw(row, c)))
+}
+
+func (t *table) word(row record, c column) string { return parse.Key(t.raw(row, c)) }

@@ -1,0 +1,362 @@
+package stocklist
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// stoneLine is the stones of one kind in a piece, or another material that is not metal.
+type stoneLine struct {
+	parse.Part
+	slot     string
+	byName   bool // a cell that is there to name stones names it
+	proposed bool // its kind, or something else of it, comes from a description
+	// originProposed says that its countries come from a name or description.
+	originProposed bool
+	rivals         []string // the origins of texts that disagree
+	// amountsFrom is set while texts may give its weight and count.
+	amountsFrom *parse.Statement
+
+	shape, colour, clarity string
+	originColumn           *column
+	originRow              []string // the cells of the row that has the origin
+	mine, producer         string
+}
+
+func (c *column) stonesIn(text string) []parse.Part {
+	found, _ := c.stones.read(text, func(text string) ([]parse.Part, error) { return parse.Stones(text), nil })
+	return found
+}
+
+// readStones reads the columns about stones. It returns the slots that have a weight or count and no kind.
+func (b *bill) readStones() (unnamed []*stoneLine) {
+	for _, c := range b.byRole["materials"] {
+		if text := b.text(c); text != "" && (!b.isExported() || c.key == "bill") {
+			_, parts := b.asserted(c)
+			if b.isExported() {
+				parts = parse.TypedStones(text)
+			}
+			for _, part := range parts {
+				b.stones = append(b.stones, &stoneLine{Part: part, byName: true})
+			}
+			if b.isLong && c.stonesIn(text) == nil && c.metalsIn(text) == nil {
+				b.askRole(c, "a metal or stone", "other gem", "other material", "none")
+			}
+		}
+	}
+	if b.isExported() {
+		return nil
+	}
+	for _, slot := range b.slots {
+		line := &stoneLine{slot: slot}
+		named, present := b.readSlot(line)
+		switch {
+		case len(named) > 1:
+			for _, part := range named {
+				b.stones = append(b.stones, &stoneLine{Part: part, slot: slot, byName: true})
+			}
+			if line.Micrograms != 0 {
+				b.warn("one weight for several kinds of stone is kept in your private book only", "")
+			}
+		case len(named) == 1:
+			named[0].Micrograms, named[0].Count = cmp.Or(line.Micrograms, named[0].Micrograms), cmp.Or(line.Count, named[0].Count)
+			line.Part = named[0]
+			b.stones = append(b.stones, line)
+		case present:
+			unnamed = append(unnamed, line)
+		}
+	}
+	return unnamed
+}
+
+// repeatedHeader matches the number that programs add to a header that occurs again, as in "Count.1".
+var repeatedHeader = lazyregexp.New(`[._]\d+$`)
+
+func (t *table) hasTwin(c *column) bool {
+	return slices.ContainsFunc(t.columns[:c.index], func(o *column) bool { return o.key == c.key })
+}
+
+var noStones = lazyregexp.New(`(?i)^(\W*(none|plain|metal only|(no|without) (gem)?stones?))+\W*$`)
+
+func saysNoStones(text string) bool {
+	return isYesNo(text) && !isYes(text) || noStones.MatchString(text)
+}
+
+// readSlot sets a slot's weight and count, and returns the stones that its cells or headers name.
+func (b *bill) readSlot(line *stoneLine) (named []parse.Part, present bool) {
+	var implied *parse.Part
+	var weighed *column
+	for _, c := range b.columns {
+		text := b.text(c)
+		if text == "" || c.role.slot != line.slot || !c.plays("stones", "carat", "pieces") {
+			continue
+		}
+		switch {
+		case c.plays("carat"):
+			if weighed != nil && line.Micrograms != b.carats(c) {
+				b.askRivals(weighed, c)
+			}
+			weighed = c
+			line.Micrograms = b.carats(c)
+		case c.plays("pieces"):
+			count, err := parse.Count(text)
+			b.accept(c, err)
+			if line.Count != 0 && !repeatedHeader.MatchString(c.text) && !b.hasTwin(c) {
+				if line.Count != count {
+					b.doubt(UnclearAmount, c.name())
+					line.Count = 0
+				}
+			} else {
+				line.Count += count
+			}
+		case saysNoStones(text):
+			continue
+		case c.role.stone != nil && c.role.stone.Material == otherMaterial: // "Glass: sapphire" is no gem
+		case c.stonesIn(text) != nil:
+			_, parts := b.asserted(c)
+			if named = append(named, parts...); parts == nil {
+				return nil, false
+			}
+			line.byName = true
+		case c.role.stone != nil && c.role.stone.Material != gem: // "Diamond type: lab grown"
+			named = append(named, parse.Stones(text+" "+cmp.Or(c.role.stone.Species, "diamond"))...)
+		case !isYes(text):
+			b.askRole(c, "a kind of stone, such as diamond, ruby or cubic zirconia", "other gem", "other laboratory-grown gem", "other material", "none")
+			continue
+		}
+		present, implied = true, cmp.Or(implied, c.role.stone)
+	}
+	if implied != nil && named == nil {
+		named = []parse.Part{*implied}
+	} else if implied != nil && len(named) == 1 {
+		named[0].Nature = max(named[0].Nature, implied.Nature)
+	}
+	return named, present
+}
+
+// placeUnnamed finds the kind of stones that have only a weight or count. The row's own lines begin at from.
+func (b *bill) placeUnnamed(unnamed []*stoneLine, from int) {
+	for _, line := range unnamed {
+		own := b.stones[from:]
+		lacks := slices.DeleteFunc(slices.Clone(own), func(s *stoneLine) bool {
+			return s.Material == custodyv1.Material_MATERIAL_OTHER || line.slot != "" && (s.slot != "" || !s.proposed) ||
+				line.Micrograms != 0 && s.Micrograms != 0 && !s.proposed || line.Count != 0 && s.Count != 0 && !s.proposed
+		})
+		switch {
+		case len(b.problems) > 0: // its name may be what is asked about
+			continue
+		case len(lacks) == 1:
+			s := lacks[0]
+			s.Micrograms, s.Count, s.slot = cmp.Or(line.Micrograms, s.Micrograms), cmp.Or(line.Count, s.Count), cmp.Or(s.slot, line.slot)
+			continue
+		case len(lacks) > 1, len(own) > 0 && line.slot == "":
+			b.warn("a weight or count that may be of several kinds of stone is kept in your private book only", "")
+			continue
+		case len(own) == 0 && b.anyClaim(func(k claim) bool { return k.rank <= inName && k.Hedged != nil }):
+			continue
+		case len(own) == 0 && from > 0:
+			last := b.stones[from-1].Part
+			line.Material, line.Species, line.Name, line.Nature = last.Material, last.Species, last.Name, last.Nature
+		case len(own) == 1 && own[0].proposed:
+			line.Material, line.Species, line.Name, line.Nature, line.proposed = own[0].Material, own[0].Species, own[0].Name, own[0].Nature, true
+		case b.stone.Material != 0 || b.stone.Species != "" || b.material == diamond:
+			line.Material, line.Species = cmp.Or(b.stone.Material, b.material, gem), b.stone.Species
+		case b.slotIsGraded(line.slot):
+			line.Material, line.proposed = diamond, true
+		default:
+			line.Material = diamond
+			b.blocking = append(b.blocking, askStone)
+		}
+		b.stones = append(b.stones, line)
+	}
+}
+
+func (b *bill) slotIsGraded(slot string) bool {
+	return slices.ContainsFunc(b.byRole["color"], func(c *column) bool { return c.role.slot == slot && b.text(c) != "" && isDiamondColour(b.text(c)) })
+}
+
+// mergeCounts adds a row that has only a count to the line above, whose weight is that of both.
+func (b *bill) mergeCounts(from int) {
+	if from == 0 || len(b.stones) != from+1 || b.isLong {
+		return
+	}
+	above, line := b.stones[from-1], b.stones[from]
+	if line.Micrograms == 0 && line.Count > 0 && above.Micrograms > 0 && above.Count > 0 && line.SameKind(above.Part) && line.originColumn == nil {
+		above.Count += line.Count
+		if line.shape != above.shape {
+			above.shape = ""
+		}
+		b.stones = b.stones[:from]
+	}
+}
+
+// readSources reads all else that a row says of its own lines.
+func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
+	if b.isExported() {
+		return
+	}
+	for _, c := range b.columns {
+		text := b.text(c)
+		if text == "" && !(c.plays("is-lab-grown", "is-natural") && isYesNo(b.cells.Cell(c.index))) {
+			continue
+		}
+		switch {
+		case c.plays("origin") && (cultivationPrefix.MatchString(text) || cultivationPrefix.MatchString(c.text)):
+			b.describeStones(c, stones)
+		case c.plays("metal-origin"), c.plays("origin") && len(stones) == 0 && (b.isLong || c.role.mined && c.role.slot == ""):
+			b.readMetalOrigin(c, metals)
+		case c.plays("made-in"), c.plays("origin") && !c.role.mined && !b.isLong && !b.isStonesOrigin(c, metals, stones):
+			if code, ok := parse.Country(text); ok && (c.plays("made-in") || b.list.answers[KeyOrigin] == "made-in") {
+				b.Register.CustomsOrigin = code
+			}
+		case c.plays("quantity") && b.isLong && len(stones) == 1 && !c.means("in-stock"):
+			stones[0].Count, _ = parse.Count(text)
+		case c.plays("origin", "mine", "producer", "treatment", "nature", "is-lab-grown", "is-natural", "shape", "color", "clarity", "report"):
+			b.describeStones(c, stones)
+		}
+	}
+}
+
+var askOrigin = &Question{
+	Key: KeyOrigin, Text: "What does the list's origin of a piece or bar say?", Choices: []string{"mined", "made-in", "unknown"},
+	Labels: map[string]string{"mined": "where its stones were mined; without stones, its metal", "made-in": "where it was made", "unknown": "not sure: leave it off the ledger"},
+}
+
+// isStonesOrigin reports whether a column called just "origin" is about the stones. Of jewelry it often means "made in".
+func (b *bill) isStonesOrigin(c *column, metals []*metalLine, stones []*stoneLine) bool {
+	switch answer := b.list.answers[KeyOrigin]; {
+	case answer == "mined" && len(stones) == 0, strings.EqualFold(b.text(c), "recycled"):
+		b.readMetalOrigin(c, metals)
+	case answer == "mined":
+		return true
+	case answer != "made-in":
+		b.assume(KeyOrigin, c.name()+" is not recorded", "it may be where the piece was made", b.unanswered(askOrigin))
+	}
+	return false
+}
+
+func (b *bill) readMetalOrigin(c *column, metals []*metalLine) {
+	metals = slices.DeleteFunc(slices.Clone(metals), func(m *metalLine) bool {
+		return m.Metal >= custodyv1.Metal_METAL_COPPER || c.role.alloy != nil && c.role.alloy.Metal != m.Metal
+	})
+	if len(metals) > 1 && c.role.alloy == nil {
+		b.keepPrivately(c, "the piece has several metals")
+		return
+	}
+	origin := b.statedOrigin(c)
+	for _, m := range metals {
+		m.origin = origin
+	}
+}
+
+// describeStones gives a cell to the stones of its slot. One without a slot is about the only stones, or else
+// about those that it can be said of.
+func (b *bill) describeStones(c *column, stones []*stoneLine) {
+	text, _ := b.raw(c)
+	subjects := slices.DeleteFunc(slices.Clone(stones), func(s *stoneLine) bool {
+		named := c.role.stone
+		return s.Material == custodyv1.Material_MATERIAL_OTHER || c.role.slot != "" && s.slot != c.role.slot && (named == nil || !s.SameKind(*named))
+	})
+	if c.role.slot == "" && len(subjects) > 1 && !c.plays("nature", "is-lab-grown", "is-natural") {
+		subjects = slices.DeleteFunc(subjects, func(s *stoneLine) bool {
+			return s.slot != "" && slices.Contains(b.slots, "") && slices.ContainsFunc(stones, func(o *stoneLine) bool { return o.slot == "" && o.byName }) ||
+				c.plays("treatment") && s.Material == diamond || c.plays("color", "clarity") && s.Material != diamond
+		})
+		if len(subjects) > 1 {
+			b.keepPrivately(c, "the piece has several kinds of stone, and this does not say which is meant")
+			return
+		}
+	}
+	for _, s := range subjects {
+		switch c.role.meaning {
+		case "origin":
+			s.originColumn, s.originRow = c, b.cells.Cells
+		case "mine":
+			s.mine = text
+		case "producer":
+			s.producer = text
+		case "treatment":
+			b.readStoneTreatment(c, s)
+		case "shape":
+			s.shape, _ = c.words.read(text, parse.Shape)
+		case "clarity":
+			s.clarity, _ = c.words.read(text, parse.Clarity)
+		case "color":
+			if colour, err := c.words.read(text, parse.Colour); err == nil && (parse.IsLetterGrade(colour) == (s.Material == diamond)) && (c.role.slot != "" || s.Material == diamond) {
+				s.colour = colour
+			}
+		case "report":
+			b.readStoneReport(c, s)
+		default:
+			b.readStoneNature(c, s, len(subjects) == 1 || c.role.slot != "")
+		}
+	}
+}
+
+func (b *bill) readStoneTreatment(c *column, s *stoneLine) {
+	text := b.text(c)
+	if isYes(text) {
+		text = strings.TrimSuffix(c.text, "?")
+	}
+	codes, err := parse.Treatments(text)
+	if err != nil && !errors.Is(err, parse.ErrNoWord) {
+		b.askRole(c, err.Error(), treatmentChoices...)
+	}
+	s.addTreatments(parse.Part{Treatments: strings.Fields(codes), Treated: codes == "" && (isEnhancedCode(text) || parse.TopicsOf(text).Has(parse.Treatment))})
+}
+
+// readStoneNature takes a nature other than natural as a reason for doubt, unless it is clear which stones are meant.
+func (b *bill) readStoneNature(c *column, s *stoneLine, isSole bool) {
+	text, _ := b.raw(c)
+	kind, err := parse.ReadKind(text)
+	if yes, isFlag := parse.YesNo(text); isFlag {
+		kind, err = parse.Kind{Nature: natural}, nil
+		if yes != (c.plays("is-natural") || c.topics.Has(parse.Affirms)) {
+			kind.Nature = labGrown
+		}
+	}
+	switch {
+	case err != nil || kind.Nature == 0:
+		b.askRole(c, "natural, laboratory-grown, cultured, imitation or composite", "natural", "laboratory-grown", "unknown")
+	case s.Nature > natural && kind.Nature == natural && isSole && s.Name == "":
+		b.fail(c, "one nature: the row's other cells say that the stones are not natural; correct one of the two")
+	case s.Nature > natural, (s.Material == pearl) != (kind.Nature == custodyv1.Nature_NATURE_CULTURED) && kind.Nature != custodyv1.Nature_NATURE_IMITATION && (s.Material == pearl || kind.Nature > labGrown):
+	case kind.Nature == natural || isSole || s.Material == diamond:
+		if s.Nature == natural && kind.Nature != natural {
+			b.doubt(Competing, "natural", text)
+		}
+		s.Nature = kind.Nature
+	default:
+		s.Doubtful = true
+	}
+}
+
+// readStoneReport puts a report's number on the piece, since a line of its bill has none.
+func (b *bill) readStoneReport(c *column, s *stoneLine) {
+	lab, number, err := parse.Report(b.text(c))
+	for _, own := range b.byRole["lab"] {
+		if own.role.slot == c.role.slot && b.text(own) != "" {
+			lab, _ = parse.Lab(b.text(own))
+		}
+	}
+	if lab = cmp.Or(lab, c.labInHeader()); lab == "" {
+		lab, _ = parse.Lab(b.list.answers[KeyLab])
+	}
+	switch {
+	case err != nil || lab == "" || number == "":
+		b.keepPrivately(c, "this is not a laboratory and its report number")
+	case ReportOf(b.Register) == "":
+		b.Register.OutsideIds = OutsideIDs(lab, number, "")
+	}
+	if grownNumber.MatchString(number) && s.Nature == natural {
+		b.fail(c, "the report of a natural stone: numbers with LG are for laboratory-grown ones")
+	} else if grownNumber.MatchString(number) {
+		s.Nature = cmp.Or(s.Nature, labGrown)
+	}
+}

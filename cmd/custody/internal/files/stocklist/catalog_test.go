@@ -1,0 +1,172 @@
+package stocklist
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// TestCatalogs scores the reading of public catalogs, which are not in the repository, against their labels.
+func TestCatalogs(t *testing.T) {
+	t.Parallel()
+	dir := cmp.Or(os.Getenv("CUSTODY_CATALOG_DIR"), "../../../../../../shared/data/catalogs")
+	if _, err := os.Stat(dir); err != nil {
+		t.Skip("set CUSTODY_CATALOG_DIR to the folder with the catalogs")
+	}
+	labels, err := os.ReadFile(cmp.Or(os.Getenv("CUSTODY_CATALOG_LABELS"), "testdata/catalog-labels.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]map[string]*Row{}
+	count := map[string]int{}
+	for line := range strings.Lines(string(labels)) {
+		if line[0] == '#' {
+			continue
+		}
+		label := strings.Fields(line)
+		if files[label[0]] == nil {
+			files[label[0]] = readCatalog(t, filepath.Join(dir, label[0]))
+		}
+		count["rows"]++
+		row := files[label[0]][label[1]]
+		if row == nil {
+			count["refused"]++
+			t.Log("refused", label)
+			continue
+		}
+		verdict := judge(row, label[2:])
+		count[verdict]++
+		if row.Materials.Sure() {
+			count[verdict+" and sure"]++
+		}
+		t.Log(verdict, label, format.Bill(row.Register), row.Materials.Doubts)
+	}
+	t.Log(count)
+	rows := count["rows"]
+	if count["wrong"]*100 > 2*rows || count["wrong and sure"] > 0 || count["right"]*100 < 60*rows || count["right and sure"]*100 < 40*rows {
+		t.Error("want at most 2% wrong and none of them sure, 60% right, and 40% right and sure")
+	}
+}
+
+// readCatalog returns the rows by line. Its answers to questions add nothing about materials.
+func readCatalog(t *testing.T, path string) map[string]*Row {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	answers := Answers{KeyNature: "natural", KeyCurrency: "USD", KeyConfirm: "all", KeyWeighs: "shipping", KeyQuantity: "each", KeyMetalUnit: "g"}
+	file, err := Open(path, content, answers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for {
+		list, err := file.Read(answers)
+		if err != nil {
+			t.Fatal(err)
+		}
+		before := len(answers)
+		for _, q := range list.Preview.Questions {
+			for _, choice := range q.Choices {
+				if choice == "note" || choice == "own" || choice == "total" {
+					answers[q.Key] = choice
+				}
+			}
+		}
+		if len(answers) == before {
+			for _, q := range list.Preview.Questions {
+				t.Log("unanswered:", q.Text)
+			}
+			rows := map[string]*Row{}
+			for row := range list.Rows() {
+				rows[fmt.Sprint(row.Line)] = row
+			}
+			return rows
+		}
+	}
+}
+
+// judge returns "wrong" for a false material or value, or a complete bill that lacks a part; else "right" if
+// the bill has all that the label has, and "incomplete" if not.
+func judge(row *Row, label []string) string {
+	got := labelOf(row)
+	verdict := "right"
+	for _, entry := range label {
+		want := strings.Split(strings.TrimPrefix(entry, "?"), "/")
+		facts, found := got[want[0]]
+		delete(got, want[0])
+		if !found && entry[0] != '?' && !row.Register.BillIncomplete {
+			return "wrong"
+		}
+		if !found {
+			if entry[0] != '?' && entry != "+" {
+				verdict = "incomplete"
+			}
+			continue
+		}
+		for _, fact := range facts {
+			if fact != "natural" && fact != "unknown" && !slices.Contains(want, fact) && !slices.Contains(want, "?"+fact) {
+				return "wrong"
+			}
+		}
+		for _, fact := range want[1:] {
+			switch {
+			case fact[0] == '?' || slices.Contains(facts, fact):
+			case fact == "plated", !hasDigit(fact) && slices.Contains(facts, "natural"):
+				return "wrong"
+			default:
+				verdict = "incomplete"
+			}
+		}
+	}
+	if len(got) > 0 {
+		return "wrong"
+	}
+	return verdict
+}
+
+// labelOf returns the facts of one piece by material, in the words of the labels.
+func labelOf(row *Row) map[string][]string {
+	facts := map[string][]string{}
+	stones := map[string][]*custodyv1.BillLine{}
+	for _, l := range row.Register.Bill {
+		one := &custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{l}}
+		name := strings.Fields(format.Materials(one)[0])[0]
+		if l.Material == pearl || l.Material == gem && name == "other" {
+			name = words.Of(l.Material)
+		}
+		var own []string
+		switch text := strings.Fields(strings.ReplaceAll(format.Bill(one), ",", "")); {
+		case l.Material != metal:
+			stones[name] = append(stones[name], l)
+			own = []string{cmp.Or(words.Of(l.Nature), "unknown")}
+		case strings.Contains(row.Plating, name):
+			own = []string{"plated"}
+		case hasDigit(text[1]) && text[2] != "g":
+			own = text[1:2]
+		}
+		facts[name] = append(facts[name], own...)
+	}
+	pieces := max(row.Register.Count, 1)
+	for name, lines := range stones {
+		if mass := BillMass(lines); mass != nil {
+			facts[name] = append(facts[name], vocabulary.Decimal(mass.Micrograms/uint64(pieces), custodyv1.Unit_UNIT_CARAT)+"ct")
+		}
+		var count uint32
+		for _, l := range lines {
+			count += max(l.Count, 1)
+		}
+		if !slices.ContainsFunc(lines, func(l *custodyv1.BillLine) bool { return l.Form == bulk }) {
+			facts[name] = append(facts[name], fmt.Sprint("x", count/pieces))
+		}
+	}
+	return facts
+}

@@ -1,0 +1,355 @@
+package stocklist
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// decideColumns gives each column its meaning, and asks where header and cells leave it open.
+func (t *table) decideColumns() {
+	for _, c := range t.columns {
+		switch stated := t.stated(c); {
+		case stated == "" && c.preset != "":
+			c.candidate, c.why = candidate{field: fieldNamed(c.preset)}, ""
+		case stated == "":
+			t.decide(c)
+		case stated == LeftOut:
+			c.ignored = true
+		default:
+			c.candidate, c.why = candidate{field: fieldNamed(stated)}, "as you said"
+		}
+		c.saysAvailable, c.saysUnavailable = availableHeader.MatchString(c.key), unavailableHeader.MatchString(c.key)
+		if c.field != nil {
+			t.byField[c.field.name] = append(t.byField[c.field.name], c)
+		}
+	}
+	for _, f := range fields {
+		t.keepBest(f)
+	}
+	t.checkWeightColumn()
+	t.decideStyles()
+	t.completeRoles()
+	t.decidePrice()
+	for _, c := range slices.Concat(t.byField["species"], t.byField["kind"]) {
+		t.hasGems = t.hasGems || c.share(func(s string) bool { return parse.Mentions(s).Species != "" }) > 0
+	}
+	t.hasGrown = slices.ContainsFunc(slices.Concat(t.byField["nature"], t.byField["kind"]), func(c *column) bool { return c.share(isGrown) > 0 })
+	t.namesGems = t.column("name") != nil && t.column("name").share(namesOtherStone) > 0
+	t.hasRoughHeader = t.hasHeader(parse.Stage)
+	t.hasDiamonds = t.column("color") != nil && t.column("color").share(isDiamondColour) >= 50
+	t.findCaptions()
+	t.checkAbove()
+	t.checkEncoding()
+}
+
+// notWestern matches what other scripts look like in a Western code page.
+var notWestern = lazyregexp.New(`[^[:ascii:]]{2}`)
+
+// checkEncoding never blocks: a garbled grade is an error anyway, so only private text is at stake.
+func (t *table) checkEncoding() {
+	sample, encoding := t.sheet.Unsure, t.sheet.Format.Encoding
+	if notWestern.MatchString(sample) {
+		text := fmt.Sprintf("The file does not name its encoding. As %s it reads %q. Which encoding is it?", encoding, sample)
+		t.list.Preview.ask(&Question{Key: KeyEncoding, Text: text, Choices: sheet.CodePages, Optional: true})
+	} else if sample != "" {
+		t.list.Preview.warn(Place{}, fmt.Sprintf(`read as %s; if %q is wrong, save the list as "CSV UTF-8"`, encoding, sample), "")
+	}
+}
+
+// stated gives what the dealer said that a column means.
+func (t *table) stated(c *column) string {
+	if strings.EqualFold(t.list.answers[KeyWeight], c.name()) {
+		return "carat"
+	}
+	if strings.EqualFold(t.list.answers[KeyCount], c.name()) {
+		return "in-stock"
+	}
+	return cmp.Or(t.list.answers[ColumnKey(c.name())], t.list.answers[ColumnKey(c.text)])
+}
+
+// share gives the percentage of sampled cells that fit.
+func (c *column) share(fits func(string) bool) int {
+	count := 0
+	for _, text := range c.samples {
+		if fits == nil || fits(text) {
+			count++
+		}
+	}
+	return (count*100 + max(len(c.samples)-1, 0)) / max(len(c.samples), 1)
+}
+
+func (t *table) decide(c *column) {
+	best := -1
+	for _, option := range c.candidates {
+		share := t.fit(c, option)
+		if share >= 0 && (!option.weak || share >= 50) && (share > best || share == best && !option.weak && c.weak) {
+			c.candidate, best = option, share
+		}
+	}
+	if c.weak || len(c.candidates) > 1 && c.filled > 0 {
+		c.why = "by its cells"
+	}
+	c.hasJewelry = c.mayMean("kind") && c.share(namesJewelry) > 0
+	if !c.isAside() && slices.Equal(slices.Compact(slices.Sorted(slices.Values(c.samples))), []string{"L", "N"}) {
+		c.topics |= parse.Growth
+	}
+	isFlag := c.share(isYesNo) == 100
+	switch {
+	case isFlag && (c.field == nil || c.means("lab")) && growthFlag.MatchString(c.key): // "Lab?": grown in one, or graded by one
+		c.candidate = candidate{}
+		c.topics |= parse.Growth
+	case c.field == nil && c.topics.Has(parse.Metal) && c.topics.Has(parse.Grams|parse.Jewelry|parse.OtherUnit):
+		c.field = fieldNamed("mounting")
+	case c.field == nil && isFlag && c.topics == parse.Treatment:
+		c.field = fieldNamed("treatment")
+	case c.field == nil && !c.isAside() && c.share(isStage) == 100 && c.share(mentionsRough) > 0:
+		c.field = fieldNamed("stage")
+	case c.field == nil && c.mayMean("species") && t.material != diamond && c.share(c.hasUnknownWord) >= 50:
+		c.field = fieldNamed("species") // unknown names are asked about
+	case c.field != nil && (c.field.name == "report" || c.field.name == "lab") && c.share(parse.Link) > 50,
+		c.field != nil && c.key == "report" && c.share(isYesNo) == 100:
+		c.candidate, c.why = candidate{}, "by its cells"
+	case c.field == nil && c.share(isKindOnly) == 100:
+		c.candidate, c.why = candidate{field: fieldNamed("kind")}, "by its cells"
+	case c.key == "shade" || c.key == "tinge": // LG is light green there
+	case c.field == nil && c.filled*10 >= t.rowsCount*8 && c.share(isNatureOnly) == 100 && c.share(isGrown) > 0:
+		c.candidate, c.why = candidate{field: fieldNamed("nature")}, "by its cells"
+	}
+}
+
+var growthFlag = lazyregexp.New(`^(is)?lab(o|or|orato.*|stone|dia.*)?(yn|flag)?$|^(is)?(created|mined|cultured)$`)
+
+func (c *column) mayMean(name string) bool {
+	return slices.ContainsFunc(c.candidates, func(option candidate) bool { return option.field.name == name })
+}
+
+func mentionsRough(text string) bool { return parse.TopicsOf(text).Has(parse.Stage) }
+
+func isNatureOnly(text string) bool { return len(parse.Words(text)) <= 2 && isNature(text) }
+
+// isGrown keeps out a column that says "Natural" throughout, perhaps of a colour, and one that says "Lab" of a place.
+func isGrown(text string) bool {
+	kind, _ := parse.ReadKind(text)
+	return kind.Nature == labGrown && !strings.EqualFold(text, "lab")
+}
+
+// isKindOnly leaves out "Emerald", which is a shape.
+func isKindOnly(text string) bool {
+	kind := parse.Mentions(text)
+	return kind.Species != "" && kind.Species != "other" && len(parse.Words(text)) == 1 && !readBy(parse.Shape)(text)
+}
+
+// fit tells how well the cells suit a meaning, in percent; below 0 rules it out.
+func (t *table) fit(c *column, option candidate) int {
+	switch name := option.field.name; {
+	case c.unit == "mm" && name == "measurements":
+		return 100
+	case c.unit == "mm" && (name == "carat" || name == "depth" || name == "table"), c.unit == "%" && (name == "z" || name == "carat"):
+		return -1
+	case name == "stock" && (len(c.candidates) > 1 && t.isQuantity(c) || option.weak && (c.countsRows() || c.distinct()*2 <= len(c.samples))):
+		return -1
+	case name == "stock" && len(c.candidates) > 1 && c.filled > 0 && c.share(option.field.fits) == 0 && c.distinct()*2 <= len(c.samples): // "in stock"
+		return -1
+	case slices.Contains(priceFields, name) && c.unit != "" && (c.unit != "ct" || name == "total-price"):
+		return -1
+	case name == "carat" && strings.HasPrefix(c.key, "kara") && c.share(isGoldKarat) == 100:
+		if slices.ContainsFunc(t.columns, func(other *column) bool { return other != c && other.mayMean("carat") }) {
+			c.topics |= parse.Metal
+		}
+		return -1
+	case name == "clarity" && c.key == "purity" && c.share(fineness.MatchString) >= 50:
+		c.topics |= parse.Metal
+		return -1
+	case name == "in-stock" && option.weak && !t.isQuantity(c):
+		return -1
+	}
+	return c.share(option.field.fits)
+}
+
+var fineness = lazyregexp.New(`^(0?\.)?\d{3}|^\d\d? ?[Kk]`)
+
+func isGoldKarat(text string) bool {
+	return slices.Contains([]string{"9", "10", "14", "18", "22", "24"}, strings.TrimRight(text, "KkTt "))
+}
+
+func (c *column) distinct() int { return len(slices.Compact(slices.Sorted(slices.Values(c.samples)))) }
+
+// isQuantity tells a column Stock from stock numbers: it has small numbers that repeat, or
+// another column has the stock numbers.
+func (t *table) isQuantity(c *column) bool {
+	small := func(text string) bool { return len(text) <= 2 && readBy(parse.Count)(text) }
+	return c.share(small) >= 90 && (c.distinct()*5 <= len(c.samples)*4 || slices.ContainsFunc(t.columns, func(other *column) bool {
+		return other != c && other.filled > 0 && t.stated(other) != LeftOut && len(other.candidates) == 1 && other.candidates[0].field.name == "stock" && !other.candidates[0].weak
+	}))
+}
+
+// countsRows tells whether the cells are 1, 2, 3: next month they will stand beside other stones.
+func (c *column) countsRows() bool {
+	for i, text := range c.samples {
+		if text != strconv.Itoa(i+1) && !parse.Total(text) {
+			return false
+		}
+	}
+	return true
+}
+
+// keepBest chooses among the columns with one meaning.
+func (t *table) keepBest(f *field) {
+	rivals := t.byField[f.name]
+	if t.hasGoods && !f.many && slices.ContainsFunc(rivals, func(c *column) bool { return !c.isOfPieces() }) {
+		rivals = slices.DeleteFunc(rivals, func(c *column) bool {
+			if c.isOfPieces() {
+				c.candidate = candidate{}
+			}
+			return c.field == nil
+		})
+		t.byField[f.name] = rivals
+	}
+	order := func(c *column) []bool { return []bool{c.rank > 0, c.filled == 0, c.share(f.fits) < 50, c.weak} }
+	slices.SortStableFunc(rivals, func(a, b *column) int {
+		return cmp.Or(slices.CompareFunc(order(a), order(b), falseFirst), a.rank-b.rank)
+	})
+	if len(rivals) < 2 || f.many {
+		return
+	}
+	best, next := rivals[0], rivals[1]
+	tie := slices.Equal(order(best), order(next)) && !slices.Equal(best.samples, next.samples)
+	switch {
+	case tie && f.name == "carat" && best.text != next.text && next.unit != "g" && best.rank > 0:
+		t.askWeight("Two columns have weights, and they differ.", []string{best.text, next.text})
+	case f.name == "stock" && best.weak: // id and _id
+	case tie && best.rank == next.rank && best.currency == next.currency && best.unit == next.unit:
+		p := &Problem{Line: t.headerLine, Column: next.index + 1, Got: quoted(next.text),
+			Expected: fmt.Sprintf("the column %s once; column %d is it already, so rename or leave out one of them", f.name, best.index+1)}
+		if best.means("stock", "currency") || best.means(priceFields...) {
+			t.refuse(p)
+		} else {
+			t.refuseStones(p)
+		}
+	}
+	for _, c := range rivals[1:] {
+		c.candidate, c.why = candidate{}, fmt.Sprintf("%s is read instead", best.text)
+		if !best.means("name", "material") && c.unit != "g" {
+			c.topics |= parse.Aside
+		}
+	}
+	t.byField[f.name] = rivals[:1]
+}
+
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}
+
+// stonePreview returns where to note what stops loose stones only.
+func (t *table) stonePreview() *Preview {
+	if t.hasGoods {
+		return &t.stoneIssues
+	}
+	return t.list.Preview
+}
+
+func (t *table) refuseStones(p *Problem) {
+	p.File, p.Sheet = t.list.Name, t.sheet.Name
+	preview := t.stonePreview()
+	preview.Blocked, preview.Bad = true, append(preview.Bad, p)
+}
+
+func (t *table) askWeight(reason string, headers []string) {
+	t.stonePreview().block(&Question{Key: KeyWeight, Text: reason + " Which column has the weight in carats?", Choices: headers})
+}
+
+func (t *table) checkWeightColumn() {
+	c := t.column("carat")
+	if c == nil {
+		t.askWeight(fmt.Sprintf("No header in line %d is known to mean carats; if that is not the header line, add one.", t.headerLine), t.headers())
+		return
+	}
+	t.foreign = !englishWeight.MatchString(c.key) || c.key == "carati"
+	if unit := t.list.answers[KeyUnit]; slices.Contains(weightUnits, unit) && (!t.hasGoods || c.plays("weight") || unit != "g") {
+		c.unit = unit
+	}
+	if c.topics.Has(parse.Metal | parse.Jewelry) {
+		t.refuseStones(&Problem{Line: t.headerLine, Column: c.index + 1, Header: c.text, Got: "a weight of metal", Expected: "a weight of stones"})
+	} else if c.unit == "" && (c.topics.Has(parse.OtherUnit) || c.candidates == nil && unitInHeader.MatchString(c.text)) {
+		t.stonePreview().block(askUnit.because(fmt.Sprintf("%q may name a unit that is not known; if so, convert the column first.", c.text)))
+	}
+	if c.key == "size" && c.weak && t.column("species") != nil && t.column("measurements") == nil && t.column("x") == nil {
+		t.askWeight("Of coloured stones, "+c.text+" may be millimetres.", t.headers())
+	}
+	if t.shop != nil && t.shop.IsOwn(c.index) && c.plays("weight") && t.stated(c) == "" {
+		switch t.list.answers[KeyWeighs] {
+		case "":
+			t.stonePreview().block(askWeighs(c, "stones", "shipping"))
+		case "shipping":
+			t.askWeight(c.text+" is for shipping.", t.headers())
+		}
+	}
+	if c.key == "productswt" && c.unit == "" && c.rank > 0 {
+		t.stonePreview().block(&Question{Key: KeyUnit, Choices: []string{"ct", "g"},
+			Text: c.text + " is often a web shop's shipping weight. If it is the weight of the stones, in which unit?"})
+	}
+}
+
+var unitInHeader = lazyregexp.New(`[(\[（]|(?i: (in|en) )`)
+
+var priceFields = []string{"total-price", "price", "price-per-carat"}
+
+// decideStyles settles how each column reads 1.250 and 1,250, as far as other cells prove it.
+func (t *table) decideStyles() {
+	for _, name := range append([]string{"carat", "measurements", "x", "y", "z", "depth", "table"}, priceFields...) {
+		if c := t.column(name); c != nil {
+			t.decimal |= c.decimal
+		}
+	}
+	const both = parse.Point | parse.Comma
+	for _, c := range t.columns {
+		if c.field == nil {
+			continue
+		}
+		shown := cmp.Or(c.decimal, t.decimal)
+		c.decimalKey = c.field.name + ".decimal"
+		switch answer := t.list.answers[c.decimalKey]; {
+		case answer == "point":
+			c.style = parse.Style{Decimal: parse.Point, Thousands: parse.Comma}
+		case answer == "comma":
+			c.style = parse.Style{Decimal: parse.Comma, Thousands: parse.Point}
+		case shown == both:
+		case c.field.name == "carat": // three decimals are usual, and a thousand carats are not
+			c.style.Decimal = cmp.Or(shown, parse.Point)
+		case shown == 0 && t.sheet.Format.Separator == ",":
+			c.style.Thousands = parse.Comma
+		case shown != 0:
+			if c.style.Thousands = both &^ shown; c.threePlaces {
+				c.style.Decimal = shown
+			}
+		}
+		c.style.Unit = c.unit
+		c.addReplacements(t.list.answers, c.field.name)
+	}
+}
+
+// addReplacements notes the answers that say what to read in place of cells with a meaning.
+func (c *column) addReplacements(answers Answers, meaning string) {
+	for key, answer := range answers {
+		if text, ok := strings.CutPrefix(key, meaning+":"); ok {
+			if c.replaced == nil {
+				c.replaced = map[string]string{}
+			}
+			c.replaced[strings.ToLower(words.OneLine(text))] = answer
+		}
+	}
+}

@@ -1,0 +1,272 @@
+package stocklist
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+)
+
+// concern is something that an unread cell may say against what is assumed of its row.
+type concern struct {
+	topics   parse.Topics
+	text     string   // completes "Column X ..."
+	meanings []string // under which the column would be read
+}
+
+var (
+	concerns = []concern{
+		{parse.Jewelry | parse.Metal | parse.Grams, "speaks of metal or finished jewelry", []string{"mounting"}},
+		notNatural,
+		{parse.Stage, "may say that stones are rough", []string{"stage"}},
+		{parse.Treatment, "may say that stones are treated", []string{"treatment"}},
+		notOwned,
+	}
+	notOwned      = concern{parse.Ownership, "may say that goods are not yours", []string{"owner"}}
+	notNatural    = concern{parse.Growth, "may say that stones are not natural", []string{"is-lab-grown", "is-natural", "nature"}}
+	namesStone    = concern{text: "may name the stone", meanings: []string{"species", "mounting"}}
+	notUnderstood = concern{
+		text:     "is not understood",
+		meanings: []string{"species", "nature", "is-lab-grown", "stage", "treatment", "owner", "mounting"},
+	}
+)
+
+// checkUnread asks about every cell that the ledger does not get, and that may change what the row is.
+func (r *reading) checkUnread() {
+	if r.isExported() {
+		return
+	}
+	for _, c := range r.columns {
+		unread := c.field == nil || c.means("name")
+		if c.ignored || !unread && !c.means("kind", "species", "material", "customer") && !slices.Contains(r.partly, c) {
+			continue
+		}
+		text, _ := r.raw(c)
+		if text == "" || c.means("treatment") {
+			continue
+		}
+		topics := r.cellTopics(c, text)
+		if c.field == nil {
+			topics |= r.headerTopics(c, text)
+		}
+		at := slices.IndexFunc(concerns, func(k concern) bool { return topics.Has(k.topics) })
+		switch {
+		case at >= 0 && unread:
+			r.askColumn(c, concerns[at])
+		case at >= 0:
+			r.askCell(c, "words that are understood in full; this "+concerns[at].text)
+		case unread && c.isAside() && !c.topics.Has(parse.Party) && r.contradictsDiamond(c, text) && namesOtherStone(text):
+			r.ask(c, "to be told what this column is: it "+namesStone.text, c.question(namesStone, text))
+		case c.isAside() || c.isEmpty(text):
+		case unread && r.contradictsDiamond(c, text):
+			r.askColumn(c, namesStone)
+		case c.field == nil && r.isForeign(c) && (c.hasUnknownWord(text) || isYes(text) && text != "1"):
+			r.askColumn(c, notUnderstood)
+		case r.guessedDiamond && (c.field == nil && !r.gradedInFull() || c.means("name", "kind")) && c.hasUnknownWord(text):
+			r.askColumn(c, namesStone)
+		}
+	}
+}
+
+// gradedInFull reports whether a row without a colour is otherwise graded as diamonds are.
+func (r *reading) gradedInFull() bool {
+	d := r.Register.Description
+	graded := d.Cut != "" || hasDigit(d.Clarity) || d.Clarity == "IF" || len(r.Register.OutsideIds) > 0
+	return d.Colour == "" && graded && (r.hasDiamonds || r.column("table") != nil)
+}
+
+// contradictsDiamond reports whether a cell names another stone in a row that is only assumed to be a diamond.
+func (r *reading) contradictsDiamond(c *column, text string) bool {
+	if r.Register.Material != diamond || r.said.Material != 0 || r.material != 0 || len(text) >= nameBytesMax || parse.Link(text) {
+		return false
+	}
+	kind, _ := c.kinds.read(text, mentions)
+	return isOtherStone(kind) || kind.Material == gem && r.guessedDiamond ||
+		kind.Material == 0 && c.topics.Has(parse.Stone) && c.hasUnknownWord(text)
+}
+
+// cellTopics returns what a cell speaks of, less what the row has settled.
+func (r *reading) cellTopics(c *column, text string) parse.Topics {
+	topics, _ := c.cellTopics.read(text, func(text string) (parse.Topics, error) {
+		topics := parse.TopicsOf(text)
+		if c.field == nil && !c.isAside() && parse.GrownCode(text) {
+			topics |= parse.Growth
+		}
+		if c.field == nil && (isEnhancedCode(text) || !c.isAside() && namesTreatment(text)) {
+			topics |= parse.Treatment
+		}
+		if !c.isAside() && !c.means("customer") && c.key != "source" && otherParty.MatchString(text) {
+			topics |= parse.Ownership
+		}
+		if c.hasJewelry && parse.Mentions(text) == (parse.Kind{}) && c.hasUnknownWord(text) {
+			topics |= parse.Jewelry
+		}
+		return topics, nil
+	})
+	if topics == 0 || c.means("customer") {
+		return topics & parse.Ownership
+	}
+	if c.topics.Has(parse.Party) {
+		topics &= parse.Ownership | parse.Growth
+	}
+	g := r.Register
+	prose := len(text) >= nameBytesMax
+	if prose || strings.Contains(strings.ToLower(text), "loose") {
+		topics &^= parse.Jewelry | parse.Metal | parse.Growth
+	}
+	if c.isAside() || c.means("color") || c.field != nil && g.Description.GetSpecies() != "" { // "gold sheen sapphire"
+		topics &^= parse.Metal
+	}
+	if g.Nature > natural || r.said.Nature != 0 && c.isAside() {
+		topics &^= parse.Growth
+	}
+	if g.Stage == rough || !r.hasStage() || (prose || c.isAside()) && r.isCut() && c.key != "state" {
+		topics &^= parse.Stage
+	}
+	if _, stated := r.cell("treatment"); stated != "" || g.Nature == labGrown || c.statesStone() && r.treatmentsInAnswers() != nil {
+		topics &^= parse.Treatment
+	}
+	return topics
+}
+
+// headerTopics returns what the header of an unread cell speaks of, unless the cell or the row settles it.
+func (r *reading) headerTopics(c *column, text string) parse.Topics {
+	topics := c.topics
+	if topics&^(parse.Aside|parse.Party) == 0 || c.flagsUnavailable(text) {
+		return 0
+	}
+	yes, isFlag := parse.YesNo(text)
+	if isFlag && yes == topics.Has(parse.Affirms) || !isFlag && c.isEmpty(text) {
+		return 0
+	}
+	if r.Register.Nature > natural || !isFlag && (r.said.Nature != 0 || parse.Mentions(text).Nature == natural) {
+		topics &^= parse.Growth
+	}
+	if text == "100%" {
+		topics &^= parse.Ownership
+	}
+	// A polished stone may list the weight or certificate of its rough.
+	if r.Register.Stage == rough || !isFlag && (r.statedStage || r.stage != 0 || r.looksPolished() && hasDigit(text)) {
+		topics &^= parse.Stage
+	}
+	if topics.Has(parse.Grams) {
+		grams, err := parse.Weight(text, parse.Style{Decimal: anyStyle.Decimal, Unit: "g"})
+		own := r.Register.Mass.GetMicrograms()
+		if c.isAside() || err == nil && max(grams, own)-min(grams, own) <= roundingMicrograms {
+			topics &^= parse.Grams
+		}
+	}
+	return topics
+}
+
+// roundingMicrograms allows for a weight that is given again in grams, to two decimals.
+const roundingMicrograms = 10_000
+
+// askColumn blocks the list until the column has a meaning. A remark concerns its own row only.
+func (r *reading) askColumn(c *column, k concern) {
+	q := c.question(k, r.cells.Cell(c.index))
+	if k.topics.Has(parse.Stage) && c.topics.Has(parse.Stage) && hasDigit(r.text(c)) {
+		q = askStage.because(fmt.Sprintf("Column %q %s.", c.name(), k.text))
+	}
+	if k.topics != 0 && (c.isAside() || c.field != nil) && !c.topics.Has(k.topics) {
+		r.ask(c, "to be told what this column is: it "+k.text, q)
+		return
+	}
+	r.blocking = append(r.blocking, q)
+}
+
+func (c *column) question(k concern, example string) *Question {
+	q := &Question{Key: ColumnKey(c.name()), Header: c.name()}
+	q.add(finding{k, example})
+	topics := parse.TopicsOf(example)
+	for _, other := range concerns {
+		if topics.Has(other.topics) {
+			q.add(finding{other, example})
+		}
+	}
+	return q
+}
+
+// finding is a concern with a cell that raises it.
+type finding struct {
+	concern
+	example string
+}
+
+// add makes a question about a column name one more concern, since the answer "note" dismisses them all.
+func (q *Question) add(f finding) {
+	if slices.ContainsFunc(q.findings, func(have finding) bool { return have.text == f.text }) {
+		return
+	}
+	q.findings = append(q.findings, f)
+	q.Choices = nil
+	q.Labels = map[string]string{"note": fieldNamed("note").label}
+	var parts []string
+	for _, f := range q.findings {
+		parts = append(parts, fmt.Sprintf("with %s, %s", quoted(f.example), f.text))
+		for _, name := range f.meanings {
+			if q.Labels[name] == "" {
+				q.Choices = append(q.Choices, name)
+				q.Labels[name] = fieldNamed(name).label
+			}
+		}
+	}
+	q.Choices = append(q.Choices, "note")
+	q.Text = fmt.Sprintf("Column %q, %s. What does the column give?", q.Header, strings.Join(parts, "; "))
+}
+
+// askCell refuses a cell until the dealer says what to read in its place.
+func (r *reading) askCell(c *column, expected string, choices ...string) {
+	text := r.cells.Cell(c.index)
+	if choices == nil {
+		choices = []string{"none"}
+	}
+	r.ask(c, expected, &Question{
+		Key:     c.field.name + ":" + text,
+		Text:    fmt.Sprintf("What does %s mean in %s?", quoted(text), c.name()),
+		Choices: choices,
+		Open:    true,
+	})
+}
+
+// isAside reports whether the header is known to be about something other than the kind of goods.
+func (c *column) isAside() bool { return c.topics.Has(parse.Aside | parse.Party) }
+
+func (c *column) hasUnknownWord(text string) bool {
+	if !strings.ContainsFunc(text, unicode.IsLetter) {
+		return false
+	}
+	unknown, _ := c.unknown.read(text, func(text string) (bool, error) {
+		return parse.HasUnknownWord(text) && !readBy(parse.Countries)(text), nil
+	})
+	return unknown
+}
+
+var englishWeight = lazyregexp.New(`ct|wt|wg|crt|size|sz|mass$|points|^.?$`)
+
+// isForeign reports whether a header may be in another language than English. The tables of topics are
+// thin there, so that finding none means little.
+func (t *table) isForeign(c *column) bool {
+	return t.foreign || strings.ContainsFunc(c.text, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) })
+}
+
+// isExported reports whether the row comes from 'custody list', and so was checked when it was registered.
+func (r *reading) isExported() bool {
+	return slices.ContainsFunc(r.columns, func(c *column) bool { return c.key == "ledgeritem" && r.text(c) != "" })
+}
+
+// namesTreatment leaves out codes, which look like grades: G-H.
+func namesTreatment(text string) bool {
+	codes, err := parse.Treatments(text)
+	return err == nil && codes != "" && codes != "N" && slices.ContainsFunc(parse.Words(text), func(w string) bool { return len(w) > 2 })
+}
+
+func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
+func isYes(text string) bool {
+	yes, _ := parse.YesNo(text)
+	return yes
+}

@@ -1,0 +1,309 @@
+package stocklist
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// billRowsMax is the most rows that one piece may have.
+const billRowsMax = 256
+
+// groups yields each row with the rows below it that list further parts of the same piece.
+func (t *table) groups(yield func([]sheet.Row) bool) {
+	var group []sheet.Row
+	for row := range t.rows {
+		if !t.hasGoods {
+			if !yield([]sheet.Row{row}) {
+				return
+			}
+			continue
+		}
+		if group != nil && (len(group) == billRowsMax || !t.continues(group, row)) {
+			if !yield(group) {
+				return
+			}
+			group = nil
+		}
+		row.Cells = slices.Clone(row.Cells)
+		group = append(group, row)
+	}
+	if group != nil {
+		yield(group)
+	}
+}
+
+var partMeanings = []string{"materials", "stones", "carat", "pieces", "metal", "metal-weight"}
+
+// continues reports whether a row has only further parts of the piece that a group begins.
+func (t *table) continues(group []sheet.Row, row sheet.Row) bool {
+	key, first := t.keyColumn(), group[0]
+	if key == nil || first.Cell(key.index) == "" || t.shop != nil || slices.ContainsFunc(row.Cells, parse.Total) {
+		return false
+	}
+	repeatsKey := row.Cell(key.index) == first.Cell(key.index)
+	if !repeatsKey && row.Cell(key.index) != "" {
+		return false
+	}
+	hasPart := false
+	for _, c := range t.columns {
+		text := row.Cell(c.index)
+		switch {
+		case c.isEmpty(text):
+		case c.plays(partMeanings...) && (t.isLong || !repeatsKey || !c.plays("metal", "metal-weight")):
+			hasPart = hasPart || !repeatsKey || text != group[len(group)-1].Cell(c.index)
+		case t.isLong && c.plays("weight"):
+			hasPart = hasPart || text != group[len(group)-1].Cell(c.index)
+		case text == first.Cell(c.index), t.isLong && !c.plays("name", "gross-weight"):
+		case c.plays("name", "kind", "gross-weight", "weight", "metal", "metal-weight", "fineness"), c.means(priceFields...), c.key == "ledgeritem":
+			return false
+		}
+	}
+	return hasPart && (t.isLong || t.marksGoods(first))
+}
+
+// marksGoods reports whether a row's own cells show that it is jewelry or metal.
+func (t *table) marksGoods(row sheet.Row) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		text := row.Cell(c.index)
+		if c.isEmpty(text) {
+			return false
+		}
+		marks, _ := c.marksGoods.read(text, func(text string) (bool, error) {
+			switch {
+			case c.plays("metal-weight", "fine-weight", "fineness"):
+				return true, nil
+			case c.means("mounting"):
+				return isYes(text) || !isYesNo(text), nil
+			case c.plays("metal", "materials"):
+				return namesMetal(text) && !strings.Contains(strings.ToLower(text), "sheen") || namesJewelry(text), nil
+			case c.plays("name", "kind"), c.plays("description") && t.byRole["name"] == nil:
+				return namesJewelry(text), nil
+			}
+			return false, nil
+		})
+		return marks
+	})
+}
+
+// isGoods reports whether the row is read as jewelry or metal, and not as loose stones.
+func (r *reading) isGoods() bool {
+	if !r.hasGoods {
+		return false
+	}
+	if len(r.more) > 0 || r.material == metal || r.marksGoods(r.cells) {
+		return true
+	}
+	_, carats := r.cell("carat")
+	if r.isExported() || r.saysLoose() && r.shop != nil {
+		return false
+	}
+	// Loose stones that have only the columns of set ones are read through them.
+	return carats == "" || r.stoneIssues.Blocked || r.column("carat").isOfPieces() && r.saysLoose() || r.list.answers[KeyForm] != "" && !r.saysLoose()
+}
+
+var looseWord = lazyregexp.New(`(?i)\b(loose|unset|unmounted|parcels?|melee)\b`)
+
+func (r *reading) saysLoose() bool { return slices.ContainsFunc(r.names(), looseWord.MatchString) }
+
+// labels returns the cells with some roles, as plain text.
+func (r *reading) labels(meanings ...string) (texts []string) {
+	for _, meaning := range meanings {
+		for _, c := range r.byRole[meaning] {
+			if text := r.text(c); meaning == "description" && strings.Contains(text, "<") {
+				texts = append(texts, parse.HTMLText(text))
+			} else if text != "" {
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
+
+const (
+	metal = custodyv1.Material_MATERIAL_METAL
+	pearl = custodyv1.Material_MATERIAL_PEARL
+
+	single    = custodyv1.Form_FORM_SINGLE
+	parcel    = custodyv1.Form_FORM_COUNTED_PARCEL
+	bulk      = custodyv1.Form_FORM_BULK
+	component = custodyv1.Form_FORM_PART
+	finished  = custodyv1.Form_FORM_PIECE
+)
+
+// forms has the answers to KeyForm.
+var forms = map[string]custodyv1.Form{"piece": finished, "finding": component, "bar": single, "grain": bulk}
+
+var (
+	barWord     = lazyregexp.New(`(?i)\b(bars?|coins?|ingots?|bullion|kilobars?|barren|münzen?)\b|^rounds?$`)
+	grainWord   = lazyregexp.New(`(?i)\b(grains?|granules?|shot|scrap|filings|sheet|wire|solder)\b`)
+	findingName = lazyregexp.New(`(?i)\b(findings?|mountings?|jump ?rings?|split rings?|spring rings?|ear ?wires?|ear ?nuts?|earring (backs?|posts?))\b`)
+	findingWord = lazyregexp.New(`(?i)\b(clasps?|settings?|heads?|shanks?|bails?|posts?|castings?|motifs?|components?|bezels?|spacers?)\b`)
+	noJewelry   = lazyregexp.New(`(?i)^\W*(\S+ ){0,2}(gift ?(cards?|certificates?|vouchers?|wrap(ping)?)|(polishing|cleaning) (cloth|kit)|cleaner|ring sizer|jewel(le)?ry box)\W*$`)
+	withMore    = lazyregexp.New(`(?i)\b(with|in|on)\b.*`)
+	wornWord    = lazyregexp.New(`(?i)\b(chains?|bands?|charms?|cuffs?|pins?)\b`)
+)
+
+// names returns what the row calls its goods.
+func (r *reading) names() []string {
+	if r.byRole["name"] == nil {
+		return slices.DeleteFunc(r.labels("kind", "description"), func(text string) bool { return len(text) >= nameBytesMax })
+	}
+	return r.labels("kind", "name")
+}
+
+// form returns what the row is if it proves to be of one metal alone.
+func (r *reading) form() custodyv1.Form {
+	if form, ok := exportedForms[r.exportedCell("form")]; ok {
+		return form
+	}
+	labels := r.names()
+	// A path in a web shop's tree of categories is less exact than the shop's own words.
+	slices.SortStableFunc(labels, func(a, b string) int { return falseFirst(strings.Contains(a, ">"), strings.Contains(b, ">")) })
+	for _, text := range labels {
+		text = withMore.ReplaceAllString(text, "")
+		worn := parse.Mentions(text).Jewelry || wornWord.MatchString(text) ||
+			parse.TopicsOf(text).Has(parse.Jewelry) && !barWord.MatchString(text) && !grainWord.MatchString(text) && !findingWord.MatchString(text) && !namesMetal(text)
+		switch {
+		case findingName.MatchString(text):
+			return component
+		case worn && !r.listsFindings():
+			return finished
+		case r.listsFindings(), findingWord.MatchString(text) && !grainWord.MatchString(text):
+			return component
+		case barWord.MatchString(text):
+			return single
+		case grainWord.MatchString(text):
+			return bulk
+		}
+	}
+	if c, serial := r.roleCell("serial"); r.material == metal ||
+		serial != "" && (r.byRole["fine-weight"] != nil || r.label("refiner") != "" && labels == nil || strings.HasPrefix(c.key, "bar")) {
+		return cmp.Or(forms[r.list.answers[KeyForm]], single)
+	}
+	return cmp.Or(forms[r.list.answers[KeyForm]], finished)
+}
+
+var exportedForms = map[string]custodyv1.Form{"single": single, "counted-parcel": single, "bulk": bulk, "part": component, "piece": finished}
+
+func (t *table) listsFindings() bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		return strings.HasPrefix(c.key, "motif") || strings.HasPrefix(c.key, "finding")
+	})
+}
+
+// exportedCell returns a cell of a row that 'custody list' wrote, or "".
+func (r *reading) exportedCell(key string) string {
+	if at := slices.IndexFunc(r.columns, func(c *column) bool { return c.key == key }); at >= 0 && r.isExported() {
+		return r.text(r.columns[at])
+	}
+	return ""
+}
+
+// readGoods reads a row of jewelry or metal.
+func (r *reading) readGoods() {
+	r.goods = true
+	r.Register = &custodyv1.ItemRegister{
+		Acquisition: readChoice(r, "acquired", r.acquisition),
+		Mass:        &custodyv1.Mass{Basis: readChoice(r, "basis", r.basis)},
+	}
+	if !r.checkCells() || r.isNoteRow(r.cells) && !r.marksGoods(r.cells) {
+		return
+	}
+	r.gatherCaptions()
+	r.readStock()
+	if _, number := r.roleCell("stock"); r.column("stock") == nil {
+		r.Stock = number
+	}
+	_, r.Customer = r.cell("customer")
+	if names := r.labels("name", "kind", "description"); len(names) > 0 {
+		r.Name = words.OneLine(firstLine(names[0]))
+	}
+	isProse := func(text string) bool { return len(text) >= nameBytesMax }
+	r.wording = words.OneLine(cmp.Or(strings.Join(slices.DeleteFunc(r.labels("name", "description"), isProse), ", "), r.Name))
+	b := &bill{reading: r, form: r.form()}
+	b.gather()
+	b.loose = b.mayBeLoose() && r.saysLoose()
+	b.noteSource()
+	b.confirm()
+	r.Materials.Text = b.materialsText()
+	b.register()
+	r.assumeQuantity()
+	r.readPrice()
+	r.readPurchase()
+	r.checkOwnerHints()
+	r.readOwner()
+	if slices.ContainsFunc(r.names(), noJewelry.MatchString) && len(b.stones) == 0 {
+		r.skip = "not jewelry"
+	}
+}
+
+// firstLine keeps a name that is taken from a long description short.
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	runes := []rune(line)
+	return string(runes[:min(len(runes), 2*nameBytesMax)])
+}
+
+// readQuantity returns how many equal pieces the row stands for.
+func (r *reading) readQuantity() uint32 {
+	if count, err := parse.Count(r.exportedCell("pieces")); err == nil {
+		return max(count, 1)
+	}
+	for _, c := range r.byRole["quantity"] {
+		text := r.cells.Cell(c.index)
+		switch count, err := parse.Count(text); {
+		case r.isLong && !c.means("in-stock"):
+		case strings.HasPrefix(text, "-") && hasDigit(text), err == nil && count == 0:
+			r.skip = "none in stock"
+		case r.text(c) != "" && r.accept(c, err) && count > 1:
+			r.quantityColumn = c
+			return count
+		}
+	}
+	return 1
+}
+
+// isEach reports whether the weights of a row of several pieces are those of one. It asks if that is open.
+func (r *reading) isEach() bool {
+	c := r.quantityColumn
+	switch answer := r.list.answers[KeyQuantity]; {
+	case r.isExported():
+		return false
+	case answer != "":
+		return answer == "each"
+	case !c.means("in-stock"): // a shop describes one of what it sells
+		r.blocking = append(r.blocking, &Question{
+			Key: KeyQuantity, Choices: []string{"each", "all"}, Labels: map[string]string{"each": "of each", "all": "of all together"},
+			Text: "Where " + c.name() + " is above 1, are the weights those of each piece, or of all together?",
+		})
+	}
+	return true
+}
+
+// notGoodsRow says why a row of a list of jewelry is skipped, or "" if it is meant as goods.
+func (r *reading) notGoodsRow() string {
+	switch {
+	case r.isNote():
+		return "a heading or note"
+	case !slices.ContainsFunc(r.columns, func(c *column) bool { return !strings.EqualFold(r.cells.Cell(c.index), c.text) }):
+		return "the header again"
+	case !hasDigit(r.Stock) && slices.ContainsFunc(r.cells.Cells, func(text string) bool { return len(text) < 20 && !hasDigit(text) && parse.Total(text) }):
+		return "a total"
+	}
+	return r.skip
+}
+func namesJewelry(text string) bool {
+	if len(text) >= nameBytesMax || parse.Link(text) || strings.Contains(strings.ToLower(text), "loose") {
+		return false
+	}
+	kind := parse.Mentions(text)
+	topics := parse.TopicsOf(text)
+	return kind.Jewelry || topics.Has(parse.Jewelry) || topics.Has(parse.Metal) && kind.Species == "" || parse.Key(text) == "metal"
+}

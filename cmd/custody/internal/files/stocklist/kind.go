@@ -1,0 +1,339 @@
+package stocklist
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	natures    = []string{"natural", "laboratory-grown"}
+	askNature  = &Question{Key: KeyNature, Text: "The list does not say whether the goods are natural or laboratory-grown. Which are they?", Choices: natures, Open: true}
+	askHeading = &Question{Key: KeyHeading, Text: "A title or sheet name mentions laboratory-grown goods. What are the rows under it?", Choices: natures}
+	askPearls  = &Question{Key: KeyPearls, Text: "Pearls of these kinds are nearly always cultured. Which are yours?", Choices: []string{"cultured", "natural"}}
+	askStone   = &Question{
+		Key: KeySpecies, Text: "Which stones are these, where their row does not say?",
+		Choices: []string{"diamond", "sapphire", "ruby", "emerald", "pearl"}, Open: true,
+	}
+	gemShape     = lazyregexp.New(`(?i)cab|bead`)
+	farmedPearls = []string{"akoya", "south-sea", "tahitian", "freshwater"}
+)
+
+// readKind settles material, species and nature. What the row says comes before the dealer's
+// answers, and an answer is not applied to a row that hints at something else.
+func (r *reading) readKind() {
+	said := r.withCaptions(r.withName(r.statedKind()))
+	r.said = said
+	g := r.Register
+	g.Material, g.Nature, g.Description.Species, g.Description.Growth = said.Material, said.Nature, said.Species, said.Growth
+	if said.Rough {
+		g.Stage = custodyv1.Stage_STAGE_ROUGH
+	}
+	if _, text := r.cell("mounting"); text != "" && (isYes(text) || !isYesNo(text)) {
+		r.jewelry = true
+	}
+	if g.Material == 0 && g.Description.Species != "" {
+		g.Material = cmp.Or(r.material, gem)
+	}
+	if g.Material == 0 || g.Material == gem && g.Description.Species == "" {
+		r.assumeStone()
+	}
+	if g.Nature == 0 {
+		g.Nature = r.assumedNature()
+		if g.Nature == natural && g.Material == custodyv1.Material_MATERIAL_PEARL {
+			r.checkPearl()
+		}
+		if r.nature != 0 {
+			r.assume(KeyNature, words.InFull(g.Nature), asAnswered, nil)
+		}
+	}
+	r.checkMentions(said)
+	r.checkPassedOver()
+}
+
+func (r *reading) checkPearl() {
+	r.Register.Nature = choice(r.list.answers, KeyPearls, natural)
+	farmed := slices.ContainsFunc(farmedPearls, func(name string) bool { return strings.Contains(r.Register.Description.Species, name) })
+	switch {
+	case r.list.answers[KeyPearls] != "":
+	case farmed:
+		r.blocking = append(r.blocking, askPearls)
+	default:
+		r.warn("read as a natural pearl; most are cultured, which a column nature can say", "")
+	}
+}
+
+// withName adds the species of a name such as "Blue Sapphire Oval", if every word of it is understood.
+// Emerald is left out, because it is a shape too.
+func (r *reading) withName(said parse.Kind) parse.Kind {
+	c, text := r.cell("name")
+	if text == "" || said.Species != "" || r.material == diamond || r.gradedAsDiamond() {
+		return said
+	}
+	kind, _ := c.kinds.read(text, mentions)
+	with := said.With(parse.Kind{Material: kind.Material, Species: kind.Species})
+	if kind.Material == 0 || kind.Species == "" || kind.Species == "emerald" || kind.Mixed || with.Mixed || c.hasUnknownWord(text) {
+		return said
+	}
+	r.assume(KeyMaterial, kind.Species, "by their names", nil)
+	return with
+}
+
+// assumeStone settles material and species of a row that names no stone.
+func (r *reading) assumeStone() {
+	g := r.Register
+	g.Material = cmp.Or(g.Material, r.material, r.stone.Material)
+	g.Description.Species = r.stone.Species
+	switch {
+	case r.stone.Species != "" && r.stone.Species != "other" && r.said.Material == 0 && r.hasLetterGrade():
+		r.fail(r.column("color"), "the colour of a "+r.stone.Species+", as you said; name each row's stone in a column species")
+	case r.stone.Species != "":
+		g.Material = cmp.Or(g.Material, gem)
+		r.assume(KeyMaterial, r.stone.Species, asAnswered, nil)
+	case g.Material == gem:
+		r.questions = append(r.questions, askStone)
+	case g.Material != 0:
+		r.assume(KeyMaterial, words.Of(g.Material), asAnswered, nil)
+	default:
+		g.Material = diamond
+		if len(r.problems) == 0 {
+			r.checkDiamond()
+		}
+	}
+}
+
+func namesOtherStone(text string) bool { return isOtherStone(parse.Mentions(text)) }
+
+// isOtherStone reports whether a kind is certainly no diamond. Emerald is a shape too.
+func isOtherStone(kind parse.Kind) bool {
+	return kind.Material == custodyv1.Material_MATERIAL_PEARL || kind.Species != "" && kind.Species != "emerald"
+}
+
+// isStoneName reports whether a text names one kind of stone and says nothing else that would be signed.
+func isStoneName(text string) bool {
+	kind, err := parse.ReadKind(text)
+	return err == nil && parse.Leftover(text) == nil &&
+		kind == parse.Kind{Material: kind.Material, Species: kind.Species} && kind != parse.Kind{Material: gem}
+}
+
+// statedKind gathers the columns that are there to say what the goods are.
+func (r *reading) statedKind() (said parse.Kind) {
+	for _, name := range []string{"material", "nature", "species", "kind", "is-lab-grown", "is-natural"} {
+		for _, c := range r.byField[name] {
+			text, _ := r.raw(c)
+			kind, err := c.kinds.read(text, c.readKind)
+			if err != nil && namesJewelry(text) {
+				r.jewelry = true
+				continue
+			}
+			if err != nil && !errors.Is(err, parse.ErrNoWord) {
+				r.askKind(c, err)
+				continue
+			}
+			if c.namesUnknownStone(text, kind) {
+				r.askCell(c, "a kind of stone that is known", "other gem", "other laboratory-grown gem", "diamond")
+				continue
+			}
+			r.accept(c, err)
+			if kind.Species == "other" {
+				r.accept(c, parse.ErrNoWord)
+			}
+			if kind.Jewelry {
+				r.jewelry = true
+			}
+			if with := said.With(kind); with.Mixed {
+				r.fail(c, "the same kind of goods as in the row's other cells")
+			} else {
+				said = with
+			}
+		}
+	}
+	return said
+}
+
+// namesUnknownStone reports whether a cell has a nature and a word that may be the stone, as "synthetic rutile" has.
+func (c *column) namesUnknownStone(text string, kind parse.Kind) bool {
+	return kind.Nature != 0 && kind.Material == 0 && kind.Species == "" && !kind.Jewelry && len(parse.Words(text)) > 1 &&
+		c.hasUnknownWord(text) && parse.ReadStatement(text).Unknown != nil
+}
+
+func (r *reading) askKind(c *column, err error) {
+	if c.means("species", "material") {
+		r.askCell(c, err.Error(), "other gem", "other laboratory-grown gem", "diamond")
+	} else {
+		r.askCell(c, err.Error(), natures...)
+	}
+}
+
+func (c *column) readKind(text string) (parse.Kind, error) {
+	name := c.field.name
+	yes, isFlag := parse.YesNo(text)
+	switch {
+	case isFlag && (name == "is-lab-grown" && !yes || name == "is-natural" && yes):
+		return parse.Kind{Nature: natural}, nil
+	case isFlag && name == "is-natural":
+		return parse.Kind{}, errors.New("what it is if it is not natural: laboratory-grown, imitation or composite")
+	case isFlag && name == "is-lab-grown":
+		return parse.Kind{Nature: labGrown}, nil
+	case parse.Empty(text):
+		return parse.Kind{}, nil
+	}
+	kind, err := parse.ReadKind(text)
+	if name == "kind" && err != nil && parse.Mentions(text).Nature <= natural {
+		return parse.Kind{Jewelry: parse.Mentions(text).Jewelry}, parse.ErrNoWord // a shop's own category
+	}
+	if name == "nature" && kind.Nature == 0 {
+		return kind, errors.New("natural, laboratory-grown, cultured, imitation or composite")
+	}
+	return kind, err
+}
+
+func (r *reading) assumedNature() custodyv1.Nature {
+	if r.heading.Nature == labGrown && r.nature != labGrown && r.nature != 0 {
+		if r.list.answers[KeyHeading] == "" {
+			r.blocking = append(r.blocking, askHeading)
+		}
+		return choice(r.list.answers, KeyHeading, r.nature)
+	}
+	if _, origin := r.cell("origin"); r.nature == 0 && isNature(origin) {
+		kind, _ := parse.ReadKind(origin)
+		return kind.Nature
+	}
+	if r.nature == 0 {
+		r.blocking = append(r.blocking, askNature)
+	}
+	if r.nature == natural && r.hasGrown {
+		r.warn("read as natural, while other rows say laboratory-grown; a merged cell counts for its first row only", "")
+	}
+	if r.nature == labGrown && r.heading.Nature == natural {
+		r.warn("read as laboratory-grown, under a title that says natural", "")
+	}
+	return r.nature
+}
+
+// gradedAsDiamond tells whether the row has a colour that only diamonds are given.
+func (r *reading) gradedAsDiamond() bool {
+	_, fancy := r.cell("fancy-color")
+	return fancy != "" || r.hasLetterGrade() || strings.HasPrefix(r.plainColour(), "fancy")
+}
+
+func (r *reading) hasLetterGrade() bool { return parse.IsLetterGrade(r.plainColour()) }
+
+func (r *reading) plainColour() string {
+	c, text := r.cell("color")
+	if text == "" {
+		return ""
+	}
+	colour, _ := c.words.read(text, parse.Colour)
+	return colour
+}
+
+func isDiamondColour(text string) bool {
+	colour, _ := parse.Colour(text)
+	return parse.IsLetterGrade(colour) || strings.HasPrefix(colour, "fancy")
+}
+
+// checkDiamond doubts that a row is a diamond just because it names no kind of stone.
+func (r *reading) checkDiamond() {
+	c, colour := r.cell("color")
+	_, name := r.cell("name")
+	switch {
+	case r.gradedAsDiamond():
+		r.assume(KeyMaterial, "diamond", "by their colour grades", nil)
+	case r.hasGems || r.heading.Species != "":
+		r.ask(cmp.Or(r.column("species"), r.column("kind")), "the kind of stone in a column species, since the list has other stones than diamonds", askStone)
+	case parse.Mentions(name).Material == diamond:
+		r.assume(KeyMaterial, "diamond", "by their names", nil)
+	default:
+		r.guessedDiamond = true
+		r.assume(KeyMaterial, "diamond", unsaid, askStone)
+		if reason := r.againstDiamond(); reason != "" {
+			r.blocking = append(r.blocking, askStone.because(reason))
+		} else if colour != "" {
+			r.warn("read as a diamond, though the colour is no grade; for other stones add a column species", c.text+" "+quoted(colour))
+		}
+	}
+}
+
+// againstDiamond returns what makes the default unlikely for a row, or "".
+func (r *reading) againstDiamond() string {
+	_, colour := r.cell("color")
+	_, shape := r.cell("shape")
+	_, treatment := r.cell("treatment")
+	codes, _ := parse.Treatments(treatment)
+	unit := r.column("carat").unit
+	switch {
+	case colour != "" && !r.hasDiamonds && !r.hasFancyIntensity():
+		return fmt.Sprintf("The colour %s is no grade of diamonds.", quoted(colour))
+	case codes == "H" || strings.Contains(parse.Key(treatment), "heat") || gemShape.MatchString(shape):
+		return "Diamonds are seldom heated or cut as cabochons or beads."
+	case unit == "momme", unit == "g" && r.Register.Mass.Micrograms >= 1e6:
+		return "Diamonds are seldom weighed in " + askUnit.Label(unit) + "."
+	case r.hasHeader(parse.Pearl) && !r.hasDiamonds && r.column("clarity") == nil:
+		return "The list has columns that describe pearls."
+	case r.namesGems:
+		return "The list has other stones than diamonds."
+	case isOtherStone(r.list.named) && !r.hasDiamonds:
+		return "The file's name speaks of other stones than diamonds."
+	}
+	return ""
+}
+
+func (r *reading) hasFancyIntensity() bool {
+	_, intensity := r.cell("fancy-intensity")
+	return strings.HasPrefix(parse.Key(intensity), "f") && isIntensity(intensity)
+}
+
+// checkMentions holds names, remarks and other free text against what was assumed of the row.
+func (r *reading) checkMentions(said parse.Kind) {
+	for _, c := range r.columns {
+		text, _ := r.raw(c)
+		isName := c.field != nil && c.field.name == "name"
+		if len(text) < 2 || c.ignored || c.field != nil && !isName && c.field.name != "treatment" && c.field.name != "inscription" || parse.Link(text) {
+			continue
+		}
+		kind, _ := c.kinds.read(text, mentions)
+		if isName && kind.Rough && len(text) < nameBytesMax && r.Register.Material != custodyv1.Material_MATERIAL_PEARL {
+			r.Register.Stage = custodyv1.Stage_STAGE_ROUGH
+		}
+		switch {
+		case kind.Nature > natural && said.Nature == 0 && r.Register.Nature == natural && (!kind.Mixed || len(text) < nameBytesMax):
+			r.ask(c, "natural goods, as you said, but this says "+words.InFull(kind.Nature)+": add a column nature", c.question(notNatural, text))
+		case kind.Nature > natural && r.Register.Nature == natural && len(text) < nameBytesMax && !parse.Negated(text):
+			r.ask(c, "one nature: the row is listed as natural, but this says "+words.InFull(kind.Nature)+"; correct one of the two", c.question(notNatural, text))
+		case kind.Nature > natural && r.Register.Nature == natural:
+			r.warn("listed as natural, but another cell says "+words.InFull(kind.Nature), quoted(text))
+		case c.field == nil && r.Register.Nature == natural && strings.Contains(text, "HPHT"):
+			r.warn("HPHT means laboratory-grown or treated; say which in a column nature or treatment", quoted(text))
+			continue
+		case isName && kind.Nature == natural && r.Register.Nature == labGrown:
+			r.warn("read as laboratory-grown, but its name says natural", quoted(text))
+		case kind.Jewelry && (isName || len(parse.Words(text)) == 1) && !said.Jewelry && len(text) < nameBytesMax && !strings.Contains(strings.ToLower(text), "loose"):
+			r.jewelry = true
+		case kind.Species != "" && said.Material == 0 && said.Species == "" && (r.material == 0 || r.material == gem) && kind.Species != r.stone.Species &&
+			kind.Material != diamond && (kind.Species == "other" && isName || !r.gradedAsDiamond()):
+			r.ask(c, "the kind of stone in a column species", c.question(namesStone, text))
+		default:
+			continue
+		}
+		return
+	}
+}
+
+// nameBytesMax tells a name from sales talk, which recommends any stone for a ring.
+const nameBytesMax = 100
+
+func mentions(text string) (parse.Kind, error) {
+	if !strings.ContainsFunc(text, unicode.IsLetter) {
+		return parse.Kind{}, nil
+	}
+	return parse.Mentions(text), nil
+}

@@ -1,0 +1,239 @@
+// Package stocklist reads a dealer's stock list, as it is, into registrations of stones, jewelry and metal.
+//
+// Open takes a file apart. File.Read decides what its columns mean, checks every row, and
+// gives a List with a Preview of all that was understood. What the file leaves open is a
+// Question; the caller gets the answer and reads again. Nothing here prompts or prints.
+package stocklist
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// FileBytesMax is the size of the largest list.
+const FileBytesMax = 256 << 20
+
+// File is a stock list whose headers were found.
+type File struct {
+	Name   string // for messages
+	SHA256 [sha256.Size]byte
+	// Layout is the same for all lists with these headers.
+	Layout  string
+	Headers []string
+	// RulesVersion is asked where a cell needs more than version 1, which Open assumes.
+	RulesVersion func() uint32
+	// NeedVersion3, if set, is asked where a row needs rules version 3. Its error makes the row a bad line.
+	NeedVersion3 func() error
+	// InDollars, if set, reports whether the business's own currency is USD. Without an answer, $ then means USD.
+	InDollars func() bool
+	// Reviewed makes Read keep the Entries.
+	Reviewed bool
+	Saved    Saved
+
+	content []byte
+	sheets  []*sheet.Sheet
+}
+
+// Open reads a file, whose content must not change afterwards.
+func Open(name string, content []byte, answers Answers) (*File, error) {
+	f := &File{Name: name, SHA256: sha256.Sum256(content), content: content, RulesVersion: func() uint32 { return ledger.RulesVersion1 }}
+	if err := f.split(answers); err != nil {
+		return nil, err
+	}
+	most := -1
+	for _, s := range f.sheets {
+		if header, count := s.Header(answers.knowsHeader); count > most && header.Filled() > 0 {
+			f.Headers, most = header.Cells, count
+		}
+	}
+	if f.Headers == nil {
+		got := "an empty file"
+		if !f.sheets[0].Format.Workbook && bytes.Contains(content, []byte(`"`)) {
+			got = "a quoted cell that does not end"
+		}
+		return nil, &Problem{File: name, Line: 1, Got: got, Expected: "a header line that names the columns, then one line for each stone or piece"}
+	}
+	layout := sha256.Sum256([]byte(strings.ToLower(words.OneLine(strings.Join(f.Headers, " ")))))
+	f.Layout = hex.EncodeToString(layout[:8])
+	return f, nil
+}
+
+func (f *File) split(answers Answers) (err error) {
+	if f.sheets != nil && f.sheets[0].Format.Workbook {
+		return nil // no answer changes its cells
+	}
+	stated := sheet.Format{Separator: answers[KeySeparator], Encoding: answers[KeyEncoding]}
+	if f.sheets, err = sheet.Read(f.content, stated, answers.knowsHeader); err != nil {
+		return fmt.Errorf("%s: %w", f.Name, err)
+	}
+	return nil
+}
+
+// knowsHeader leaves out weak headers, many of which are cells too: D, Natural.
+func (a Answers) knowsHeader(text string) bool {
+	return text != "" && (a[ColumnKey(text)] != "" || a[KeyWeight] == text || isGoodsHeader(text) ||
+		slices.ContainsFunc(readHeader(text).candidates, func(c candidate) bool { return !c.weak || c.field.name == "carat" }))
+}
+
+// List is a stock list that was read and checked. It is not safe for concurrent use.
+type List struct {
+	*File
+	Preview    *Preview
+	Entries    []Entry
+	RowAnswers map[string]string // by row id
+	Accepted   []string          // ids of the rows that only KeyConfirm confirms
+
+	answers Answers
+	named   parse.Kind // what the file's name mentions
+	tables  []*table
+	// notGoods has the rows that are bad or were skipped.
+	notGoods   map[Place]bool
+	used       map[string]bool // keys of the answers that found a row
+	entryIndex map[string]int
+}
+
+// Read checks the whole list. An error means that no answer would make it readable.
+func (f *File) Read(answers Answers) (*List, error) {
+	if err := errors.Join(answers.Validate(), f.split(answers)); err != nil {
+		return nil, err
+	}
+	l := &List{File: f, answers: maps.Clone(answers), notGoods: map[Place]bool{}, Preview: &Preview{Bad: []*Problem{}}}
+	l.RowAnswers = map[string]string{}
+	l.used = map[string]bool{}
+	l.entryIndex = map[string]int{}
+	l.named = parse.Mentions(filepath.Base(f.Name))
+	l.chooseTables()
+	for _, t := range l.tables {
+		t.decideColumns()
+	}
+	if err := l.checkNamedColumns(); err != nil {
+		return nil, err
+	}
+	if !l.Preview.Blocked {
+		l.checkRows()
+	}
+	if err := l.checkRowAnswers(); err != nil {
+		return nil, err
+	}
+	if l.Preview.Blocked {
+		l.Preview.Assumptions = nil
+	}
+	// What a column means may settle the other questions.
+	slices.SortStableFunc(l.Preview.Questions, func(a, b *Question) int { return falseFirst(a.Header == "", b.Header == "") })
+	l.Preview.askProposals()
+	if l.HasPurchases() && l.answers[KeyAcquired] == "" {
+		l.Preview.warn(Place{}, "the list speaks of purchases", "").Remedy = &Remedy{
+			When: "for goods bought since you joined", Statement: "I bought these goods since joining",
+			Key: KeyAcquired, Value: "bought-from-non-member",
+		}
+	}
+	if l.answers[KeyNature] == "natural" && l.named.Nature == labGrown {
+		l.Preview.warn(Place{}, "you said natural, but the file's name says laboratory-grown", "")
+	}
+	l.describeColumns()
+	if l.tables[0].rowsCount == 0 {
+		return nil, fmt.Errorf("%s has a header, but no goods under it", f.Name)
+	}
+	return l, nil
+}
+
+// chooseTables takes the one sheet that has stock. Of several, one may be last month's or
+// hold what is sold.
+func (l *List) chooseTables() {
+	var all []*table
+	var names []string
+	wanted := l.answers[KeySheet]
+	for _, s := range l.sheets {
+		t := newTable(l, s)
+		all = append(all, t)
+		if wanted != "" && strings.EqualFold(s.Name, wanted) {
+			l.tables = []*table{t}
+			return
+		}
+		if !s.Hidden && t.rowsCount > 0 && t.mayHaveWeights() {
+			l.tables, names = append(l.tables, t), append(names, s.Name)
+		}
+	}
+	switch {
+	case len(names) > 1 && wanted != "all", len(names) == 1 && wanted != "all" && wanted != "" && names[0] != "":
+		l.Preview.block(&Question{Key: KeySheet, Text: "Which sheet has the stock to register?", Choices: append(names, "all")})
+	case len(names) == 0:
+		l.tables = []*table{slices.MaxFunc(all, func(a, b *table) int { return a.rowsCount - b.rowsCount })}
+	}
+	for _, t := range all {
+		if !slices.Contains(l.tables, t) && t.rowsCount > 0 {
+			l.Preview.warn(Place{t.sheet.Name, t.headerLine}, "sheet left out: it is hidden or has no weights", "")
+		}
+	}
+}
+
+func (l *List) checkNamedColumns() error {
+	var headers []string
+	for _, t := range l.tables {
+		headers = append(headers, t.headers()...)
+	}
+	count := l.answers[KeyCount]
+	if count != "" && count != onePiece && !slices.ContainsFunc(headers, func(h string) bool { return strings.EqualFold(h, count) }) {
+		return fmt.Errorf("count=%s: expected one, or a header; the list has %s", count, telling.List(headers, "and"))
+	}
+	for key, meaning := range l.answers {
+		header, named := strings.CutPrefix(key, columnPrefix)
+		if named && meaning != LeftOut && !slices.ContainsFunc(headers, func(h string) bool { return ColumnKey(h) == key }) {
+			return fmt.Errorf("column %s: the list has no header %q; it has %s", meaning, header, telling.List(headers, "and"))
+		}
+	}
+	return nil
+}
+
+// Row is one item of a list.
+type Row struct {
+	Place
+	// Register is the registration, without a reference. All below it is private.
+	Register  *custodyv1.ItemRegister
+	Stock     string // the dealer's own number, if the row has one
+	Price     string // such as "326 USD" or "1400 USD/ct", if the row has one
+	Name      string
+	Customer  string
+	Plating   string // the metals of the bill that are only its surface
+	Purchase  Purchase
+	Materials Materials
+	Item      ledger.ItemID // set in a list that 'custody list' wrote
+	// Category is the name of jewelry or metal if its description is ignored.
+	Category string
+	Wording  Wording
+	// AcquisitionAssumed is set if neither the list nor an answer says how the goods came.
+	AcquisitionAssumed bool
+	// Details has the cells that the ledger does not get in full, by header.
+	Details map[string]string
+}
+
+// Rows gives the good rows, anew and the same each time; none while the preview is blocked.
+func (l *List) Rows() iter.Seq[*Row] {
+	return func(yield func(*Row) bool) {
+		if l.Preview.Blocked {
+			return
+		}
+		for _, t := range l.tables {
+			for r := range t.readings {
+				if !l.notGoods[r.Place] && !yield(r.withDetails()) {
+					return
+				}
+			}
+		}
+	}
+}

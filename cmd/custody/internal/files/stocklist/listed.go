@@ -1,0 +1,68 @@
+package stocklist
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// Wording has hashes of a row's cells, which tell a changed row from a changed reading of it.
+// They ignore the order and headers of columns, and are empty for loose stones.
+type Wording struct {
+	Materials string `json:"materials"`     // the cells that name the parts
+	Goods     string `json:"goods"`         // all that describe the goods, and the answers that complete them
+	Edit      string `json:"edit,omitzero"` // the materials that the shop typed instead, if any
+}
+
+// SameMaterials reports whether a row names its parts as an earlier one did, and has no new edit.
+func (w Wording) SameMaterials(earlier Wording) bool {
+	return w.Materials == earlier.Materials && (w.Edit == "" || w.Edit == earlier.Edit)
+}
+
+// SameGoods is like SameMaterials for all that describes the goods.
+func (w Wording) SameGoods(earlier Wording) bool {
+	return w.Goods == earlier.Goods && w.SameMaterials(earlier)
+}
+
+// addListing gives a row of jewelry or metal its Wording, and names it by its description instead of its category.
+func (r *reading) addListing(row *Row) {
+	if !r.goods {
+		return
+	}
+	row.Category = row.Name
+	if texts := r.labels("description"); len(texts) > 0 && len(r.labels("name")) == 0 && len(firstLine(texts[0])) < nameBytesMax {
+		row.Name = words.OneLine(firstLine(texts[0]))
+	}
+	var materials []string
+	goods := []string{r.list.answers[KeyNature]}
+	for _, c := range r.columns {
+		if c.ignored || c.field == nil && c.plays("") || c.means(priceFields...) ||
+			c.plays("stock", "quantity", "supplier", "supplier-stock", "invoice", "purchased", "cost") ||
+			c.means("stock", "in-stock", "customer", "status", "discount") {
+			continue
+		}
+		for _, cells := range append([]sheet.Row{r.cells}, r.more...) {
+			text := cells.Cell(c.index)
+			if text == "" {
+				continue
+			}
+			goods = append(goods, c.role.meaning+" "+text)
+			if c.plays("name", "kind", "description", "materials", "metal", "fineness", "stones", "nature") || c.means("nature") {
+				materials = append(materials, text)
+			}
+		}
+	}
+	row.Wording = Wording{Materials: hashOfSet(materials), Goods: hashOfSet(goods)}
+	if IsTyped(r.answer) {
+		row.Wording.Edit = hashOfSet([]string{r.answer})
+	}
+}
+
+func hashOfSet(texts []string) string {
+	slices.Sort(texts)
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(texts, "\n"))))
+}

@@ -1,0 +1,165 @@
+package stocklist
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Origin is where the whole of a row came from, as its registrant states it.
+type Origin struct {
+	Kind      custodyv1.OriginKind
+	Countries []string // ascending
+}
+
+// separators may stand between countries, beside spaces.
+const separators = "/;,"
+
+var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or every possible mining country as ISO 3166-1 codes such as BW or BW/ZA")
+
+// ParseOrigin reads one word, unknown, recycled, grandfathered or lab-grown, or
+// the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
+// the countries may stand by-product, farmed in or grown in. An error says what is expected.
+func ParseOrigin(text string) (*Origin, error) {
+	if kind, rest := CutCultivation(text); kind != 0 {
+		origin, err := ParseOrigin(rest)
+		if err != nil || origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
+			return nil, errors.New("every possible country, as in farmed in Japan or grown in IN/CN")
+		}
+		return &Origin{Kind: kind, Countries: origin.Countries}, nil
+	}
+	origin, err := parseOriginCodes(text)
+	if err == nil {
+		return origin, nil
+	}
+	names := strings.FieldsFunc(strings.ReplaceAll(text, " or ", "/"), func(r rune) bool { return strings.ContainsRune(separators, r) })
+	for i, name := range names {
+		var ok bool
+		if names[i], ok = parse.Country(name); !ok {
+			return nil, err
+		}
+	}
+	return parseOriginCodes(strings.Join(names, "/"))
+}
+
+func parseOriginCodes(text string) (*Origin, error) {
+	kind, rest := custodyv1.OriginKind_ORIGIN_KIND_MINED, text
+	if first, after, _ := strings.Cut(text, " "); len(first) > 2 && !strings.ContainsAny(first, separators) {
+		var err error
+		if kind, err = words.Parse[custodyv1.OriginKind](first); err != nil {
+			return nil, errOrigin
+		}
+		rest = after
+	}
+	countries := strings.FieldsFunc(strings.ToUpper(rest), func(r rune) bool { return strings.ContainsRune(separators+" ", r) })
+	slices.Sort(countries)
+	countries = slices.Compact(countries)
+	mined := kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
+	unknown := slices.ContainsFunc(countries, func(code string) bool { return !ledger.IsCountry(code) })
+	if unknown || mined != (len(countries) > 0) || len(countries) > ledger.CountriesMax {
+		return nil, errOrigin
+	}
+	return &Origin{Kind: kind, Countries: countries}, nil
+}
+
+// Component gives the origin as the one component of an item of that mass.
+func (o *Origin) Component(micrograms uint64) *custodyv1.OriginComponent {
+	return &custodyv1.OriginComponent{
+		Micrograms: micrograms,
+		Kind:       o.Kind,
+		Countries:  o.Countries,
+	}
+}
+
+func (r *reading) readOrigin() {
+	origin := &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
+	if r.Register.Nature == labGrown {
+		origin.Kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
+	}
+	if c := r.column("origin"); c != nil {
+		origin = cmp.Or(r.statedOrigin(c), origin)
+	}
+	if c := r.column("cultivated"); c != nil {
+		stated, _ := r.cultivatedCell(c)
+		origin = cmp.Or(stated, origin)
+	}
+	r.Register.Origin = []*custodyv1.OriginComponent{origin.Component(r.Register.Mass.Micrograms)}
+	r.nameSource(r.Register.Origin[0], r.label("mine"), r.label("producer"))
+}
+
+// statedOrigin gives nil where the cell names no origin that the ledger can hold.
+func (r *reading) statedOrigin(c *column) *Origin {
+	if origin, says := r.cultivatedCell(c); says {
+		return origin
+	}
+	text, answered := r.raw(c)
+	if c.isEmpty(text) && text != "NA" && text != "unknown" {
+		return nil
+	}
+	origin, err := ParseOrigin(text)
+	if kind, _ := c.kinds.read(text, parse.ReadKind); kind.Nature == labGrown {
+		return &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
+	}
+	if err != nil {
+		origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
+		origin.Countries, err = parse.Countries(text)
+	}
+	switch {
+	case errors.Is(err, parse.ErrNoWord):
+		r.keepPrivately(c, "this is no country, so the origin is not claimed")
+	case err != nil:
+		r.askOrigin(c, err.Error(), parse.TradeCode(text))
+	case r.Register.Nature == labGrown && origin.Countries != nil:
+		r.keepPrivately(c, `laboratory-grown goods have no mining country (write "grown in" before it)`)
+	case r.Register.Nature == custodyv1.Nature_NATURE_CULTURED && origin.Countries != nil:
+		r.keepPrivately(c, `cultured pearls have no mining country (write "farmed in" before it)`)
+	case answered || r.plausible(c, text, origin.Countries):
+		return origin
+	}
+	return nil
+}
+
+// plausible doubts two letters that the trade uses otherwise, and places that only trade or cut.
+func (r *reading) plausible(c *column, text string, countries []string) bool {
+	isDiamond := r.Register.Material == diamond
+	for _, code := range countries {
+		asCode := slices.Contains(parse.Words(text), strings.ToLower(code))
+		mines := !isDiamond || vocabulary.MinesDiamonds(code)
+		switch meant := parse.TradeCode(code); {
+		case text == "NA":
+			r.askOrigin(c, "Namibia or an empty cell: NA may be either", code)
+		case asCode && meant != "" && (!isDiamond || !mines):
+			r.askOrigin(c, fmt.Sprintf("the country's name: %s is the ISO code of %s, but dealers write it for %s", code, telling.Country(code), telling.Country(meant)), meant, code)
+		case !mines && !asCode:
+			r.askOrigin(c, "where it was mined, and "+telling.Country(code)+" has no diamond mines", code)
+		default:
+			if !mines || isDiamond && code == "IN" {
+				r.warn("registered as the mining country, though few or no diamonds are mined there", telling.Country(code))
+			}
+			continue
+		}
+		return false
+	}
+	return true
+}
+
+func (r *reading) askOrigin(c *column, expected string, codes ...string) {
+	text := r.cells.Cell(c.index)
+	q := &Question{Key: "origin:" + text, Text: fmt.Sprintf("Where were goods with %s %s mined?", c.text, quoted(text)), Open: true}
+	for _, code := range codes {
+		if code != "" {
+			q.Choices = append(q.Choices, telling.Country(code))
+		}
+	}
+	q.Choices = append(q.Choices, "unknown")
+	r.ask(c, expected, q)
+}

@@ -1,0 +1,108 @@
+package stocklist
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// isPassedOver reports whether the dealer said to keep a column as a note, or to leave it out. That answer is about the
+// column, so it settles no row whose cell speaks of growth, imitation or plating.
+func (t *table) isPassedOver(c *column) bool {
+	return c.ignored || c.means("note") && c.why == asAnswered
+}
+
+// passedOverText returns a cell that is passed over, or for "yes" its header. It is "" for any other column.
+func (r *reading) passedOverText(c *column) string {
+	if !r.isPassedOver(c) {
+		return ""
+	}
+	return r.remarkText(c)
+}
+
+// isRemark reports whether the header calls a column a note, and nobody has given it another meaning.
+func (c *column) isRemark() bool {
+	return !c.ignored && (c.field == nil || c.means("note")) && remarkHeader.MatchString(c.key)
+}
+
+func (r *reading) remarkText(c *column) string {
+	if r.isExported() {
+		return ""
+	}
+	text := plainText(r.cells.Cell(c.index))
+	if isYes(text) {
+		return c.text
+	}
+	return text
+}
+
+func (c *column) saysNotNatural(text string) bool {
+	says, _ := c.notNatural.read(text, func(text string) (bool, error) { return parse.SaysNotNatural(text), nil })
+	return says
+}
+
+var metalTone = lazyregexp.New(`(?i)\b(gold|silver|platinum)[ -]?(toned?|colou?r(ed)?|look)\b|` +
+	`\b(not (real |solid )?(gold|silver|platinum)|fake|brass|base metal)\b`)
+
+// readPassedOver flags a piece for such words. Its stones are then of unknown nature, and its metal is plated.
+func (b *bill) readPassedOver() {
+	for _, c := range b.columns {
+		text := b.passedOverText(c)
+		if text == "" && c.isRemark() && !b.cellTopics(c, b.cells.Cell(c.index)).Has(parse.Treatment) { // else it is read as one
+			text = b.remarkText(c)
+		}
+		if text == "" {
+			continue
+		}
+		example := fmt.Sprintf("%s %s", c.name(), quoted(words.OneLine(text)))
+		mayBeNatural := len(b.stones) == 0 || b.hasStone(func(s *stoneLine) bool { return s.Nature <= natural })
+		if c.saysNotNatural(text) && mayBeNatural {
+			b.heeded = append(b.heeded, c)
+			b.doubt(UnclearNature, example)
+			for _, s := range b.stones {
+				if s.Nature <= natural && s.Material != otherMaterial {
+					s.Nature, s.Doubtful = 0, true
+				}
+			}
+		}
+		if metalTone.MatchString(text) {
+			b.heeded = append(b.heeded, c)
+			b.doubt(MayBeColor, example)
+		}
+		for _, st := range b.prose.statements(c, text) {
+			at := slices.IndexFunc(st.Metals, func(a parse.Alloy) bool { return a.Plating && !b.hasMetal(a) })
+			if at < 0 {
+				continue
+			}
+			b.heeded = append(b.heeded, c)
+			if plating := st.Metals[at].Metal; plating == 0 || b.hasMetal(parse.Alloy{Metal: plating}) {
+				b.proposeMetals(slices.Clone(st.Metals))
+				b.doubt(MayBeColor, example)
+			} else {
+				b.doubt(UnnamedParts, example)
+			}
+		}
+	}
+}
+
+// checkPassedOver asks about loose stones that would be natural in spite of such words.
+func (r *reading) checkPassedOver() {
+	for _, c := range r.columns {
+		text := r.passedOverText(c)
+		if text == "" || r.Register.Nature != natural || !c.saysNotNatural(text) {
+			continue
+		}
+		q := &Question{
+			Key: "note:" + words.OneLine(text), Choices: []string{"laboratory-grown", "imitation", "natural"},
+			Text: fmt.Sprintf("What are the stones with %s %s?", c.name(), quoted(text)),
+		}
+		if r.Register.Nature = choice[custodyv1.Nature](r.list.answers, q.Key, 0); r.Register.Nature == 0 {
+			r.Register.Nature = natural
+			r.ask(c, "to be told whether these stones are natural", q)
+		}
+	}
+}

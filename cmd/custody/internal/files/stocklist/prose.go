@@ -1,0 +1,289 @@
+package stocklist
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// rank orders a row's texts. A later one may add detail to an earlier one, and never overrules it.
+type rank int
+
+const (
+	unread    rank = iota
+	inColumn       // whose header says that it names materials
+	inListing      // another column whose cells are nothing but materials
+	inName         // or category
+	inDescription
+	inAside // any other cell: it can only raise doubts
+)
+
+// prose is what the first rows of a table show about its texts.
+type prose struct {
+	ranks       []rank // by column
+	listsStones []bool // by column: it names stones in many rows, so a cell with metal alone means that there are none
+	order       []*column
+	boilerplate map[*parse.Statement]bool
+	costume     bool // some goods are plated, toned or of base metal
+	sentences   memo[*parse.Statement]
+	cells       []memo[[]*parse.Statement]
+}
+
+// ofLooks matches the key of a column in which "Silver" or "Sapphire" is no material of the bill.
+var ofLooks = lazyregexp.New(`colou?r|glass|crystal$|dial|movement|shape|cut$|brand|collection|related|recommend`)
+
+// boilerplateNamesMin is the number of products that a sentence must describe to say nothing of any one.
+const boilerplateNamesMin = 5
+
+func (t *table) surveyProse() *prose {
+	p := &prose{boilerplate: map[*parse.Statement]bool{}, cells: make([]memo[[]*parse.Statement], len(t.columns))}
+	names := map[*parse.Statement][]string{}
+	count := 0
+	for row := range t.rows {
+		if count++; count > samplesMax || t.byRole["name"] == nil {
+			break
+		}
+		name := strings.Clone(row.Cell(t.byRole["name"][0].index))
+		for _, c := range t.byRole["description"] {
+			for _, st := range p.statements(c, row.Cell(c.index)) {
+				if st.Metals == nil && st.Parts == nil && !slices.Contains(names[st], name) {
+					names[st] = append(names[st], name)
+					p.boilerplate[st] = len(names[st]) >= max(boilerplateNamesMin, t.byRole["name"][0].distinct()/2)
+				}
+			}
+		}
+	}
+	for _, c := range t.columns {
+		own := p.rankOf(c, t.stated(c))
+		p.listsStones = append(p.listsStones, (own == inColumn || own == inListing) &&
+			p.share(c, func(st *parse.Statement) bool { return st.Parts != nil }) >= 30)
+		if p.ranks = append(p.ranks, own); own == unread {
+			continue
+		}
+		p.order = append(p.order, c)
+		p.costume = p.costume || own < inAside && p.share(c, func(st *parse.Statement) bool {
+			return st.Toned || slices.ContainsFunc(parse.MergeMetals(st.Metals), isCheap)
+		}) >= 20
+	}
+	slices.SortStableFunc(p.order, func(a, b *column) int {
+		return cmp.Or(cmp.Compare(p.ranks[a.index], p.ranks[b.index]), falseFirst(a.plays("kind"), b.plays("kind")))
+	})
+	return p
+}
+
+func (p *prose) rankOf(c *column, stated string) rank {
+	switch {
+	case c.ignored || c.filled == 0 || stated == "note":
+		return unread
+	case c.plays("materials", "stones", "metal"):
+		return inColumn
+	case c.plays("name"), c.plays("kind") && !ofLooks.MatchString(c.key):
+		return inName
+	case c.plays("description"):
+		return inDescription
+	case c.role.meaning != "" && !c.plays("color"), c.isCommon() && !c.means("note"), c.topics.Has(parse.Party):
+		return unread
+	case !ofLooks.MatchString(c.key) && c.role.meaning == "" && !c.means("note") && len(c.samples) > 2 &&
+		p.share(c, func(st *parse.Statement) bool { return st.Listing && len(st.Hedged) == 0 }) >= 80:
+		return inListing
+	}
+	return inAside
+}
+
+func (p *prose) share(c *column, fits func(*parse.Statement) bool) int {
+	return c.share(func(text string) bool { return slices.ContainsFunc(p.statements(c, text), fits) })
+}
+
+// statements reads a cell. The results are shared, and must not be changed.
+func (p *prose) statements(c *column, text string) []*parse.Statement {
+	if !strings.ContainsFunc(text, unicode.IsLetter) || !c.plays("description") && parse.Link(text) {
+		return nil
+	}
+	all, _ := p.cells[c.index].read(text, func(text string) (all []*parse.Statement, _ error) {
+		for _, sentence := range parse.Sentences(plainText(text)) {
+			st, _ := p.sentences.read(sentence, func(text string) (*parse.Statement, error) { return parse.ReadStatement(text), nil })
+			all = append(all, st)
+		}
+		return all, nil
+	})
+	return all
+}
+
+func plainText(text string) string {
+	if strings.ContainsAny(text, "<&") {
+		return parse.HTMLText(text)
+	}
+	return text
+}
+
+// claim is a statement with the cell that it stands in.
+type claim struct {
+	*parse.Statement
+	rank   rank
+	column *column
+}
+
+// readClaims reads every text of the row, in the order of rank.
+func (b *bill) readClaims() {
+	if b.prose == nil {
+		b.prose = b.surveyProse()
+	}
+	if b.isExported() || b.isLong {
+		return
+	}
+	for _, c := range b.prose.order {
+		if c.plays("stones") && saysNoStones(b.text(c)) {
+			continue
+		}
+		for _, st := range b.prose.statements(c, b.text(c)) {
+			b.claims = append(b.claims, claim{st, b.prose.ranks[c.index], c})
+		}
+	}
+}
+
+func (b *bill) anyClaim(fits func(claim) bool) bool { return slices.ContainsFunc(b.claims, fits) }
+
+// asserted returns the materials of a column's cell, less those that it hedges.
+func (b *bill) asserted(c *column) (alloys []parse.Alloy, parts []parse.Part) {
+	if !b.anyClaim(func(k claim) bool { return k.column == c && k.Hedged != nil }) {
+		return c.metalsIn(b.text(c)), c.stonesIn(b.text(c))
+	}
+	for _, k := range b.claims {
+		if k.column == c {
+			alloys = append(alloys, k.Metals...)
+			parts = append(parts, k.Parts...)
+		}
+	}
+	return alloys, parts
+}
+
+func (b *bill) isWatch() bool {
+	return b.anyClaim(func(k claim) bool { return k.Watch && k.rank != inDescription })
+}
+
+// checkClaims raises a doubt for every word that the finished bill does not account for.
+func (b *bill) checkClaims() {
+	hasStone := len(b.stones) > 0
+	hasWhite := b.hasStone(func(s *stoneLine) bool { return s.Material == diamond || s.Name != "" })
+	allWeighed := hasStone && !b.hasStone(func(s *stoneLine) bool { return s.Micrograms == 0 && s.Material != otherMaterial })
+	mayBeNatural := b.hasStone(func(s *stoneLine) bool { return s.Nature == 0 })
+	settled := b.isSettledByColumns()
+	raise := func(code DoubtCode, concerned []string, applies bool) {
+		if applies && len(concerned) > 0 {
+			b.doubt(code, concerned...)
+		}
+	}
+	for _, k := range b.claims {
+		if k.rank == inAside {
+			b.checkAside(k)
+			continue
+		}
+		for _, word := range k.Unknown {
+			switch {
+			case k.column.plays("metal"): // readMetals asks
+			case k.rank <= inListing, b.form == finished && slices.Contains(k.Suspect, word), mayBeNatural && slices.Contains(k.Brands, word):
+				b.doubt(UnknownWords, word)
+			case !settled && !b.prose.boilerplate[k.Statement] && !b.isMakersName(word):
+				b.doubtWord(word)
+			}
+		}
+		raise(Hedged, k.Hedged, k.rank < inDescription || slices.ContainsFunc(k.Hedged, b.lacks))
+		raise(UnnamedParts, k.Unnamed, k.rank > inColumn && !(settled && hasStone) && b.form == finished)
+		raise(UnnamedParts, k.Settings, !hasStone && b.form == finished)
+		raise(UnnamedParts, k.Accents, !hasWhite && b.form == finished)
+		raise(UnclearAmount, k.Amounts, k.rank > inColumn && !allWeighed && slices.ContainsFunc(k.Amounts, b.isNoKarat))
+	}
+	raise(UnnamedParts, []string{"watch"}, b.isWatch())
+	hasBody := b.anyClaim(func(k claim) bool { return k.rank < inAside && k.Metals != nil && !k.FittingOnly })
+	raise(UnnamedParts, []string{"all but the clasp, hook or post"}, b.form == finished && !hasBody && !settled &&
+		b.anyClaim(func(k claim) bool { return k.FittingOnly && k.rank < inAside }))
+	b.checkNatures()
+}
+
+// doubtWord notes an unknown word. A ledger before rules version 3 has no open bills, so there the row is only marked.
+func (b *bill) doubtWord(word string) {
+	if b.list.NeedVersion3 != nil && b.list.NeedVersion3() != nil {
+		b.mark(UnknownWords, word)
+	} else {
+		b.doubt(UnknownWords, word)
+	}
+}
+
+// isSettledByColumns reports whether columns name the metal and all stones, so that other words are a model's name.
+func (b *bill) isSettledByColumns() bool {
+	listed := func(k claim) bool { return k.rank <= inListing && k.Metals != nil }
+	if !b.anyClaim(listed) && !slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !m.proposed }) {
+		return false
+	}
+	known, unknown := b.weighed()
+	addsUp := b.gross != 0 && unknown == 0 && known+rounding(b.gross) >= b.gross
+	return b.form != finished || b.stated || addsUp || b.hasStone(func(s *stoneLine) bool { return s.byName }) ||
+		b.anyClaim(func(k claim) bool { return listed(k) && b.prose.listsStones[k.column.index] })
+}
+
+func (b *bill) hasStone(fits func(*stoneLine) bool) bool { return slices.ContainsFunc(b.stones, fits) }
+
+// isMakersName reports whether the row gives a word as its brand, collection or supplier too.
+func (b *bill) isMakersName(word string) bool {
+	return slices.ContainsFunc(b.columns, func(c *column) bool {
+		return slices.Contains([]string{"brand", "vendor", "supplier", "designer", "maker", "collection"}, c.key) &&
+			slices.Contains(parse.Words(b.text(c)), word)
+	})
+}
+
+func (b *bill) isNoKarat(amount string) bool {
+	fineness := parse.Karat(strings.TrimSuffix(amount, " ct"))
+	return fineness == 0 || !b.hasMetal(parse.Alloy{Metal: gold, Fineness: fineness})
+}
+
+// lacks reports whether a word is anything but a material of the bill.
+func (b *bill) lacks(word string) bool {
+	if alloys := parse.MergeMetals(parse.Metals(word)); len(alloys) > 0 {
+		return !b.hasMetal(alloys[0])
+	}
+	parts := parse.Stones(word)
+	return parts == nil || b.linesOf(parts[0]) == nil
+}
+
+// checkAside holds tags, remarks and the like against the bill.
+func (b *bill) checkAside(k claim) {
+	isLook := ofLooks.MatchString(k.column.key)
+	for _, a := range parse.MergeMetals(k.Metals) {
+		if !b.hasMetal(a) && b.form == finished && (!isLook || k.column.plays("color") && len(b.metals) > 0 && b.metals[0].proposed) {
+			b.doubt(Competing, alloyName(a))
+		}
+	}
+	for _, part := range k.Parts {
+		if !isLook && b.linesOf(part) == nil {
+			b.doubt(Competing, partName(part))
+		}
+	}
+}
+
+// checkNatures rules out "natural" where any text speaks of growth or imitation, and for precious stones in cheap metal.
+func (b *bill) checkNatures() {
+	var growth []string
+	for _, k := range b.claims {
+		if k.rank > inColumn || k.Parts == nil || k.Hedged != nil {
+			growth = append(growth, k.Growth...)
+		}
+	}
+	isExplained := b.hasStone(func(s *stoneLine) bool { return s.Nature > natural && s.Material != pearl })
+	isFine := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !isCheap(m.Alloy) })
+	isCostume := !isFine && (len(b.metals) > 0 || b.prose.costume) && !b.isWatch() && !b.saysLoose()
+	for _, s := range b.stones {
+		if s.Nature == natural && growth != nil && !isExplained {
+			s.Nature = 0
+		}
+		isDear := s.Material == diamond || slices.Contains([]string{"ruby", "sapphire", "emerald"}, s.Species)
+		s.Doubtful = s.Material != otherMaterial && (s.Doubtful || growth != nil || isCostume && isDear && s.proposed)
+		if s.Doubtful && s.Nature == 0 && b.nature != labGrown {
+			b.doubt(UnclearNature, words.Join(" beside ", partName(s.Part), cmp.Or(growth...)))
+		}
+	}
+}

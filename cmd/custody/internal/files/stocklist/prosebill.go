@@ -1,0 +1,331 @@
+package stocklist
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	gold          = custodyv1.Metal_METAL_GOLD
+	silver        = custodyv1.Metal_METAL_SILVER
+	otherMaterial = custodyv1.Material_MATERIAL_OTHER
+)
+
+func isCheap(a parse.Alloy) bool { return a.Plating || !isPrecious(a.Metal) }
+
+// propose adds what the row's texts assert, as far as no text of a higher rank says otherwise.
+func (b *bill) propose() {
+	for _, s := range b.stones {
+		if !hasAmount(s.Part) && b.byRole["carat"] == nil && b.byRole["pieces"] == nil {
+			s.amountsFrom = &parse.Statement{}
+		}
+	}
+	for level := inListing; level < inAside; level++ {
+		var mentions []parse.Alloy
+		isListed := b.hasStone(func(s *stoneLine) bool { return s.byName })
+		for _, k := range b.claims {
+			if k.rank == level {
+				mentions = append(mentions, k.Metals...)
+				b.proposeStones(k, isListed)
+			}
+		}
+		b.proposeMetals(mentions)
+	}
+	b.dropDenied()
+	b.dropColors()
+	b.dropPartialAmounts()
+	for _, k := range b.claims {
+		if k.rank > inColumn && k.rank < inAside {
+			b.annotate(k)
+		}
+	}
+}
+
+// dropDenied removes stones that only prose names, if the row also says that it has none or that the word is a name.
+func (b *bill) dropDenied() {
+	none := b.anyClaim(func(k claim) bool { return k.Stoneless && k.rank > inColumn }) ||
+		slices.ContainsFunc(b.byRole["stones"], func(c *column) bool {
+			return len(b.byRole["stones"]) == 1 && c.role.slot == "" && noStones.MatchString(b.cells.Cell(c.index))
+		})
+	b.stones = slices.DeleteFunc(b.stones, func(s *stoneLine) bool {
+		if !s.proposed || s.byName || s.slot != "" || s.Material == otherMaterial {
+			return false
+		}
+		drop := none || !hasAmount(s.Part) && b.anyClaim(func(k claim) bool {
+			return k.Namesake && slices.ContainsFunc(slices.Concat(k.Parts, parse.Stones(strings.Join(k.Hedged, "; "))), s.SameKind)
+		})
+		if drop {
+			b.doubt(Hedged, partName(s.Part))
+		}
+		return drop
+	})
+}
+
+// dropPartialAmounts removes a weight or count that may be of some of the stones only, since other sentences have more.
+func (b *bill) dropPartialAmounts() {
+	for _, s := range b.stones {
+		from := s.amountsFrom
+		if from == nil || from.Total || !hasAmount(s.Part) || len(b.linesOf(s.Part)) > 1 {
+			continue
+		}
+		hasMore := func(k claim) bool {
+			namesThem := slices.ContainsFunc(k.Parts, func(p parse.Part) bool { return p.SameKind(s.Part) && !hasAmount(p) })
+			return k.rank < inAside && k.Accents != nil && s.Material == diamond && !from.Plural ||
+				k.Statement != from && k.rank == inDescription && namesThem && (k.Plural != from.Plural || k.Amounts != nil)
+		}
+		if b.anyClaim(hasMore) {
+			b.dropAmounts(s)
+		}
+	}
+}
+
+func (b *bill) dropAmounts(s *stoneLine) {
+	b.doubt(UnclearAmount, partName(s.Part))
+	s.Micrograms = 0
+	s.Count = 0
+	s.amountsFrom = nil
+}
+
+func (b *bill) hasMetal(a parse.Alloy) bool {
+	return slices.ContainsFunc(b.metals, func(m *metalLine) bool {
+		return m.Metal == a.Metal && (a.Fineness == 0 || m.Fineness == 0 || a.Fineness == m.Fineness) && (m.Plating || !a.Plating)
+	})
+}
+
+// proposeMetals takes solid metals if none is known, and otherwise only a fineness. Plating counts wherever it is said.
+func (b *bill) proposeMetals(mentions []parse.Alloy) {
+	if mentions == nil {
+		return
+	}
+	var known, stated []parse.Alloy
+	for _, m := range b.metals {
+		if known = append(known, m.Alloy); !m.proposed {
+			stated = append(stated, m.Alloy)
+		}
+	}
+	all := slices.Clone(known)
+	for _, a := range mentions {
+		if a.Micrograms = 0; b.assay != 0 {
+			a.Fineness = 0
+		}
+		all = append(all, a)
+	}
+	merged := parse.MergeMetals(all)
+	// A name's bare "gold" may be a color, so it does not shut out the metal that a description gives.
+	isSettled := slices.ContainsFunc(b.metals, func(m *metalLine) bool {
+		return !m.Plating && !(m.proposed && isBare(m.Alloy)) && !slices.Contains(merged, parse.Alloy{Metal: m.Metal, Plating: true})
+	})
+	var lines []*metalLine
+	for _, a := range merged {
+		rival := slices.IndexFunc(lines, func(m *metalLine) bool { return m.Metal == a.Metal })
+		switch {
+		case slices.Contains(known, a), a.Plating:
+		case rival >= 0:
+			b.doubt(Competing, alloyName(lines[rival].Alloy), alloyName(a))
+			if !slices.Contains(stated, lines[rival].Alloy) {
+				lines[rival].Fineness = 0
+			}
+			continue
+		case isSettled && !b.hasMetal(a):
+			b.doubt(Competing, alloyName(a))
+			continue
+		}
+		if a.Plating && slices.ContainsFunc(known, func(k parse.Alloy) bool { return k.Metal == a.Metal && k.Fineness != 0 }) {
+			b.doubt(Competing, alloyName(a))
+		}
+		lines = append(lines, &metalLine{Alloy: a, proposed: !slices.Contains(stated, a)})
+	}
+	b.metals = lines
+}
+
+func isBare(a parse.Alloy) bool { return !isCheap(a) && a.Fineness == 0 }
+
+// isMetalAndNoColor reports whether a cell says "14K" or "platinum", and not just "gold".
+func isMetalAndNoColor(text string) bool {
+	return !isMass(text) && slices.ContainsFunc(parse.MergeMetals(parse.Metals(text)), func(a parse.Alloy) bool {
+		return a.Fineness != 0 || a.Metal == custodyv1.Metal_METAL_PLATINUM
+	})
+}
+
+// dropColors doubts precious metal that a text names without a fineness, and removes it where cheap metal is near.
+func (b *bill) dropColors() {
+	isListed := func(m *metalLine) bool {
+		return b.anyClaim(func(k claim) bool {
+			return k.rank <= inListing && slices.ContainsFunc(k.Metals, func(a parse.Alloy) bool { return a.Metal == m.Metal })
+		})
+	}
+	hasPlating := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
+	hasBase := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !isPrecious(m.Metal) })
+	isToned := b.anyClaim(func(k claim) bool { return k.Toned && k.rank < inAside }) && !b.isWatch()
+	isMixed := len(b.metals) > 1 && !hasPlating
+	b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool {
+		if !m.proposed || !isBare(m.Alloy) || b.assay != 0 || b.form != finished || isListed(m) || m.Metal == gold && b.list.answers[KeyGold] != "" {
+			return false
+		}
+		drop := hasBase || isToned || m.Metal == silver && isMixed || m.Metal == gold && b.prose.costume && !b.isWatch()
+		if drop || isMixed || m.Metal == gold || b.prose.costume && !hasPlating {
+			b.doubt(MayBeColor, alloyName(m.Alloy))
+		}
+		if drop && m.Metal == gold {
+			b.assumeNoGold()
+		}
+		return drop
+	})
+}
+
+// linesOf returns the lines that may be the stones that a text names. "Garnet" may be the tsavorite of another cell.
+func (b *bill) linesOf(part parse.Part) (lines []*stoneLine) {
+	for _, s := range b.stones {
+		isGem := s.Material == gem && part.Material == gem
+		isBroader := isGem && s.Name == part.Name && part.Species == vocabulary.SpeciesGroup(s.Species)
+		if s.SameKind(part) || isBroader || isGem && (s.Species == "" || part.Species == "") {
+			lines = append(lines, s)
+		}
+	}
+	return lines
+}
+
+func hasAmount(p parse.Part) bool { return p.Micrograms != 0 || p.Count != 0 }
+
+// proposeStones adds the stones of a claim, or what it says of known ones. With isListed, a column has named them all.
+func (b *bill) proposeStones(k claim, isListed bool) {
+	for i, part := range k.Parts {
+		lines := b.linesOf(part)
+		// "A 1 ct diamond and 12 diamonds" are two lines.
+		isFurther := slices.ContainsFunc(k.Parts[:i], func(p parse.Part) bool {
+			return p.SameKind(part) && (hasAmount(p) || p.Nature != 0 && part.Nature != 0 && p.Nature != part.Nature)
+		})
+		switch {
+		case b.isWatch() && (part.Species == "sapphire" || part.Species == "quartz"), lines == nil && b.mayBeImitated(k, part):
+			b.doubt(Hedged, partName(part))
+		case lines == nil && part.Material != otherMaterial && (isListed || k.column.plays("kind") && len(b.stones) > 0):
+			b.doubt(Competing, partName(part))
+		case lines == nil:
+			b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, byName: k.rank == inListing, amountsFrom: k.Statement,
+				originProposed: true})
+		case isFurther && lines[0].amountsFrom == k.Statement:
+			if b.stones = append(b.stones, &stoneLine{Part: part, proposed: true, originProposed: true}); !hasAmount(part) {
+				b.doubt(UnclearAmount, partName(part))
+			}
+		default:
+			for _, s := range lines {
+				b.refine(s, part, k)
+			}
+			if len(lines) == 1 && hasAmount(part) {
+				b.refineAmounts(lines[0], part, k)
+			}
+		}
+	}
+}
+
+// mayBeImitated reports whether "diamond" may be the sales name of an imitation that another sentence names.
+func (b *bill) mayBeImitated(k claim, part parse.Part) bool {
+	isImitation := func(p parse.Part) bool { return p.Name != "" && p.Nature > natural }
+	return part.Material == diamond && k.rank > inListing && !slices.ContainsFunc(k.Parts, isImitation) &&
+		b.anyClaim(func(o claim) bool { return o.rank < inAside && slices.ContainsFunc(o.Parts, isImitation) })
+}
+
+func (b *bill) refine(s *stoneLine, part parse.Part, k claim) {
+	before := s.Part
+	if s.Species == "" || len(part.Species) > len(s.Species) && s.SameKind(part) {
+		s.Species = part.Species
+		s.Name = part.Name
+	}
+	switch {
+	case s.Nature == natural && part.Nature > natural && !s.proposed && k.rank == inName:
+		b.fail(nil, "one nature: a column says natural, but the name or description does not; correct one of the two")
+	case s.Nature != 0 && part.Nature != 0 && s.Nature != part.Nature:
+		b.doubt(Competing, partName(s.Part), partName(part))
+		if s.Nature == natural {
+			s.Nature = 0
+			s.Doubtful = true
+		}
+	default:
+		s.Nature = cmp.Or(s.Nature, part.Nature)
+	}
+	s.Doubtful = s.Doubtful || part.Doubtful
+	s.proposeOrigin(part)
+	s.addTreatments(part)
+	s.proposed = s.proposed || s.Species != before.Species || s.Nature == natural && before.Nature == 0
+}
+
+// refineAmounts fills in the weight and count that no column gives. Texts that disagree cancel each other.
+func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
+	differs := func(a, b uint64) bool { return a != 0 && b != 0 && a != b }
+	switch {
+	case differs(s.Micrograms, part.Micrograms) || differs(uint64(s.Count), uint64(part.Count)):
+		if s.amountsFrom != nil {
+			b.dropAmounts(s)
+		} else if part.Micrograms > s.Micrograms { // less may be the center stone alone
+			b.doubt(Competing, partName(part)+" "+exactWeight(part.Micrograms, gem))
+		}
+	case s.amountsFrom == nil:
+	case hasAmount(s.Part) && (s.Micrograms == 0 || part.Micrograms == 0) && (s.Count == 0 || part.Count == 0):
+		// One has the weight and the other the count, perhaps of other stones.
+		b.doubt(UnclearAmount, partName(part))
+	default:
+		s.Micrograms = cmp.Or(s.Micrograms, part.Micrograms)
+		s.Count = cmp.Or(s.Count, part.Count)
+		s.amountsFrom = k.Statement
+	}
+}
+
+// annotate gives a note such as "Burma / heated" to the stone that it is about.
+func (b *bill) annotate(k claim) {
+	note := k.Note
+	s := b.subjectOf(note)
+	if s != nil && (note.Treatments != nil || note.Treated) {
+		s.addTreatments(note)
+		s.proposed = true
+	}
+	stones := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.Material == otherMaterial })
+	switch {
+	case note.Countries != nil && len(stones) == 1:
+		stones[0].proposeOrigin(note)
+	case note.Countries != nil && len(stones) > 1:
+		b.mark(UnclearOrigin, countryNames(note.Countries))
+	case note.Places == nil:
+	case s != nil && k.NoteIsOfStone && s.ComesFrom(note.Places):
+		s.proposeOrigin(parse.Part{Countries: parse.CountriesOf(note.Places)})
+	case k.NoteIsOfStone && len(stones) > 0, b.hasStone(func(s *stoneLine) bool { return s.ComesFrom(note.Places) }):
+		b.mark(UnclearOrigin, note.Places...)
+	}
+}
+
+// proposeOrigin adds what one more text says of the origin. Texts that disagree cancel each other.
+func (s *stoneLine) proposeOrigin(part parse.Part) {
+	s.Places = slices.Concat(s.Places, part.Places)
+	switch {
+	case part.Countries == nil || slices.Equal(s.Countries, part.Countries):
+	case s.Countries == nil && s.rivals == nil:
+		s.Countries, s.Cultivation = part.Countries, part.Cultivation
+		s.proposed, s.originProposed = true, true
+	default:
+		s.rivals = append(s.rivals, countryNames(s.Countries), countryNames(part.Countries))
+		s.dropProposedOrigin()
+	}
+}
+
+func (s *stoneLine) dropProposedOrigin() {
+	if s.originProposed {
+		s.Countries, s.Cultivation = nil, 0
+	}
+}
+
+// checkPlaces marks a row whose texts name a place beside a stone, and leave open whether it is the origin.
+func (b *bill) checkPlaces() {
+	for _, s := range b.stones {
+		isRecorded := s.Countries != nil && slices.Equal(s.Countries, parse.CountriesOf(s.Places)) || s.originColumn != nil
+		if s.Places != nil && !isRecorded && s.Nature <= natural {
+			b.mark(UnclearOrigin, s.Places...)
+		}
+		if s.rivals != nil {
+			b.mark(Competing, slices.DeleteFunc(s.rivals, func(name string) bool { return name == "" })...)
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package stocklist
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// remark is what a cell that has no role says of a piece. It can only make the piece less valuable or less certain.
+type remark struct {
+	grown   bool
+	plating []parse.Alloy // with the metal under it
+	stones  []parse.Part
+	note    parse.Part // what it says without naming a stone
+}
+
+func readRemark(text string) (r remark, _ error) {
+	if parse.Link(text) || isMass(text) {
+		return r, nil
+	}
+	r.grown = parse.TopicsOf(text).Has(parse.Growth) || parse.GrownCode(text)
+	if len(text) >= nameBytesMax {
+		return r, nil
+	}
+	if alloys := parse.Metals(text); slices.ContainsFunc(alloys, func(a parse.Alloy) bool { return a.Plating }) {
+		r.plating = alloys
+	}
+	if r.stones = parse.Stones(text); r.stones == nil && r.plating == nil {
+		r.note = parse.Annotation(text)
+	}
+	return r, nil
+}
+
+var mayBePart = concern{
+	text: "may name or weigh a part of the pieces", meanings: []string{"stones", "carat", "pieces", "metal", "metal-weight", "gross-weight"},
+}
+
+// readRemarks holds the cells that nothing else reads against the bill.
+func (b *bill) readRemarks() {
+	if b.isExported() {
+		return
+	}
+	doubtful := b.heading.Nature > natural || b.list.named.Nature > natural ||
+		slices.ContainsFunc(b.captions, func(c caption) bool { return c.kind.Nature > natural })
+	for _, c := range b.columns {
+		text := b.text(c)
+		if text == "" || c.ignored || c.isCommon() || c.role.meaning != "" && !c.plays("name", "description") {
+			continue
+		}
+		if c.role.meaning != "" {
+			doubtful = b.readGrownName(text) || doubtful
+			continue
+		}
+		remark, _ := c.remarks.read(text, readRemark)
+		doubtful = doubtful || remark.grown || c.topics.Has(parse.Growth) && (isYes(text) != c.topics.Has(parse.Affirms))
+		switch {
+		case b.prose.ranks[c.index] == inListing:
+		case c.isUnreadPart && (isYes(text) || !isYesNo(text)):
+			b.blocking = append(b.blocking, c.question(mayBePart, text))
+		case c.topics.Has(parse.Party) || c.key == "tags":
+		default:
+			b.applyRemark(remark, text)
+		}
+	}
+	for _, s := range b.stones {
+		s.Doubtful = s.Doubtful || doubtful
+	}
+}
+
+var grownWords = lazyregexp.New(`(?i)\blab(oratory)?[ -]?(grown|created)\b`)
+
+// readGrownName reports whether a name or description speaks of growth that no stone of the bill accounts for.
+// "Lab grown solitaire" is said of the only stone.
+func (b *bill) readGrownName(text string) bool {
+	isGrown, isOpen := func(s *stoneLine) bool { return s.Nature > natural }, func(s *stoneLine) bool { return s.Nature == 0 }
+	if !b.isLong && !b.anyClaim(func(k claim) bool { return k.Growth != nil && k.Hedged == nil }) {
+		return false
+	}
+	if slices.ContainsFunc(b.stones, isGrown) || !slices.ContainsFunc(b.stones, isOpen) || !parse.TopicsOf(text).Has(parse.Growth) && !parse.GrownCode(text) {
+		return false
+	}
+	if len(b.stones) == 1 && len(text) < nameBytesMax && grownWords.MatchString(text) && !parse.Negated(text) {
+		b.stones[0].Nature, b.stones[0].proposed = labGrown, true
+	}
+	return true
+}
+
+func (b *bill) applyRemark(r remark, text string) {
+	if r.plating != nil {
+		b.proposeMetals(slices.Clone(r.plating))
+	}
+	for _, part := range r.stones {
+		subjects := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return !s.SameKind(part) })
+		for _, s := range subjects {
+			s.addTreatments(part)
+		}
+	}
+	if r.note.Treatments == nil && !r.note.Treated {
+		return
+	}
+	if s := b.subjectOf(r.note); s != nil {
+		s.addTreatments(r.note)
+	} else if len(b.stones) > 0 {
+		b.fail(nil, `the stone that is treated, as in "ruby glass filled"`).Got = quoted(text)
+	}
+}
+
+func (s *stoneLine) addTreatments(from parse.Part) {
+	s.Treatments, s.Treated = slices.Concat(s.Treatments, from.Treatments), s.Treated || from.Treated
+}
+
+// subjectOf returns the stone that a note without a stone's name is about: the only one, else the only
+// coloured one, or for a treatment of diamonds the only diamond. It returns nil if that is open.
+func (b *bill) subjectOf(note parse.Part) *stoneLine {
+	if len(b.stones) == 1 {
+		return b.stones[0]
+	}
+	wanted := gem
+	if slices.Contains(note.Treatments, "L") || slices.Contains(note.Treatments, "HP") {
+		wanted = diamond
+	}
+	subjects := slices.DeleteFunc(slices.Clone(b.stones), func(s *stoneLine) bool { return s.Material != wanted })
+	if len(subjects) != 1 || note.Treated && note.Treatments == nil {
+		return nil
+	}
+	return subjects[0]
+}
+
+var (
+	notStock    = lazyregexp.New(`(?i)\b(sold|repair)\b`)
+	howItIsSold = lazyregexp.New(`(?i)\bsold (as|by|in|per|with|without|separately|individually)\b`)
+)
+
+// checkOwnerHints asks about a cell that may say that the goods are sold or somebody else's.
+func (r *reading) checkOwnerHints() {
+	if r.isExported() {
+		return
+	}
+	for _, c := range r.columns {
+		text := r.text(c)
+		if text == "" || len(text) >= nameBytesMax || c.ignored || c.means("note", "status", "owner", "stock") {
+			continue
+		}
+		topics := r.cellTopics(c, text)
+		switch {
+		case c.field == nil && c.role.meaning == "" && c.topics.Has(parse.Ownership) && r.headerTopics(c, text).Has(parse.Ownership):
+			r.askColumn(c, notOwned)
+		case topics.Has(parse.Ownership), len(text) > 3 && !isMass(text) && notStock.MatchString(text) && !howItIsSold.MatchString(text):
+			r.captions = append(r.captions, caption{source: c.name(), text: words.OneLine(text), topics: parse.Ownership})
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package stocklist
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var (
+	typedSource = lazyregexp.New(`(?i)\brecycled\b|\b(from|(?:mined|farmed|grown) in) (.+)$`)
+	typedWeight = lazyregexp.New(`(?i)\d ?(g|grams?|kg|dwt|ozt|cts?|ctw|cttw|carats?) *(,|$)`)
+)
+
+// edit is setMaterials for text that may give the origin of a metal. It refuses a weight or origin that would be lost.
+func (b *bill) edit(text string) error {
+	var alloys []metalLine
+	parts := strings.Split(strings.ReplaceAll(text, "\n", ";"), ";")
+	for i, part := range parts {
+		part = words.OneLine(part)
+		if slices.ContainsFunc(b.stones, func(s *stoneLine) bool { return s.text() == part }) ||
+			slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.text() == part }) {
+			continue
+		}
+		rest, verb, origin, err := cutOrigin(part)
+		metals := parse.MergeMetals(parse.Metals(rest))
+		stones := parse.Stones(rest)
+		weighed := slices.ContainsFunc(metals, func(a parse.Alloy) bool { return a.Micrograms > 0 }) ||
+			slices.ContainsFunc(stones, func(p parse.Part) bool { return p.Micrograms > 0 })
+		switch {
+		case err != nil:
+			return err
+		case metals == nil && stones == nil: // setMaterials names the word
+		case !weighed && typedWeight.MatchString(rest):
+			return fmt.Errorf("solid metal in g or dwt, or stones in ct, in place of %s", quoted(part))
+		case origin == nil:
+		case stones != nil && origin.Countries != nil:
+			parts[i] = rest + verb + " " + countryNames(origin.Countries)
+		case len(metals) == 1 && isPrecious(metals[0].Metal):
+			alloys = append(alloys, metalLine{Alloy: metals[0], origin: origin})
+			parts[i] = rest
+		default:
+			return fmt.Errorf("a country for a stone, or a country or \"recycled\" for one precious metal, in place of %s", quoted(part))
+		}
+	}
+	if err := b.setMaterials(strings.Join(parts, ";")); err != nil {
+		return err
+	}
+	lines := slices.Clone(b.metals)
+	for _, a := range alloys {
+		at := slices.IndexFunc(lines, func(m *metalLine) bool {
+			return m.Metal == a.Metal && m.Fineness == a.Fineness && m.Micrograms == a.Micrograms
+		})
+		if at >= 0 {
+			lines[at].origin = a.origin
+			lines = slices.Delete(lines, at, at+1)
+		}
+	}
+	return nil
+}
+
+// cutOrigin takes "recycled" or "from Peru" out of one material. The origin is nil if there is none.
+func cutOrigin(part string) (rest, verb string, origin *Origin, err error) {
+	rest = typedSource.ReplaceAllString(part, "")
+	said := typedSource.FindAllStringSubmatch(part, -1)
+	switch {
+	case said == nil:
+		return rest, "", nil, nil
+	case len(said) > 1:
+		return "", "", nil, fmt.Errorf(`either "recycled" or a mining country in %s`, quoted(part))
+	case said[0][2] == "":
+		return rest, "", &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}, nil
+	}
+	countries, err := parse.Countries(said[0][2])
+	if err != nil || countries == nil {
+		return "", "", nil, fmt.Errorf("only a country at the end, in place of %s", quoted(said[0][2]))
+	}
+	return rest, said[0][1], &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}, nil
+}

@@ -1,0 +1,80 @@
+package stocklist
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// A typed value that is in the ledger's own form is taken as it is. Any other is read like a cell
+// of a list, but refused where an import would ask a question or keep a part privately.
+
+var (
+	typedCarats = orAsCell(parse.Carats, func(text string) (uint64, error) {
+		return parse.Weight(text, parse.Style{Decimal: parse.Point})
+	})
+	typedLength  = orAsCell(parse.Millimetres, parse.Length)
+	typedPercent = orAsCell(parse.PlainPercent, parse.Percent)
+)
+
+func orAsCell[N uint32 | uint64](exact, cell func(string) (N, error)) func(string) (N, error) {
+	return func(text string) (N, error) {
+		value, err := exact(text)
+		// A plain number that is not exact has too many digits, and is not rounded.
+		if err != nil && strings.Trim(text, "0123456789.") != "" {
+			if value, err := cell(text); err == nil && value > 0 {
+				return value, nil
+			}
+		}
+		return value, err
+	}
+}
+
+// graded reads a word of a description. It leaves an unknown word for the ledger's rules to refuse.
+func graded(cell func(string) (string, error), field func(*custodyv1.Description) *string) func(*Goods, string) error {
+	return func(g *Goods, text string) error {
+		alone := &custodyv1.Description{}
+		*field(alone) = spaced(text)
+		Words(alone)
+		value := *field(alone)
+		if word, err := cell(value); err == nil && word != "" && word != "other" && word != value && !isPermitted(alone) {
+			value = word
+		}
+		*field(g.description()) = value
+		return nil
+	}
+}
+
+func isPermitted(d *custodyv1.Description) bool {
+	stone := Goods{
+		Material: diamond, Nature: custodyv1.Nature_NATURE_NATURAL, Description: d,
+		Mass: &custodyv1.Mass{Micrograms: parse.MicrogramsPerCarat, Basis: custodyv1.MassBasis_MASS_BASIS_STATED},
+	}
+	r, err := stone.Registration(custodyv1.Acquisition_ACQUISITION_TRADE_IN)
+	if err == nil {
+		_, err = Check(r)
+	}
+	return err == nil
+}
+
+// TypedTreatments is like Treatments, but also takes the words of a stock list, such as "heated".
+func TypedTreatments(text string) (*custodyv1.Treatments, error) {
+	if strings.Contains(text, "@") {
+		return Treatments(text)
+	}
+	codes, err := parse.Treatments(text)
+	if err != nil || codes == "" {
+		return nil, errors.New("expected a treatment such as heated, oiled or filled, or AGTA codes such as H+O@2020")
+	}
+	return &custodyv1.Treatments{List: treatmentList, Codes: strings.Fields(codes)}, nil
+}
+
+// CountryCode parses a country's name or ISO 3166-1 code.
+func CountryCode(text string) (string, error) {
+	if code, ok := parse.Country(text); ok {
+		return code, nil
+	}
+	return "", errors.New("expected an ISO 3166-1 code of two letters such as BE, or a country's name")
+}

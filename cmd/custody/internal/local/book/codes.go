@@ -1,0 +1,15 @@
+package book
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+
+// Codes of the errors of a Book.
+const (
+	ForeignJournal fault.Code = "foreign-journal"
+	NoSharedSecret fault.Code = "no-shared-secret"
+	DamagedValue   fault.Code = "damaged-value"
+	BadBook        fault.Code = "bad-book"
+	Missing        fault.Code = "book-missing"
+)
+
+// ErrMissing says that a business has no book, although nothing but a backup could fill a new one.
+var ErrMissing error = fault.New(Missing, "", "your private book, with your sales, prices and names, is missing on this computer")

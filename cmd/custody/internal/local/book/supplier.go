@@ -1,0 +1,83 @@
+package book
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Notes about suppliers. Those in JSON have the field "supplier", by which Mentions finds them.
+const (
+	SupplierEmail   Kind = "supplier email"   // JSON, by SupplierID
+	SupplierRequest Kind = "supplier request" // JSON, by the request's id
+	StandingAnswer  Kind = "standing answer"  // JSON, by SupplierID and material
+	// SupplierReplied is when a supplier last answered, in Unix milliseconds, by SupplierID.
+	SupplierReplied Kind = "supplier replied"
+	// SupplierSaid is why an answer left a material's origin open, by item and line.
+	SupplierSaid Kind = "supplier said"
+
+	tradeName Kind = "trade name"
+	tradeDay  Kind = "trade day"
+)
+
+// SupplierID stands for a supplier's name, whatever its case, accents and signs. It is a hash because the
+// subject of a note outlasts Forget.
+func SupplierID(name string) string {
+	return fmt.Sprintf("%.12x", sha256.Sum256([]byte("supplier\n"+parse.Key(name))))
+}
+
+// StartPurchase stores an empty purchase of an item for CorrectPurchase to fill in, and returns its id.
+// That is the id which AddPurchase gives, so two computers agree.
+func (t *Tx) StartPurchase(item ledger.ItemID, entry uint64) ledger.EventID {
+	id := purchaseID(item)
+	t.AddTrade(Trade{Event: id, Item: item, Purchase: true, At: time.UnixMilli(0), Entry: max(entry, 1)})
+	t.revivePurchase(id, Trade{}, 0)
+	return id
+}
+
+// CorrectPurchase replaces a purchase's supplier, invoice and date. An empty value changes nothing.
+func (t *Tx) CorrectPurchase(trade ledger.EventID, supplier, invoice string, at time.Time) {
+	t.CorrectTrade(trade, money.Price{}, invoice)
+	if supplier != "" {
+		t.SetNote(tradeName, trade.String(), supplier)
+	}
+	if !at.IsZero() {
+		t.SetNote(tradeDay, trade.String(), strconv.FormatInt(at.UnixMilli(), 10))
+	}
+}
+
+// supplierMentions finds a name among corrected suppliers, requests, standing answers, addresses and files.
+func (b *Book) supplierMentions(wanted []string) (found []Mention, err error) {
+	var m Mention
+	var subject string
+	err = b.each(`SELECT kind, subject, coalesce((SELECT item FROM trades WHERE event = subject), ''), value FROM notes WHERE kind = ?
+		UNION ALL SELECT kind, subject, '', value ->> 'supplier' FROM notes WHERE kind IN (?, ?, ?) AND value != ''
+		UNION ALL SELECT 'file', sha256, '', supplier || ' ' || name FROM files`,
+		[]any{&m.Field, &subject, &m.Item, &m.Value}, func() error {
+			if !names(m.Value, wanted) {
+				return nil
+			}
+			const later = `changed_at = max(changed_at + 1, ` + now + `)`
+			m.query = `UPDATE notes SET value = '', ` + later + ` WHERE kind = ? AND subject = ?`
+			m.args = []any{m.Field, subject}
+			if m.Field == "file" {
+				m.query = `UPDATE files SET name = '', supplier = '', data = x'', ` + later + ` WHERE sha256 = ?`
+				m.args = []any{subject}
+			}
+			found = append(found, m)
+			return nil
+		}, string(tradeName), string(SupplierEmail), string(SupplierRequest), string(StandingAnswer))
+	return found, err
+}
+
+// What a supplier's answer can say in place of an origin.
+const (
+	SaidUnknown  = "does not know"
+	SaidGrown    = "laboratory-grown"
+	SaidContrary = "contradicts the record"
+)

@@ -1,0 +1,235 @@
+package book
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Trade is a sale or a purchase of one item, with a member or anybody else.
+// The outbox stores it as JSON.
+type Trade struct {
+	Event    ledger.EventID `json:"event,omitzero"` // with a member: the offer
+	Item     ledger.ItemID  `json:"item,omitzero"`
+	Purchase bool           `json:"purchase,omitzero"`
+	Partner  ledger.PartyID `json:"partner,omitzero"` // zero unless the other side is a member
+	Name     string         `json:"name,omitzero"`    // of a customer or supplier who is not
+	Address  string         `json:"address,omitzero"`
+	At       time.Time      `json:"at,omitzero"`
+	Part     uint64         `json:"part,omitzero"`  // micrograms, if a part of a parcel was sold
+	Price    money.Price    `json:"price,omitzero"` // such as "4500 EUR" or "900 EUR/ct"
+	Invoice  string         `json:"invoice,omitzero"`
+	Note     string         `json:"note,omitzero"`
+	Payments []Payment      `json:"payments,omitzero"` // oldest first
+
+	Entry     uint64    `json:"-"` // that completed it; 0 while an offer is open
+	TakenBack time.Time `json:"-"` // zero unless the item came back
+	Credits   []Credit  `json:"-"`
+	// SetOffIn and SetOffOut are the cents of payments that a credit moves between the lines of an invoice.
+	SetOffIn, SetOffOut uint64 `json:"-"`
+
+	// A sale of memo goods that waits for the title has the memo's offer, and its Event is the book's own id.
+	// One that waits for a node has that id in both.
+	MemoOffer ledger.EventID `json:"-"`
+	Queued    bool           `json:"-"` // it waits for a node
+	Clash     string         `json:"-"` // the code of what a person must decide
+}
+
+// Waits reports whether the trade is a sale that is not on the ledger yet.
+func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
+
+// WithMember reports whether the other side is on the ledger.
+func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }
+
+// Payment is all or a part of a price.
+type Payment struct {
+	ID     string      `json:"-"` // set it to have two books agree on a payment; by default it is random
+	At     time.Time   `json:"at"`
+	Amount money.Price `json:"amount"` // such as "500 EUR"
+	Means  string      `json:"means"`  // such as cash or card
+	Note   string      `json:"note,omitzero"`
+}
+
+// mergeTrade ends an upsert. The ledger supplies entry, time and part, and the computer that
+// signed supplies the rest, in either order.
+const mergeTrade = ` ON CONFLICT DO UPDATE SET at = iif(entry = 0 AND excluded.entry > 0, excluded.at, at), ` + completeTrade
+
+const completeTrade = `entry = max(entry, excluded.entry), part = max(part, excluded.part), price = max(price, excluded.price),
+	invoice = max(invoice, excluded.invoice), note = max(note, excluded.note),
+	taken_back = max(taken_back, excluded.taken_back), forgotten = max(forgotten, excluded.forgotten)`
+
+// AddTrade stores a trade, or completes the stored one. It counts once it has an entry.
+func (t *Tx) AddTrade(r Trade) {
+	partner := ""
+	if r.WithMember() {
+		partner = r.Partner.String()
+	}
+	t.exec(`INSERT INTO trades (event, item, purchase, partner, name, address, at, part, price, invoice, note, entry)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`+mergeTrade,
+		r.Event.String(), r.Item.String(), r.Purchase, partner, r.Name, r.Address, r.At.UnixMilli(), r.Part, r.Price, r.Invoice, r.Note, r.Entry)
+	for _, p := range r.Payments {
+		t.AddPayment(r.Event, p)
+	}
+}
+
+// FillPrices gives sales to members the prices of their offers, which books before version 3
+// kept only as openings. It reads all openings.
+func (t *Tx) FillPrices() {
+	t.exec(`UPDATE main.trades SET price = value FROM main.openings
+		WHERE openings.event = trades.event AND field = 'price' AND price = '' AND partner != ''`)
+}
+
+// AddPayment links a payment to a trade.
+func (t *Tx) AddPayment(trade ledger.EventID, p Payment) {
+	t.exec(`INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?)`,
+		cmp.Or(p.ID, rand.Text()), trade.String(), p.At.UnixMilli(), p.Amount, p.Means, p.Note)
+}
+
+// Corrections are notes, so they outlast a merge with a book that lacks them, and the later one wins.
+const (
+	tradePrice     Kind = "trade price"
+	tradeInvoice   Kind = "trade invoice"
+	paymentRemoved Kind = "payment removed"
+	paidUnder      Kind = "paid under"
+	saleCanceled   Kind = "sale canceled" // by the id of a waiting sale
+)
+
+// AdoptPayments counts for a trade the payments under another event, also those that a later merge brings.
+func (t *Tx) AdoptPayments(trade, under ledger.EventID) {
+	t.SetNote(paidUnder, trade.String(), under.String())
+}
+
+// CancelWaiting notes that a waiting sale is canceled, in case another computer has recorded it.
+func (t *Tx) CancelWaiting(sale ledger.EventID) { t.SetNote(saleCanceled, sale.String(), "yes") }
+
+// CanceledSales returns the sales that one computer recorded and another canceled, unless they were taken back or upheld.
+func (b *Book) CanceledSales() ([]Trade, error) {
+	return b.trades(`taken_back = 0 AND event IN (SELECT subject FROM notes n
+		WHERE kind = ? AND `+noteOf(saleCanceled, "n.value")+` != '')`, string(paidUnder))
+}
+
+// UpholdSale takes a sale out of CanceledSales.
+func (t *Tx) UpholdSale(trade ledger.EventID) {
+	t.exec(`UPDATE notes SET value = '', changed_at = changed_at + 1
+		WHERE kind = ? AND value != '' AND subject = `+noteOf(paidUnder, "?"), string(saleCanceled), trade.String())
+}
+
+// PaymentsUnder returns the payments under an event that is no trade yet, oldest first.
+func (b *Book) PaymentsUnder(event ledger.EventID) (all []Payment, err error) {
+	var p Payment
+	var at int64
+	err = b.each(`SELECT id, at, amount, means, note FROM payments p WHERE trade = ? AND `+noteOf(paymentRemoved, "p.id")+` IS NULL ORDER BY at, rowid`,
+		[]any{&p.ID, &at, &p.Amount, &p.Means, &p.Note}, func() error {
+			p.At = timeOf(at)
+			all = append(all, p)
+			return nil
+		}, event.String())
+	return all, err
+}
+
+// RemovePayment removes a payment for good.
+func (t *Tx) RemovePayment(id string) { t.SetNote(paymentRemoved, id, "") }
+
+// CorrectTrade replaces a trade's price and invoice. An empty value changes nothing.
+func (t *Tx) CorrectTrade(trade ledger.EventID, price money.Price, invoice string) {
+	if !price.IsZero() {
+		t.SetNote(tradePrice, trade.String(), price.String())
+	}
+	if invoice != "" {
+		t.SetNote(tradeInvoice, trade.String(), invoice)
+	}
+}
+
+// noteOf returns the subquery for the note about a column's value.
+func noteOf(kind Kind, column string) string {
+	return `(SELECT value FROM notes WHERE kind = '` + string(kind) + `' AND subject = ` + column + `)`
+}
+
+// ConfirmSale sets the entry of a sale. Books before version 3 stored a sale before it was sent.
+func (t *Tx) ConfirmSale(event ledger.EventID, entry uint64) {
+	t.exec(`UPDATE trades SET entry = ? WHERE event = ?`, entry, event.String())
+}
+
+// TakeBack notes that an item came back from its customer by an entry.
+func (t *Tx) TakeBack(item ledger.ItemID, entry, atMs uint64) {
+	t.exec(`UPDATE trades SET taken_back = ? WHERE item = ? AND entry BETWEEN 1 AND ? AND taken_back = 0 AND `+string(CustomerSales),
+		atMs, item.String(), entry)
+}
+
+// TradeKind selects trades.
+type TradeKind string
+
+// The kinds.
+const (
+	AllTrades     TradeKind = `true`
+	Sales         TradeKind = `NOT purchase`
+	CustomerSales TradeKind = `NOT purchase AND partner = ''`
+	Purchases     TradeKind = `purchase`
+)
+
+// Trades returns the completed trades of a kind, in the order of the ledger.
+func (b *Book) Trades(kind TradeKind) ([]Trade, error) { return b.trades(string(kind)) }
+
+// TradesOf is like Trades for one item.
+func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {
+	return b.trades(string(kind)+` AND item = ?`, item.String())
+}
+
+// storedTrades includes voided trades and returns for credit.
+func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) {
+	var (
+		r                     Trade
+		p                     Payment
+		event, item, partner  string
+		at, takenBack, paidAt int64
+	)
+	targets := []any{
+		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
+		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
+	}
+	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+noteOf(tradeName, "event")+`, name),
+		coalesce(`+noteOf(tradeAddress, "event")+`, address),
+		coalesce(CAST(`+noteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
+		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
+		t.note, entry, taken_back,
+		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
+		FROM trades t LEFT JOIN payments p ON trade IN (event, `+noteOf(paidUnder, "event")+`) AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
+		WHERE entry > 0 AND `+noteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+		targets, func() error {
+			var errs [3]error
+			r := r
+			r.Event, errs[0] = ledger.ParseEventID(event)
+			r.Item, errs[1] = ledger.ParseItemID(item)
+			if partner != "" {
+				r.Partner, errs[2] = ledger.ParsePartyID(partner)
+			}
+			r.At = timeOf(at)
+			r.TakenBack = timeOf(takenBack)
+			p.At = timeOf(paidAt)
+			if len(all) == 0 || all[len(all)-1].Event != r.Event {
+				all = append(all, r)
+			}
+			if last := &all[len(all)-1]; p.Means != "" {
+				last.Payments = append(last.Payments, p)
+			}
+			return errors.Join(errs[:]...)
+		}, args...)
+	return all, err
+}
+
+func timeOf(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms)
+}
+
+// HasOfferedSale reports whether the business has offered goods for sale to a member, whatever its answer.
+func (b *Book) HasOfferedSale(to ledger.PartyID) (offered bool, err error) {
+	err = b.one(&offered, `SELECT EXISTS (SELECT 1 FROM trades WHERE NOT purchase AND partner = ?)`, to.String())
+	return offered, err
+}

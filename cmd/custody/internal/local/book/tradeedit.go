@@ -1,0 +1,120 @@
+package book
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	tradeVoided  Kind = "trade voided" // hides a trade that never took place
+	tradeAddress Kind = "trade address"
+)
+
+// SaleField names a value of a sale that can be edited.
+type SaleField string
+
+// The fields.
+const (
+	SalePrice    SaleField = "price"
+	SaleCustomer SaleField = "customer"
+	SaleAddress  SaleField = "address"
+	SaleInvoice  SaleField = "invoice"
+	SalePayment  SaleField = "payment"
+)
+
+// Earlier is a value that a sale had. It is a note by the sale's event, of the kind "earlier FIELD NONCE".
+type Earlier struct {
+	Field SaleField `json:"field"`
+	Value string    `json:"value"`
+	Until string    `json:"until"` // the day of the edit
+}
+
+// KeepEarlier keeps a value that a sale had until now, unless it is empty.
+func (t *Tx) KeepEarlier(sale ledger.EventID, field SaleField, was string) {
+	if was != "" {
+		t.SetNote(Kind(fmt.Sprintf("earlier %s %.10s", field, rand.Text())), sale.String(), was)
+	}
+}
+
+// EditSale replaces a sale's price, customer, address and invoice, and keeps the earlier values.
+func (t *Tx) EditSale(was, now Trade) {
+	set := func(field SaleField, kind Kind, old, value string) {
+		if old != value {
+			t.KeepEarlier(was.Event, field, old)
+			t.SetNote(kind, was.Event.String(), value)
+		}
+	}
+	set(SalePrice, tradePrice, was.Price.String(), now.Price.String())
+	set(SaleCustomer, tradeName, was.Name, now.Name)
+	set(SaleAddress, tradeAddress, was.Address, now.Address)
+	set(SaleInvoice, tradeInvoice, was.Invoice, now.Invoice)
+}
+
+// EarlierValues returns the earlier values of all sales by event id, oldest first.
+func (b *Book) EarlierValues() (map[string][]Earlier, error) {
+	all := map[string][]Earlier{}
+	var kind, event, value string
+	var at int64
+	return all, b.each(`SELECT substr(kind, length('earlier ') + 1), subject, value, changed_at FROM notes
+		WHERE kind GLOB 'earlier *' AND value != '' ORDER BY changed_at, kind DESC`, []any{&kind, &event, &value, &at}, func() error {
+		field, _, _ := strings.Cut(kind, " ")
+		all[event] = append(all[event], Earlier{SaleField(field), value, format.ISODay(timeOf(at))})
+		return nil
+	})
+}
+
+// earlierNames selects the notes with earlier values that name a customer.
+const earlierNames = `(kind GLOB 'earlier customer *' OR kind GLOB 'earlier address *')`
+
+// blankEditedCustomers deletes what edits have kept of forgotten customers. A name that an edit has put in place of a
+// forgotten one stays, with its address.
+func (t *Tx) blankEditedCustomers() {
+	const name = `(SELECT n.value FROM main.notes n WHERE n.kind = ?1 AND n.subject = notes.subject)`
+	const forgotten = `(SELECT forgotten FROM main.trades WHERE event = subject)`
+	const blank = `UPDATE main.notes SET value = '', changed_at = changed_at + 1 WHERE value != '' AND `
+	t.exec(blank+earlierNames+` AND (`+forgotten+` OR `+name+` = '')`, string(tradeName))
+	t.exec(blank+`kind = ?2 AND coalesce(`+name+` = '', `+forgotten+`)`, string(tradeName), string(tradeAddress))
+}
+
+// VoidNotes returns the notes that take a trade and its payments out of all lists and sums. The rows stay.
+func (r Trade) VoidNotes() []Note {
+	notes := []Note{{Kind: tradeVoided, Subject: r.Event.String(), Value: "yes"}}
+	for _, p := range r.Payments { // for releases that do not know the first note
+		notes = append(notes, p.RemovalNote())
+	}
+	return notes
+}
+
+// RemovalNote returns the note that Tx.RemovePayment writes.
+func (p Payment) RemovalNote() Note { return Note{Kind: paymentRemoved, Subject: p.ID} }
+
+// VoidSale copies from the ledger that the goods of a sale never left.
+func (t *Tx) VoidSale(sale ledger.EventID) { t.SetNote(tradeVoided, sale.String(), "yes") }
+
+// VoidedSales returns the sales that were voided, in the order of the ledger.
+func (b *Book) VoidedSales() ([]Trade, error) {
+	return b.storedTrades(string(CustomerSales)+` AND event IN (SELECT subject FROM notes WHERE kind = ? AND value != '')`,
+		string(tradeVoided))
+}
+
+// Sale returns a sale to a customer by its event, and whether it was voided. It is zero if the book lacks it.
+func (b *Book) Sale(event ledger.EventID) (sale Trade, voided bool, err error) {
+	mark, markErr := b.Note(tradeVoided, event.String())
+	found, err := b.storedTrades(string(CustomerSales)+` AND event = ?`, event.String())
+	if len(found) > 0 {
+		sale = found[0]
+	}
+	return sale, mark != "", cmp.Or(markErr, err)
+}
+
+// revivePurchase gives new values to a purchase that was voided. An item's purchase always has the same id.
+func (t *Tx) revivePurchase(id ledger.EventID, r Trade, atMs int64) {
+	t.exec(`INSERT INTO notes SELECT column1, ?1, column2, `+now+` FROM (VALUES (?2, ?3), (?4, ?5), (?6, ?7), (?8, ?9), (?10, ''))
+		WHERE `+noteOf(tradeVoided, "?1")+` != ''`+replaceNote, id.String(), string(tradeName), r.Name,
+		string(tradeInvoice), r.Invoice, string(tradePrice), r.Price, string(tradeDay), atMs, string(tradeVoided))
+}

@@ -1,0 +1,108 @@
+// Package shop joins the core, package dealer, with all features. It is the only place that does, so front ends
+// and tests get the same hooks.
+package shop
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+)
+
+// Core names the embedded field of a Service.
+type Core = dealer.Service
+
+// Service is one business at work: the core, with a field for each feature.
+type Service struct {
+	*Core
+
+	Workshop  *workshop.Service
+	Retail    *retail.Service
+	Screening *screening.Service
+	Shipping  *shipping.Service
+	Recovery  *lostentries.Service
+	Registry  *registry.Service
+	Documents *documents.Service
+	Supplier  *supplier.Service
+	Papers    *papers.Service
+	Oversight *oversight.Service
+	Till      *till.Service
+	Stocktake *stocktake.Service
+	Intake    *intake.Service
+	Received  *received.Service
+	Undo      *undo.Service
+}
+
+// Open returns the service of an account's party, as dealer.Open describes it. The caller closes it.
+func Open(a *account.Account) (*Service, error) {
+	core, err := dealer.Open(a)
+	if err != nil {
+		return nil, err
+	}
+	return New(core), nil
+}
+
+// New adds the features to a core that has none yet.
+func New(core *dealer.Service) *Service {
+	s := &Service{Core: core}
+	s.Workshop = workshop.New(core)
+	s.Retail = retail.New(core, s.Workshop)
+	s.Screening = screening.New(core)
+	s.Shipping = shipping.New(core, s.Workshop, s.Retail, s.Screening)
+	s.Recovery = lostentries.New(core, s.Retail, s.Shipping)
+	s.Registry = registry.New(core)
+	s.Documents = documents.New(core)
+	s.Supplier = supplier.New(core)
+	s.Papers = papers.New(core, s.Supplier, s.Shipping, s.Screening)
+	s.Oversight = oversight.New(core, s.Retail)
+	s.Till = till.New(core, s.Retail)
+	s.Stocktake = stocktake.New(core, s.Retail)
+	s.Intake = intake.New(core, s.Registry)
+	s.Received = received.New(core, s.Supplier)
+	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
+	core.Connect(dealer.Hooks{
+		CheckUnreserved: s.Retail.CheckNotSold,
+		MarkReserved:    s.Retail.MarkWaitingSales,
+		Reservations:    s.Retail.Reservations,
+		Enclose:         s.Shipping.Manifests,
+		StoreEnclosure:  shipping.StoreManifest,
+		AfterRecord:     s.Shipping.FillAccepted,
+		Post:            s.Shipping.Post,
+		CopyEvent:       s.Shipping.KeepShipped,
+		AfterMerge:      s.Recovery.SettleLosses,
+		AfterSync:       s.afterSync,
+		AfterCopyWrites: s.Shipping.KeepAgain,
+		Notices:         s.Shipping.ShipmentNotices,
+		Warnings:        s.warnings,
+	})
+	return s
+}
+
+func (s *Service) afterSync(ctx context.Context) error {
+	if err := s.Shipping.Exchange(ctx); err != nil {
+		return err
+	}
+	return s.Retail.RecordQueued(ctx)
+}
+
+func (s *Service) warnings() ([]dealer.Warning, error) {
+	losses, lossesErr := s.Recovery.LossWarnings()
+	sales, err := s.Retail.QueueWarnings()
+	return append(losses, sales...), cmp.Or(lossesErr, err)
+}

@@ -1,0 +1,136 @@
+package oversight
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Recall warns of everything that rests on an item, a document or a producer. Exactly one of them is set.
+type Recall struct {
+	Item           ledger.ItemID // may be used up
+	DocumentSHA256 []byte
+	Producer       string
+	Ground         custodyv1.RecallGround
+	Second         ledger.PartyID // the association that countersigns; zero if the ledger has no other
+}
+
+// PlanRecall plans a recall.
+func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error) {
+	body := &custodyv1.Recall{
+		Item: optionalItem(r.Item), DocumentSha256: r.DocumentSHA256, Producer: words.OneLine(r.Producer), Ground: r.Ground,
+	}
+	switch {
+	case min(len(body.Item), 1)+min(len(body.DocumentSha256), 1)+min(len(body.Producer), 1) != 1:
+		return nil, fault.New(fault.Invalid, "", "a recall is of an item, a document or a producer; name exactly one")
+	case r.Ground == 0:
+		return nil, fault.New(fault.Missing, "ground", "say why the goods are recalled")
+	}
+	p, err := s.newJointPlan(ctx, "a recall", r.Second)
+	if err != nil {
+		return nil, err
+	}
+	body.Second = p.CosignWith(r.Second)
+	p.SetBody(body)
+	p.Item = r.Item
+	p.SayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
+	s.noteReach(ctx, p, r)
+	p.Warn(dealer.ForGood)
+	return p, nil
+}
+
+// RecallReach is the code of the warning that says how many items a recall concerns.
+const RecallReach fault.Code = "recall-reach"
+
+// noteReach says how many items a recall concerns now, if a node can tell.
+func (s *Service) noteReach(ctx context.Context, p *dealer.Plan, r Recall) {
+	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
+	copy(from.Document[:], r.DocumentSHA256)
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	defer cancel()
+	switch traced, err := s.core.Client.Trace(ctx, from); {
+	case err != nil:
+	case len(traced) == 0:
+		p.Warn(dealer.Warning{Code: RecallReach, Routine: true,
+			Message: "No goods on the ledger rest on this now. Check the spelling or the file: the recall would reach only later goods."})
+	default:
+		p.Warn(dealer.Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
+	}
+}
+
+// Dismissal lifts a recall, or dismisses another warning.
+type Dismissal struct {
+	Event  ledger.EventID // the recall, or what raised the warning
+	Item   ledger.ItemID  // that the event is about; zero if it is about none
+	Second ledger.PartyID // as in a Recall
+}
+
+// ItemNotChecked is the code of the warning that a dismissal names no item, and the node does not show whether it should.
+const ItemNotChecked fault.Code = "item-not-checked"
+
+// PlanDismissal plans a dismissal. If the node shows the event, its item need not be given.
+func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*dealer.Plan, error) {
+	p, err := s.newJointPlan(ctx, "lifting a recall or warning", d.Second)
+	if err != nil {
+		return nil, err
+	}
+	event, err := s.core.RecordedEvent(ctx, d.Event)
+	if err != nil {
+		return nil, err
+	}
+	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
+	case !known && d.Item == (ledger.ItemID{}):
+		p.Warn(dealer.Warning{Code: ItemNotChecked, Field: "item", Routine: true,
+			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
+	case !known || slices.Contains(about, d.Item):
+	case d.Item != (ledger.ItemID{}):
+		return nil, fault.New(fault.Invalid, "item",
+			"that event is not about item %s; leave it out, and the right one is filled in", d.Item)
+	case len(about) > 0:
+		d.Item = about[0]
+	}
+	p.SetBody(&custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.CosignWith(d.Second)})
+	p.Item = d.Item
+	p.SayOf("Lift", "Lifted", dealer.DismissedText(d.Event, event))
+	p.Warn(dealer.ForGood)
+	return p, nil
+}
+
+// itemsOfCause returns the items that an event is about: from the event if the node shows it, else from the
+// advisories that it raises.
+func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *ledger.Event) (items []ledger.ItemID, known bool) {
+	if event != nil {
+		return event.Touches(), true
+	}
+	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	defer cancel()
+	notices, _ := s.core.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
+	for _, n := range notices {
+		for _, cause := range n.Causes {
+			if cause.Event != id {
+				continue
+			}
+			if cause.Item != (ledger.ItemID{}) {
+				items = append(items, cause.Item)
+			}
+			return items, true
+		}
+	}
+	return nil, false
+}
+
+func optionalItem(id ledger.ItemID) []byte {
+	if id == (ledger.ItemID{}) {
+		return nil
+	}
+	return id[:]
+}

@@ -1,0 +1,18 @@
+// Package oversight plans disputes and the decisions of associations, and traces goods.
+package oversight
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+)
+
+// Service plans disputes, rulings, holds, recalls, accreditations and suspensions.
+type Service struct {
+	core   *dealer.Service
+	retail *retail.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service, retail *retail.Service) *Service {
+	return &Service{core: core, retail: retail}
+}

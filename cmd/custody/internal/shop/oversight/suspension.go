@@ -1,0 +1,40 @@
+package oversight
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// EndsLinks is the code of the warning that printed or shared links stop working.
+const EndsLinks fault.Code = "ends-links"
+
+// Suspension ends an association's sponsorship of a party.
+type Suspension struct {
+	Party  ledger.PartyID
+	Reason custodyv1.SuspendReason
+}
+
+// PlanSuspension plans a suspension. It blocks the party only if no other association sponsors it.
+func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*dealer.Plan, error) {
+	if r.Reason == 0 {
+		return nil, fault.New(fault.Missing, "reason", "say why the member is suspended")
+	}
+	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
+	p := dealer.NewPlan(body)
+	p.SayOf("Suspend", "Suspended", s.core.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
+	p.Warn(dealer.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
+	return p, nil
+}
+
+// PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
+func PlanSponsorship(party ledger.PartyID, name string) *dealer.Plan {
+	p := dealer.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
+	p.SayOf("Sponsor", "Sponsored", name)
+	return p
+}

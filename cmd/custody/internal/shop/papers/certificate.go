@@ -1,0 +1,198 @@
+package papers
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// CertificateRequest asks for the page that a customer gets with a piece.
+type CertificateRequest struct {
+	Item  ledger.ItemID
+	Buyer string // empty to print no name
+	Typed string // what the item was named by, if anything
+	LinkTerms
+}
+
+// Certificate returns the certificate of an item, with a signed link as its QR code.
+func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []dealer.Warning, error) {
+	link, err := s.linkTo(ctx, r.Item, r.Typed, r.LinkTerms)
+	if err != nil {
+		return nil, nil, err
+	}
+	warnings := link.warnings
+	own := link.business
+	d := certificate.Details{
+		Ledger: s.core.Book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
+		Name: link.piece, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
+		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.record.Summary,
+	}
+	soldAt, err := s.addSale(&d, link.goods)
+	if err != nil {
+		return nil, nil, err
+	}
+	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
+		warnings = append(warnings, dealer.Warning{Code: dealer.NoLetterhead, Message: "the certificate lacks your name or address"})
+	}
+	image, mediaType, err := s.core.Book.Picture(r.Item)
+	if err != nil {
+		return nil, nil, err
+	}
+	var shown bool
+	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
+		warnings = append(warnings, dealer.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
+	}
+	if link.claim.Summary != d.Summary {
+		d.Summary = link.claim.Summary
+	} else if err := s.unseal(d.Summary, link.line.Summary.Places, link.goods); err != nil {
+		return nil, nil, err
+	}
+	var c *certificate.Certificate
+	if link.record.Signed != nil {
+		c = certificate.OfSummary(d, soldAt)
+	} else {
+		c = certificate.New(link.record.Entries, d)
+	}
+	c.Notice = s.notice()
+	c.Warnings = slices.Concat(c.Warnings, link.repairs, link.claim.caveats)
+	if link.claim.corrected && link.claim.linkable && c.Notice == "" {
+		c.Warnings = append(c.Warnings, "The QR code still shows what was recorded.")
+	}
+	if !link.claim.linkable {
+		c.Notes = append(c.Notes, "This piece is from one of several deliveries. The certificate says what holds for all of them.")
+	}
+	if !link.claim.linkable && c.Notice == "" {
+		warnings = append(warnings, dealer.Warning{
+			Code: dealer.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from",
+		})
+	}
+	return c, warnings, nil
+}
+
+// addSale adds the book's day of the sale to a customer, and returns when that sale was recorded; 0 if there is none.
+func (s *Service) addSale(d *certificate.Details, goods *dealer.Fetched) (recordedAt uint64, err error) {
+	since := goods.View.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex()
+	at := slices.IndexFunc(goods.History, func(e client.Entry) bool { return e.Index == since })
+	if at < 0 {
+		return 0, nil
+	}
+	sales, err := s.core.Book.TradesOf(goods.ID, book.CustomerSales)
+	for _, sale := range sales {
+		if sale.Event == goods.History[at].Event.ID {
+			d.SoldOn = format.Locale(d.Country).Day(sale.At)
+		}
+	}
+	return goods.History[at].RecordedAt, err
+}
+
+// unseal adds the descriptions and numbers that were kept off the ledger.
+func (s *Service) unseal(found *summary.Summary, places []dealer.PartPlace, whole *dealer.Fetched) error {
+	for open := []*dealer.Fetched{whole}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+		f := open[0]
+		if sealed, err := s.core.IsDiscreet(f.ID); err != nil {
+			return err
+		} else if !sealed {
+			continue
+		}
+		var numbers []rules.OutsideID
+		for _, id := range f.Goods.OutsideIds {
+			numbers = append(numbers, rules.OutsideID{Kind: id.Kind, Issuer: id.Issuer, Number: id.Number})
+		}
+		if f == whole {
+			found.Numbers = numbers
+		}
+		if at := slices.Index(places, dealer.PartPlace{Item: f.ID}); at >= 0 && len(places) == len(found.Parts) && !found.Parts[at].Unlisted {
+			found.Parts[at].Description = f.Goods.Description
+			found.Parts[at].Numbers = numbers
+		}
+	}
+	return nil
+}
+
+// labelsMax is fifty sheets; browsers are slow to print more.
+const labelsMax = 1050
+
+// LabelsRequest asks for labels of some items or, without any, of the stock that has all words of Search.
+type LabelsRequest struct {
+	Items  []ledger.ItemID
+	Search string
+	LinkTerms
+}
+
+// Labels returns labels for certificate.Labels, from the book's copy of the ledger, and the stops and warnings
+// of their goods.
+func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.Label, []Unprinted, error) {
+	terms, err := s.completeTerms(ctx, r.LinkTerms)
+	if err != nil {
+		return nil, nil, err
+	}
+	lines, err := s.linesToLabel(r)
+	if err != nil {
+		return nil, nil, err
+	}
+	signer, err := s.core.Signer()
+	if err != nil {
+		return nil, nil, err
+	}
+	deliveries, err := delivery.Load(s.core)
+	if err != nil {
+		return nil, nil, err
+	}
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return nil, nil, err
+	}
+	labels := make([]certificate.Label, len(lines))
+	ids := make([]ledger.ItemID, len(lines))
+	public := map[ledger.ItemID]summary.Concerns{}
+	for i, l := range lines {
+		ids[i] = l.ID
+		public[l.ID] = l.Concerns
+		labels[i] = certificate.Label{StockNumber: l.Stock, Name: s.paperTitle(l), Report: l.Report, Notice: s.notice()}
+		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" || corrections[l.ID] != nil { // a link would mislead
+			continue
+		}
+		// Without names, the code has larger dots.
+		if labels[i].Link, err = s.signLink(signer, terms, ledger.ShareLink{Item: l.ID}); err != nil {
+			return nil, nil, err
+		}
+	}
+	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true, public: public})
+	return labels, concerns, err
+}
+
+func (s *Service) linesToLabel(r LabelsRequest) (lines []*dealer.Line, err error) {
+	for _, id := range r.Items {
+		l, err := s.core.Item(id)
+		if err != nil {
+			return nil, err
+		}
+		if (l.State == dealer.Borrowed || l.State == dealer.Waiting) && !l.Repair {
+			return nil, fault.New(NeverOwned, "", "%s is not yours, so your code would show nothing; ask its owner for a label", l.Title())
+		}
+		lines = append(lines, l)
+	}
+	if lines != nil {
+		return lines, nil
+	}
+	found, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Limit: labelsMax, Brief: true})
+	if err != nil {
+		return nil, err
+	}
+	if count := found.Totals.Count; count == 0 || count > labelsMax {
+		return nil, fault.New(LabelCount, "search", "that makes %d labels: expected 1 to %d", count, labelsMax)
+	}
+	return found.Lines, nil
+}

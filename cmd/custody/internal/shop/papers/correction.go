@@ -1,0 +1,38 @@
+package papers
+
+import (
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// correctionTexts words an item's dealer.BookCorrections for a paper. who is "seller" or "declarant".
+func correctionTexts(who string, corrections summary.Concerns) (texts []string) {
+	for _, c := range corrections {
+		texts = append(texts, declaration.CorrectionText(who, c))
+	}
+	return texts
+}
+
+// addCorrections adds the book's corrections to the declarant's word. They also stand beside its name for each item,
+// since the check page and earlier releases show only that.
+func (s *Service) addCorrections(own *declaration.Declarant) error {
+	all, err := s.core.BookCorrections()
+	own.Corrections = map[string][]declaration.Correction{}
+	for id, corrections := range all {
+		if item, ok := own.Items[id.String()]; ok {
+			item.Name = words.Join(". ", item.Name, strings.TrimSuffix(strings.Join(correctionTexts("declarant", corrections), " "), "."))
+			own.Items[id.String()] = item
+			for _, concern := range corrections {
+				if c := concern.Changes[0]; c.Field == summary.FieldCountries {
+					own.Corrections[id.String()] = append(own.Corrections[id.String()], declaration.Correction{
+						Material: c.Of, Recorded: c.Was, Right: c.Now, Unsettled: concern.Code == summary.OriginMisread,
+					})
+				}
+			}
+		}
+	}
+	return err
+}

@@ -1,0 +1,464 @@
+package papers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// DeclareRequest chooses the goods of a declaration: Items, or those of a Shipment or a Sale, or those bought
+// from a Supplier or on an Invoice. The zero value is the whole stock that the business owns.
+type DeclareRequest struct {
+	Items             []ledger.ItemID
+	Shipment          string // its number, or the start of its id
+	Sale              string // the number of the business's own invoice
+	Supplier, Invoice string
+	// For asks for the short form of one destination, which rests on signed summaries on every ledger.
+	For declaration.Destination
+
+	// The declarant's word on the shipment needs For. Errors are at the fields number, exported-from, made-in, entry,
+	// importer-id and hs.
+	Number            string // of the invoice
+	ExportedFrom      string // a country's name or code
+	MadeIn            string // likewise, for the goods whose record has none
+	Entry, ImporterID string
+	// HSCodes has tariff codes by stock number or else by invoice line. That of "" is for all goods that have none.
+	HSCodes map[string]string
+	// MadeInByLine has the exceptions to MadeIn, with keys like those of HSCodes.
+	MadeInByLine map[string]string
+
+	// NameSuppliers puts the names of other businesses, and suppliers' invoices, into the files.
+	NameSuppliers bool
+	// Sign opens the key and signs.
+	Sign bool
+}
+
+// Declared is a declaration with its proof.
+type Declared struct {
+	*declaration.Proof
+	// StandIns has the supplier behind each stand-in such as "Supplier 1". It is in no file.
+	StandIns map[string]string
+	// Private has the concerns that only the book or a node shows. They are for the signer, and in no file either.
+	Private declaration.Causes
+	// AllConcerns has those of the files and the private ones.
+	AllConcerns telling.ItemConcerns
+	// Objections has the unrecorded answers among Private in an older form.
+	Objections []supplier.Objection
+	// Omitted has the chosen goods that are not declared. The files name them too.
+	Omitted dealer.Omissions
+	Advice  []Advice
+	// Screening is by the rules of the destination, or nil without any.
+	Screening *screening.Screening
+	// Notes tell the signer what the declaration lacks of a shipment.
+	Notes []string
+	// NotSigned says why a declaration is unsigned although the request asked to sign it.
+	NotSigned error
+}
+
+// Declare fetches and verifies the record of goods, and makes their declaration of origin.
+// It records nothing. The caller syncs first.
+func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, error) {
+	if err := r.normalize(); err != nil {
+		return nil, err
+	}
+	d, err := s.declare(ctx, r, nil)
+	if err != nil || !r.Sign {
+		return d, err
+	}
+	if !d.CanSign() {
+		d.NotSigned = declaration.ErrUnsummarized
+		return d, nil
+	}
+	result, err := s.SignDeclared(ctx, d)
+	if err != nil && d.Bundles() > 0 && !errors.Is(err, client.ErrTampered) {
+		d.NotSigned = err // this form never fails or omits goods for want of a signature
+		return d, ctx.Err()
+	}
+	if fault.CodeOf(err) == dealer.CarriedOver { // an archive cannot vouch for what has happened since
+		d.NotSigned = err
+		return d, nil
+	}
+	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
+		if err := s.core.Sync(ctx); err != nil {
+			return nil, err
+		}
+		if d, err = s.declare(ctx, r, refused.Unrelated); err != nil {
+			return nil, err
+		}
+		result, err = s.SignDeclared(ctx, d)
+	}
+	if errors.Is(err, keyfile.ErrNoTerminal) || errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrUnreachable) {
+		d.NotSigned = err
+		return d, ctx.Err()
+	}
+	return result, err
+}
+
+// declare makes an unsigned declaration, and omits the unrelated items.
+func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []ledger.ItemID) (*Declared, error) {
+	business, err := s.core.Book.Business()
+	if err != nil {
+		return nil, err
+	}
+	own := declaration.Declarant{Heading: declaration.Heading{
+		Party: s.core.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.core.Now().Format(time.DateOnly),
+	}}
+	confidentialFrom, err := s.core.Client.Confidential(ctx)
+	if err != nil {
+		return nil, err
+	}
+	bySummaries := confidentialFrom != 0 || r.For != ""
+	goods, err := s.choose(r, bySummaries, &own.Heading)
+	if err != nil {
+		return nil, err
+	}
+	mixed, err := s.Undeclarable(ctx, goods.ids)
+	if err != nil {
+		return nil, err
+	}
+	isMixed := map[ledger.ItemID]bool{}
+	for _, o := range mixed {
+		isMixed[o.Item] = true
+	}
+	goods.ids = slices.DeleteFunc(slices.Clone(goods.ids), func(id ledger.ItemID) bool { return isMixed[id] })
+	if len(mixed) > 0 && len(goods.ids) == 0 {
+		return nil, mixed[len(mixed)-1].Err
+	}
+	goods.usedUp = append(goods.usedUp, mixed...)
+	ids := goods.ids
+	if len(ids) > declaration.ItemsMax {
+		return nil, fault.New(declaration.TooLarge, "",
+			"%d items are too many for one declaration: at most %d", len(ids), declaration.ItemsMax)
+	}
+	var batches []*declaration.Batch
+	var omitted []proof.Omission
+	if bySummaries {
+		batches, omitted, err = s.fetchSummarized(ctx, goods, unrelated, &own)
+	} else {
+		batches, omitted, err = s.fetchDeclared(ctx, ids)
+	}
+	if err != nil {
+		return nil, err
+	}
+	label := func(id ledger.ItemID) string {
+		if stock := goods.lines[id].Stock; stock != "" && r.cites(goods.invoice) {
+			return stock
+		}
+		return s.core.ItemName(id)
+	}
+	d := &Declared{Omitted: dealer.NameOmissions(append(omitted, goods.usedUp...), label), Notes: goods.notes}
+	for _, id := range goods.reduced {
+		own.Omit(validText(label(id)))
+	}
+	if len(batches) == 0 {
+		return nil, d.Omitted.Err()
+	}
+	for _, o := range d.Omitted {
+		own.Omit(validText(o.Label))
+	}
+	if d.StandIns, err = s.addOwnWord(ctx, &own, batches, r.NameSuppliers); err != nil {
+		return nil, err
+	}
+	if err := s.addShipment(ctx, r, goods, batches, &own); err != nil {
+		return nil, err
+	}
+	if err := s.addCorrections(&own); err != nil {
+		return nil, err
+	}
+	if r.For != "" {
+		if site, err := s.site(ctx); err == nil { // the document does without
+			own.CheckPage = site + ledger.ShareLinkPath
+		}
+	}
+	if err := dealer.CheckNotCarried(s.core, ids...); fault.CodeOf(err) == dealer.CarriedOver {
+		own.Moved = true
+	} else if err != nil {
+		return nil, err
+	}
+	if d.Objections, err = s.supplier.Objections(ids); err != nil {
+		return nil, err
+	}
+	if d.Proof, err = declaration.New(own, batches); err != nil {
+		return nil, err
+	}
+	private, err := s.core.SyncedPrivateConcerns(ctx, ids...)
+	if err != nil {
+		return nil, err
+	}
+	unfiled, err := s.newsOfDeclared(ctx, d.Items)
+	if err != nil {
+		return nil, err
+	}
+	for id, list := range private {
+		unfiled[id] = unfiled[id].With(list...)
+	}
+	d.Private, d.AllConcerns = d.ForSigner(unfiled)
+	d.Private = slices.DeleteFunc(d.Private, isCorrection) // the files have these
+	return d, s.advise(ctx, d)
+}
+
+// newsOfDeclared returns a node's word on the goods whose proof ends early.
+func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item) (map[ledger.ItemID]summary.Concerns, error) {
+	items = slices.DeleteFunc(slices.Clone(items), func(i *declaration.Item) bool { return i.Current || i.Summarized() })
+	all := map[ledger.ItemID]summary.Concerns{}
+	var mu sync.Mutex
+	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
+		id, err := ledger.ParseItemID(items[i].ID)
+		_, news, _ := dealer.FetchNews(ctx, s.core.Client, id) // a failure is marked as not checked
+		mu.Lock()
+		defer mu.Unlock()
+		all[id] = news
+		return cmp.Or(err, ctx.Err())
+	})
+}
+
+// ownedStock also counts the items that are here but belong to others, who alone can prove them.
+func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
+	lines, err := s.core.Matching(dealer.Query{})
+	if err != nil {
+		return nil, 0, err
+	}
+	slices.SortFunc(lines, dealer.ByNumber)
+	for _, l := range lines {
+		if l.Place == book.Shelf || s.core.Owns(l.View) {
+			ids = append(ids, l.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil, 0, fault.New(dealer.NothingToDeclare, "", "you own no goods on the ledger")
+	}
+	return ids, len(lines) - len(ids), nil
+}
+
+// traded returns the goods of a sale or of purchases that still exist, and those that were made into others.
+func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.Omission, err error) {
+	kind, invoice, what := book.Purchases, r.Invoice, "bought"
+	if r.Sale != "" {
+		kind, invoice, what = book.Sales, r.Sale, "sold"
+	}
+	trades, err := s.core.Trades(kind)
+	if err != nil {
+		return nil, nil, err
+	}
+	partSold := false // the book then has the parcel, not the part
+	for _, t := range trades {
+		if r.chooses(t) {
+			ids = append(ids, t.Item)
+			partSold = partSold || t.Part > 0 && t.WithMember()
+		}
+	}
+	if kind == book.Purchases {
+		parts, err := s.core.PartsBought(trades, r.chooses)
+		if err != nil {
+			return nil, nil, err
+		}
+		ids = append(ids, parts...)
+	}
+	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
+	if err != nil {
+		return nil, nil, err
+	}
+	ended := map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		ended[row.ID] = row.View != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE
+		partSold = partSold || row.Place == book.Shelf || s.core.Owns(row.View)
+	}
+	if r.Sale != "" && partSold {
+		return nil, nil, fault.New(fault.Invalid, "sale",
+			"invoice %s has a part of a parcel, which only its buyer can prove, or goods that are yours again; "+
+				"name the other goods instead, or choose a destination", r.Sale)
+	}
+	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
+		return nil, nil, fault.New(dealer.NothingToDeclare, "", "your book has no existing goods that were %s",
+			words.Join(" ", what, words.After("from ", r.Supplier), words.After("on invoice ", invoice)))
+	}
+	usedUp, err = s.usedUp(rows)
+	return ids, usedUp, err
+}
+
+// usedUp returns the goods that were cut, melted or merged. What was only split lives on in its parts.
+func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
+	splits, err := s.core.Book.Splits()
+	wasSplit := map[ledger.ItemID]bool{}
+	for _, split := range splits {
+		wasSplit[split.From] = wasSplit[split.From] || split.Sent == 0
+	}
+	for _, row := range rows {
+		if row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED && !wasSplit[row.ID] {
+			all = append(all, proof.Omission{Item: row.ID})
+		}
+	}
+	return all, err
+}
+
+// fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
+// of them deprives a whole bundle of its statements.
+func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, []proof.Omission, error) {
+	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
+	if err != nil {
+		return nil, nil, err
+	}
+	owned, seen := map[ledger.ItemID]bool{}, map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		owned[row.ID] = row.Place == book.Shelf || s.core.Owns(row.View)
+	}
+	groups := map[bool][]ledger.ItemID{}
+	for _, id := range ids {
+		if !seen[id] {
+			seen[id] = true
+			groups[owned[id]] = append(groups[owned[id]], id)
+		}
+	}
+	var unsigned atomic.Bool // too few nodes sign summaries, so that no later bundle waits for them
+	members, membersReport, err := s.core.Client.PolicyBundle(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	extract := func(file []byte, proved *bundle.Report, ids []ledger.ItemID) (*declaration.Batch, error) {
+		lists, err := proof.FetchAdvisories(ctx, s.core.Client, proved)
+		if err != nil {
+			return nil, err
+		}
+		source := declaration.Source{File: file, Proved: proved, Lists: lists}
+		if !unsigned.Load() {
+			found, err := proof.SignedSummaries(ctx, s.core.Client, ids...)
+			if err != nil {
+				return nil, err
+			}
+			unsigned.CompareAndSwap(false, found == nil)
+			source.Summaries = slices.Collect(maps.Values(found))
+		}
+		if len(source.Summaries) > 0 {
+			if source.SummaryFile, err = summaryFile(members, membersReport, source.Summaries); err != nil {
+				return nil, err
+			}
+		}
+		batch, err := source.Extract(ids)
+		if fault.CodeOf(err) == declaration.Ended {
+			err = proof.Unfit{Err: err}
+		}
+		return batch, err
+	}
+	here, omitted, err := proof.Batches(ctx, s.core.Client, groups[true], extract)
+	if err != nil {
+		return nil, nil, err
+	}
+	gone, more, err := proof.Batches(ctx, s.core.Client, groups[false], extract)
+	return append(here, gone...), append(omitted, more...), err
+}
+
+// addOwnWord copies from the book what concerns the batches, and never a price or a customer.
+func (s *Service) addOwnWord(
+	ctx context.Context, own *declaration.Declarant, batches []*declaration.Batch, named bool,
+) (standIns map[string]string, err error) {
+	trades, err := s.core.Book.Trades(book.Purchases)
+	if err != nil {
+		return nil, err
+	}
+	unknown, err := s.supplier.LotsSaidUnknown()
+	if err != nil {
+		return nil, err
+	}
+	bought := map[string]book.Trade{}
+	for _, t := range slices.Backward(trades) { // the first purchase is the one before the registration
+		bought[t.Item.String()] = t
+	}
+	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
+	contacts := map[string]string{}
+	for party, name := range s.core.Names() {
+		contacts[party.String()] = name
+	}
+	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	finder := &purchaseFinder{views: views{core: s.core}, splits: splits, bought: bought, withMembers: named}
+	describe := func(t book.Trade) declaration.Purchase {
+		if t.WithMember() {
+			t.Name = cmp.Or(contacts[t.Partner.String()], t.Partner.String())
+		}
+		p := suppliers.purchase(t, s.core.Now().Location())
+		p.Member = t.WithMember()
+		p.SaidUnknown = unknown[t.Item.String()]
+		return p
+	}
+	for _, b := range batches {
+		if err := finder.addTo(ctx, own, b.Summaries(), describe); err != nil {
+			return nil, err
+		}
+		items, lots, owners := b.Mentioned()
+		rows, err := s.core.Book.Rows(book.WithID(items...).Brief())
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(dealer.PaperName(s.core, row))}
+		}
+		for _, lot := range lots {
+			if t := bought[lot]; t.Name != "" && !t.WithMember() {
+				own.Purchases[lot] = describe(t)
+			}
+		}
+		for _, party := range owners {
+			if named && contacts[party] != "" {
+				own.Names[party] = validText(contacts[party])
+			}
+		}
+	}
+	own.Name, own.Address = validText(own.Name), validText(own.Address)
+	return suppliers.standIns, nil
+}
+
+// validText returns text that comes back from JSON unchanged.
+func validText(text string) string { return strings.ToValidUTF8(text, "\ufffd") }
+
+// supplierNames gives each supplier one spelling, or one stand-in.
+type supplierNames struct {
+	named    bool
+	shown    map[string]string // by Lower
+	standIns map[string]string
+}
+
+func (n supplierNames) purchase(t book.Trade, zone *time.Location) declaration.Purchase {
+	key := words.Lower(t.Name)
+	if n.shown[key] == "" {
+		n.shown[key] = validText(t.Name)
+		if !n.named {
+			n.shown[key] = fmt.Sprintf("Supplier %d", len(n.shown))
+			n.standIns[n.shown[key]] = words.OneLine(t.Name)
+		}
+	}
+	p := declaration.Purchase{Supplier: n.shown[key]}
+	if n.named {
+		p.Invoice = validText(t.Invoice)
+		if !t.At.IsZero() {
+			p.Day = t.At.In(zone).Format(time.DateOnly)
+		}
+	}
+	return p
+}

@@ -1,0 +1,133 @@
+package papers
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// purchaseFinder ties the parts of signed summaries, which name no lot, to the purchases in the book.
+type purchaseFinder struct {
+	views
+	splits      book.Splits
+	bought      map[string]book.Trade // by item
+	withMembers bool
+	sources     sync.Map // of func() []ledger.ItemID, by item
+}
+
+// addTo fills in own.Bought.
+func (f *purchaseFinder) addTo(
+	ctx context.Context, own *declaration.Declarant, all []*signed.Summary, describe func(book.Trade) declaration.Purchase,
+) error {
+	if len(all) == 0 || len(f.bought) == 0 {
+		return nil
+	}
+	ids := make([]ledger.ItemID, len(all))
+	for i, s := range all {
+		ids[i] = s.Item
+	}
+	f.known.Clear()
+	if _, err := f.load(ids); err != nil {
+		return err
+	}
+	found := make([][][]book.Trade, len(all))
+	err := meter.Each(ctx, "Looking up your suppliers", len(all), func(ctx context.Context, i int) (err error) {
+		found[i], err = f.ofParts(ctx, all[i])
+		return err
+	})
+	if own.Bought == nil {
+		own.Bought = map[string]map[int][]declaration.Purchase{}
+	}
+	for i, parts := range found {
+		byPart := map[int][]declaration.Purchase{}
+		for n, trades := range parts {
+			for _, t := range trades {
+				if p := describe(t); !slices.Contains(byPart[n], p) {
+					byPart[n] = append(byPart[n], p)
+				}
+			}
+		}
+		if len(byPart) > 0 {
+			own.Bought[all[i].Item.String()] = byPart
+		}
+	}
+	return err
+}
+
+// ofParts returns nil if the piece has other parts today than in its summary.
+func (f *purchaseFinder) ofParts(ctx context.Context, s *signed.Summary) ([][]book.Trade, error) {
+	whole, err := f.tree(ctx, s.Item, 0)
+	if err != nil || s.Portion {
+		return nil, err
+	}
+	places := whole.Places()
+	if !slices.EqualFunc(places, s.Body.Parts, func(at dealer.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line }) {
+		return nil, nil
+	}
+	found := make([][]book.Trade, len(places))
+	for n, at := range places {
+		part := s.Body.Parts[n]
+		fromOutside := slices.ContainsFunc(part.Chains, func(c summary.Chain) bool { return c.Gap || len(c.Earlier.Owners) > 0 })
+		if !fromOutside && !f.withMembers {
+			continue
+		}
+		lots := f.lotsOf(ctx, at.Item, part.Derived)
+		if t := f.bought[s.Item.String()]; len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
+			lots = []ledger.ItemID{s.Item} // it came set in the piece
+		}
+		for _, lot := range lots {
+			view, err := f.get(ctx, lot)
+			if err != nil {
+				return nil, err
+			}
+			isOtherPiece := view.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE && at.Line == 0 && len(lots) > 1
+			if t := f.bought[lot.String()]; f.isSupplier(t, view) && !isOtherPiece {
+				found[n] = append(found[n], t)
+			}
+		}
+	}
+	return found, nil
+}
+
+// isSupplier is false of a customer, who traded goods in or sold them back.
+func (f *purchaseFinder) isSupplier(t book.Trade, lot *custodyv1.ItemView) bool {
+	if t.WithMember() {
+		return f.withMembers
+	}
+	return t.Name != "" && registeredFromSupplier(f.core, lot)
+}
+
+func registeredFromSupplier(core *dealer.Service, lot *custodyv1.ItemView) bool {
+	return lot.GetRegistration() != nil && core.IsMe(lot.RegisteredBy) &&
+		lot.Registration.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN
+}
+
+// lotsOf returns the purchased items that an item is, was split off or was made of.
+func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived bool) []ledger.ItemID {
+	isBought := func(id ledger.ItemID) bool { return f.bought[id.String()].Purchase }
+	for _, split := range f.splits.Of(item) {
+		if !isBought(item) {
+			item = split.From
+		}
+	}
+	switch {
+	case isBought(item):
+		return []ledger.ItemID{item}
+	case !derived:
+		return nil
+	}
+	once, _ := f.sources.LoadOrStore(item, sync.OnceValue(func() []ledger.ItemID {
+		sources := f.core.SourcesOf(ctx, &dealer.Fetched{Copy: book.Copy{ID: item}})
+		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) })
+	}))
+	return once.(func() []ledger.ItemID)()
+}

@@ -1,0 +1,202 @@
+package papers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// selection is the goods of a declaration.
+type selection struct {
+	ids     []ledger.ItemID
+	usedUp  []proof.Omission
+	reduced []ledger.ItemID // left out, since they are less than their line
+	dropped []string        // the lines that were declined, withdrawn or returned
+	notes   []string
+
+	invoice *shipping.Invoice // nil unless the goods are those of one
+	lines   map[ledger.ItemID]shipping.InvoiceLine
+}
+
+// choose returns the goods of a request, and notes in the heading if they are the whole stock.
+func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Heading) (c *selection, err error) {
+	c = &selection{ids: r.Items, lines: map[ledger.ItemID]shipping.InvoiceLine{}}
+	partial, err := s.core.Book.Note(book.PartialInvoice, words.Lower(r.Sale))
+	switch {
+	case len(c.ids) > 0, err != nil:
+	case partial != "":
+		err = shipping.ErrPartial
+	case r.Shipment != "":
+		err = s.chooseShipment(c, r.Shipment, bySummaries)
+	case r.For != "" && r.Sale != "", r.Invoice != "" && r.citesSupplier():
+		err = s.chooseInvoice(c, r)
+	case r.Sale != "" || r.Supplier != "" || r.Invoice != "":
+		c.ids, c.usedUp, err = s.traded(r)
+	default:
+		h.WholeStock = true
+		c.ids, h.LeftOut, err = s.ownedStock()
+	}
+	return c, err
+}
+
+// citesSupplier reports whether the files may show the invoice on which the declarant got the goods.
+func (r DeclareRequest) citesSupplier() bool {
+	return r.For != "" && (r.For != declaration.Customer || r.NameSuppliers)
+}
+
+// cites reports whether the files may show an invoice, which may be nil.
+func (r DeclareRequest) cites(inv *shipping.Invoice) bool {
+	return inv != nil && r.For != "" && (!inv.Incoming || r.citesSupplier())
+}
+
+func (r DeclareRequest) chooses(t book.Trade) bool {
+	return matches(r.Supplier, t.Name) && matches(cmp.Or(r.Sale, r.Invoice), t.Invoice) && t.TakenBack.IsZero()
+}
+
+func matches(wanted, value string) bool {
+	return wanted == "" || words.Lower(wanted) == words.Lower(value)
+}
+
+func (s *Service) chooseShipment(c *selection, number string, bySummaries bool) error {
+	sh, err := s.shipping.FindShipment(number, (*shipping.Shipment).Stands)
+	if err != nil {
+		return err
+	}
+	if sh.Partial {
+		return shipping.ErrPartial
+	}
+	if bySummaries {
+		return s.chooseShipped(c, sh)
+	}
+	var leftOut []string
+	if c.ids, leftOut, err = s.shipping.ShipmentItems(sh.ID); len(leftOut) > 0 {
+		c.notes = append(c.notes, "the declaration leaves out "+words.Some(leftOut, 12, "and")+
+			": only an owner can prove goods, and a part of a parcel only its buyer; choose a destination to declare them all")
+	}
+	return err
+}
+
+// chooseShipped takes the lines of one or more shipments that have the same number and partner.
+func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
+	before := 0
+	for _, sh := range all {
+		if sh.Partial {
+			return shipping.ErrPartial
+		}
+		inv, err := s.shipping.InvoiceOf(sh)
+		if err != nil {
+			return err
+		}
+		c.invoice = cmp.Or(c.invoice, inv)
+		if inv.Incoming && !inv.HasManifest {
+			c.notes = append(c.notes, "the sender's invoice has not arrived, so the declaration lacks its numbers and names")
+		}
+		for _, l := range inv.Lines {
+			if _, twice := c.lines[l.Item]; twice {
+				return fault.New(fault.Invalid, "", "%s has %s twice; declare each shipment by its id", sh.Title(), s.core.ItemName(l.Item))
+			}
+			l.Position += before
+			c.lines[l.Item] = l
+			if l.Reduced {
+				c.reduced = append(c.reduced, l.Item)
+				c.notes = append(c.notes, "the declaration leaves out "+s.core.ItemName(l.Item)+": a part of it has gone on since")
+			} else {
+				c.ids = append(c.ids, l.Item)
+			}
+		}
+		for _, position := range inv.Dropped {
+			c.dropped = append(c.dropped, fmt.Sprint("line ", before+position))
+		}
+		before += len(sh.Lines)
+	}
+	if len(c.dropped) > 0 {
+		c.notes = append(c.notes, "the declaration leaves out "+words.Some(c.dropped, 12, "and")+
+			" as declined, withdrawn or returned; do not sign for the shipment if such goods are in it")
+	}
+	if len(c.ids) == 0 {
+		return fault.New(dealer.NothingToDeclare, "",
+			"%s has only goods that were not accepted, or were returned or divided since", telling.Capital(all[0].Title()))
+	}
+	return nil
+}
+
+// chooseInvoice takes the goods of one invoice: from its shipments, or else from the book's trades.
+func (s *Service) chooseInvoice(c *selection, r DeclareRequest) error {
+	kind, field := book.Purchases, "invoice"
+	if r.Sale != "" {
+		kind = book.Sales
+		field = "sale"
+	}
+	number := cmp.Or(r.Sale, r.Invoice)
+	trades, tradesErr := s.core.Trades(kind)
+	shipments, err := s.shipping.Numbered(number, r.Sale == "")
+	if err := cmp.Or(tradesErr, err); err != nil {
+		return err
+	}
+	shipments = slices.DeleteFunc(shipments, func(sh *shipping.Shipment) bool { return !matches(r.Supplier, sh.PartnerName) })
+	trades = slices.DeleteFunc(trades, func(t book.Trade) bool { return !r.chooses(t) })
+	partners, shipped := map[string]bool{}, map[ledger.EventID]bool{}
+	for _, sh := range shipments {
+		partners[words.Lower(sh.PartnerName)] = true
+		for _, l := range sh.Lines {
+			shipped[l.Offer] = true
+		}
+	}
+	allShipped := len(shipments) > 0
+	for _, t := range trades {
+		if !shipped[t.Event] {
+			partners[words.Lower(t.Name)] = true
+			allShipped = false
+		}
+	}
+	switch {
+	case len(partners) > 1:
+		return fault.New(fault.Invalid, field,
+			"%.64q is the number of %d invoices; name the supplier, the shipment or the goods", number, len(partners))
+	case allShipped:
+		return s.chooseShipped(c, shipments...)
+	}
+	if c.ids, c.usedUp, err = s.traded(r); err != nil || len(trades) == 0 {
+		return err
+	}
+	return s.addTrades(c, trades)
+}
+
+// addTrades makes the invoice of trades that have no manifest. The book does not know the order of a supplier's lines.
+func (s *Service) addTrades(c *selection, trades []book.Trade) error {
+	first := trades[0]
+	c.invoice = &shipping.Invoice{Number: first.Invoice, At: first.At, Incoming: first.Purchase, Partner: first.Partner, PartnerName: first.Name}
+	if first.WithMember() {
+		c.invoice.PartnerName = s.core.Names()[first.Partner]
+	}
+	numbers, numbersErr := s.core.Book.Notes(book.SupplierStock)
+	splits, err := s.core.Book.Splits()
+	for i, t := range trades {
+		l := shipping.InvoiceLine{Item: t.Item, Entry: t.Entry}
+		if t.Purchase {
+			l.Stock = numbers[t.Item.String()]
+		} else {
+			l.Position = i + 1
+		}
+		c.lines[t.Item] = l
+	}
+	for _, id := range c.ids {
+		for _, split := range splits.Of(id) {
+			if whole, listed := c.lines[split.From]; listed && c.lines[id].Item != id {
+				whole.Item = id
+				c.lines[id] = whole
+			}
+		}
+	}
+	return cmp.Or(numbersErr, err)
+}

@@ -1,0 +1,185 @@
+package papers
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// DeclarationOutdated is the code of the error for goods that changed before their declaration was signed.
+const DeclarationOutdated fault.Code = "declaration-outdated"
+
+// summariesPerFile and summaryBytesPerFile keep a member of an archive well below signed.FileBytesMax.
+const (
+	summariesPerFile    = 1000
+	summaryBytesPerFile = 16 << 20
+)
+
+// CanSign reports whether SignDeclared applies.
+func (d *Declared) CanSign() bool { return d.Unsummarized == 0 && !d.Signed }
+
+// SignDeclared opens the key, and returns a copy that the business has signed and a quorum has endorsed.
+func (s *Service) SignDeclared(ctx context.Context, d *Declared) (*Declared, error) {
+	signer, err := s.core.Signer()
+	if err != nil {
+		return nil, err
+	}
+	result := *d
+	result.Proof, err = d.Sign(signer.Key, func(by signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
+		for _, subject := range goods {
+			if err := dealer.CheckNotCarried(s.core, subject.Item); err != nil {
+				return nil, nil, err
+			}
+		}
+		return s.core.Client.Endorse(ctx, by, goods)
+	})
+	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
+		name := s.core.ItemName(slices.Concat(refused.Unrelated, refused.Outdated)[0])
+		return nil, fault.New(DeclarationOutdated, "", "declare again, or leave out %s: %w", name, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &result, nil
+}
+
+// fetchSummarized is fetchDeclared for a destination, and under confidential trade. It fetches no bundle, since that
+// names earlier owners. It fills in own.NotOwned.
+func (s *Service) fetchSummarized(
+	ctx context.Context, chosen *selection, unrelated []ledger.ItemID, own *declaration.Declarant,
+) ([]*declaration.Batch, []proof.Omission, error) {
+	members, membersReport, err := s.core.Client.PolicyBundle(ctx) // first, since it must be no newer
+	if err != nil {
+		return nil, nil, err
+	}
+	known := &views{core: s.core}
+	goods, err := known.load(chosen.ids)
+	if err != nil {
+		return nil, nil, err
+	}
+	found := map[ledger.ItemID]*signed.Summary{}
+	var unfit []proof.Omission
+	var checkSigning sync.Once
+	var unsigned error
+	keep := func(r *proof.Summarized) error {
+		if l, listed := chosen.lines[r.Item]; listed && r.Signed != nil && !isOfLine(r.Signed, l) {
+			return fault.New(DeclarationOutdated, "", "the offers of %s have changed; answer them, or declare again", s.core.ItemName(r.Item))
+		}
+		why := declaration.CheckLive(r.Item, r.Summary.Status)
+		if r.Signed == nil {
+			if checkSigning.Do(func() { unsigned = proof.CheckSigning(ctx, s.core.Client, r.Item) }); unsigned != nil {
+				return unsigned
+			}
+			why = &client.Refused{Reason: ledger.TooLarge, Message: "the associations sign no summary of item " + r.Item.String()}
+		} else if slices.Contains(unrelated, r.Item) {
+			why = &client.Refused{Reason: client.ReasonNotPermitted, Message: "you never owned item " + r.Item.String() + ", and do not have it"}
+		}
+		if why != nil {
+			unfit = append(unfit, proof.Omission{Item: r.Item, Err: why})
+		} else {
+			found[r.Item] = r.Signed
+		}
+		return nil
+	}
+	omitted, err := s.readChosen(ctx, chosen, goods, keep)
+	if err != nil {
+		return nil, nil, err
+	}
+	var list []*signed.Summary
+	own.NotOwned = map[string]bool{}
+	for id, one := range found {
+		pieces, outermost, err := known.around(ctx, id)
+		if err != nil {
+			return nil, nil, err
+		}
+		if slices.ContainsFunc(pieces, func(piece ledger.ItemID) bool { return found[piece] != nil }) {
+			continue // nothing counts twice
+		}
+		if list = append(list, one); !s.core.Owns(outermost) {
+			own.NotOwned[id.String()] = true
+		}
+	}
+	batches, err := batchesOf(members, membersReport, list)
+	return batches, append(omitted, unfit...), err
+}
+
+// isOfLine reports whether a summary is about the line's goods, and neither more nor less.
+func isOfLine(s *signed.Summary, l shipping.InvoiceLine) bool {
+	return s.Portion == l.OpenPart() && (!s.Portion || s.CutOff == l.Entry)
+}
+
+// readChosen is ReadSummaries that asks for parts of parcels by their offers.
+func (s *Service) readChosen(
+	ctx context.Context, chosen *selection, goods []book.Copy, keep func(*proof.Summarized) error,
+) ([]proof.Omission, error) {
+	offers := map[ledger.ItemID]uint64{}
+	for id, l := range chosen.lines {
+		if l.OpenPart() || l.SoldPart {
+			offers[id] = l.Entry
+		}
+	}
+	parts, err := s.core.Client.PartSummaries(ctx, offers)
+	if err != nil {
+		return nil, err
+	}
+	var whole []book.Copy
+	for _, c := range goods {
+		switch part := parts[c.ID]; {
+		case offers[c.ID] == 0:
+			whole = append(whole, c)
+		case part == nil:
+			return nil, fault.New(DeclarationOutdated, "",
+				"the associations sign no summary of line %d; its offer may have ended, so declare again", chosen.lines[c.ID].Position)
+		default:
+			if err := keep(&proof.Summarized{Item: c.ID, Summary: part.Body, Signed: part}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return s.core.ReadSummaries(ctx, dealer.SummaryQuery{Goods: whole, Found: keep})
+}
+
+func batchesOf(members []byte, proved *bundle.Report, list []*signed.Summary) (batches []*declaration.Batch, _ error) {
+	slices.SortFunc(list, func(a, b *signed.Summary) int { return bytes.Compare(a.Item[:], b.Item[:]) })
+	for len(list) > 0 {
+		n := 0
+		for size := 0; n < min(len(list), summariesPerFile) && size < summaryBytesPerFile; n++ {
+			size += len(list[n].Payload)
+		}
+		file, err := summaryFile(members, proved, list[:n])
+		if err != nil {
+			return nil, err
+		}
+		b, err := declaration.ExtractSummaries(file, &signed.Report{Members: proved, Summaries: list[:n]})
+		if err != nil {
+			return nil, err
+		}
+		batches = append(batches, b)
+		list = list[n:]
+	}
+	return batches, nil
+}
+
+// summaryFile encodes verified summaries, at least one, with an earlier proof of the members.
+func summaryFile(members []byte, proved *bundle.Report, list []*signed.Summary) ([]byte, error) {
+	newest := slices.MaxFunc(list, func(a, b *signed.Summary) int { return cmp.Compare(a.Size, b.Size) })
+	if err := proved.CheckQuorum(signed.PayloadType, newest.Payload, newest.Signatures); err != nil {
+		return nil, fmt.Errorf("the nodes' keys changed meanwhile; try again: %w", err)
+	}
+	return signed.EncodeFile(members, list)
+}

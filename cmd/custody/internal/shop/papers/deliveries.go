@@ -1,0 +1,208 @@
+package papers
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// NameNotPrinted is the code of the warning that the record does not bear out the shop's name for a piece.
+const NameNotPrinted fault.Code = "name-not-printed"
+
+// claim is what a paper may say of a piece that could be from several deliveries.
+type claim struct {
+	*summary.Summary
+	caveats []string // the concerns and treatments of the other deliveries
+	// reduced means that the item's own record says more than holds for all of them.
+	reduced bool
+	// linkable means that it does not, and that no later answer of a supplier can add an origin.
+	linkable bool
+	// corrected means that the book corrects the record, which a link still shows.
+	corrected bool
+}
+
+// claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
+// They get the book's corrections.
+func (s *Service) claimOf(
+	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+) (claim, error) {
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return claim{}, err
+	}
+	dealer.ApplyCorrections(known[item], corrections[item])
+	c, err := s.commonClaim(ctx, x, item, candidates, known, corrections)
+	c.caveats = append(c.caveats, correctionTexts("seller", corrections[item])...)
+	c.corrected = corrections[item] != nil
+	return c, err
+}
+
+func (s *Service) commonClaim(
+	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+	corrections map[ledger.ItemID]summary.Concerns,
+) (claim, error) {
+	own := known[item]
+	c := claim{Summary: own, linkable: true}
+	samples, complete, err := x.Samples(item, candidates)
+	if err != nil || complete && samples == nil {
+		return c, err
+	}
+	if !complete {
+		c.Summary = delivery.WithoutOrigin(own)
+		c.caveats = []string{"It may be from a delivery whose record was canceled or could not be checked."}
+	}
+	var all []*summary.Summary
+	for _, id := range candidates {
+		if id == x.Of(item) || slices.ContainsFunc(samples, func(sample ledger.ItemID) bool { return x.Of(sample) == id }) {
+			continue
+		}
+		registered, err := x.Registered(id)
+		if err != nil {
+			return c, err
+		}
+		dealer.ApplyCorrections(registered, corrections[id])
+		all = append(all, registered)
+	}
+	c.Summary = delivery.Common(c.Summary, all...)
+	for _, id := range samples {
+		if known[id] == nil {
+			record, err := s.core.FreshSummary(ctx, nil, id)
+			if err != nil {
+				return c, err
+			}
+			known[id] = record.Summary
+		}
+		dealer.ApplyCorrections(known[id], corrections[id])
+		c.Summary = delivery.Common(c.Summary, known[id])
+		all = append(all, known[id])
+		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(known[id]))
+	}
+	told := telling.Sentences(own.Concerns.Public().Adverse())
+	for _, one := range append(all, own) {
+		for _, text := range append(telling.Sentences(one.Concerns.Public().Adverse()), undisclosed(one, c.Summary)...) {
+			if !slices.Contains(told, text) {
+				told = append(told, text)
+				c.caveats = append(c.caveats, "Of a delivery that it may be from: "+text)
+			}
+		}
+	}
+	c.reduced = c.reduced || c.caveats != nil || delivery.Statements(own) != delivery.Statements(c.Summary)
+	c.linkable = !c.reduced && !slices.ContainsFunc(own.Parts, func(p summary.Part) bool {
+		return slices.ContainsFunc(p.Origins, func(o summary.Origin) bool { return o.Unknown() && !o.Alloying })
+	})
+	return c, nil
+}
+
+// undisclosed words the treatments of one delivery that the common summary lacks.
+func undisclosed(one, common *summary.Summary) []string {
+	treated := slices.ContainsFunc(one.Parts, func(p summary.Part) bool {
+		return slices.ContainsFunc(p.Treatments(), func(code string) bool { return code != "N" })
+	})
+	if text := telling.Treatments(one); treated && text != telling.Treatments(common) {
+		return []string{telling.Capital(text) + "."}
+	}
+	return nil
+}
+
+// paperTrail returns the owners, sources and documents that a link shows beyond a certificate.
+func paperTrail(s *summary.Summary) []string {
+	var texts []string
+	for _, p := range s.Parts {
+		for _, o := range p.Origins {
+			texts = append(texts, fmt.Sprint(o.Source))
+		}
+		for _, d := range p.Documents {
+			texts = append(texts, telling.DocumentNameOf(d))
+		}
+		texts = append(texts, p.Route.Businesses...)
+	}
+	return texts
+}
+
+// claimOfPiece is claimOf for one item. If it was named by its stock number, any piece on that shelf may be meant.
+func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *summary.Summary, number string) (claim, error) {
+	x, err := delivery.Load(s.core)
+	if err != nil {
+		return claim{}, err
+	}
+	shelf, err := x.Shelf(number)
+	if err != nil {
+		return claim{}, err
+	}
+	candidates := x.OfPiece(item)
+	if shelf != nil {
+		candidates = x.OnShelf(shelf)
+	}
+	return s.claimOf(ctx, x, item, candidates, summary.Known{item: own})
+}
+
+func (s *Service) unknownDelivery(item ledger.ItemID) error {
+	return fault.New(dealer.UnknownDelivery, "", "%s was sold without its tag and may be from several deliveries, so the record of one "+
+		"could claim too much; print its certificate, which says what holds for all", s.core.ItemName(item))
+}
+
+// checkDeliveries refuses pieces whose delivery is not known, for a paper that shows one record in full.
+func (s *Service) checkDeliveries(items ...ledger.ItemID) error {
+	x, err := delivery.Load(s.core)
+	if err != nil {
+		return err
+	}
+	for _, item := range items {
+		if len(x.OfPiece(item)) > 1 {
+			return s.unknownDelivery(item)
+		}
+	}
+	return nil
+}
+
+// Undeclarable returns the items whose own record says more than holds for all deliveries that they may be from.
+func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omitted []proof.Omission, _ error) {
+	x, err := delivery.Load(s.core)
+	if err != nil {
+		return nil, err
+	}
+	known := summary.Known{}
+	for _, item := range items {
+		candidates := x.OfPiece(item)
+		if len(candidates) < 2 {
+			continue
+		}
+		record, err := s.core.FreshSummary(ctx, nil, item)
+		if err != nil {
+			return nil, err
+		}
+		known[item] = record.Summary
+		c, err := s.claimOf(ctx, x, item, candidates, known)
+		if err != nil {
+			return nil, err
+		}
+		suppliers := map[string]bool{} // a declaration counts or names them
+		for _, id := range candidates {
+			purchases, err := s.core.TradesOf(id, book.Purchases)
+			if err != nil {
+				return nil, err
+			}
+			suppliers[parse.Key(append(purchases, book.Trade{})[0].Name)] = true
+		}
+		if c.reduced || len(suppliers) > 1 {
+			omitted = append(omitted, proof.Omission{Item: item, Err: s.unknownDelivery(item)})
+		}
+	}
+	return omitted, nil
+}
+
+// paperTitle is Line.What for a paper.
+func (s *Service) paperTitle(l *dealer.Line) string {
+	return words.Join(", ", dealer.PaperName(s.core, &l.Row), l.Specs())
+}

@@ -1,0 +1,191 @@
+package papers
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Export is a list of items for a spreadsheet.
+type Export struct {
+	// Private has the warnings that the file leaves out, since dealers forward such lists.
+	Private []Unprinted
+
+	party  ledger.PartyID
+	names  map[ledger.PartyID]string
+	format sheet.Format // of the last list that was imported
+	// jewelry is format.GoodsFacts, or nil for a list of stones only.
+	jewelry []format.Fact
+	rows    [][]string
+	details []map[string]string // by row
+}
+
+// Export returns lines as a table that an import reads again. The goods of party of are "own".
+func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*dealer.Line, workbook bool) (t *Export, err error) {
+	t = &Export{party: of, names: names}
+	if t.format, err = s.core.Book.LastFormat(); err != nil {
+		return nil, err
+	}
+	t.format.Workbook = workbook
+	if slices.ContainsFunc(lines, func(l *dealer.Line) bool { return format.IsJewelryOrMetal(l.Goods) }) {
+		t.jewelry = format.GoodsFacts
+	}
+	for _, l := range lines {
+		goods, err := s.withSetParts(l.Goods, l.View)
+		if err == nil {
+			err = t.add(l, goods)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("item %s in the private book: %w", l.ID, err)
+		}
+	}
+	return t, nil
+}
+
+// withSetParts returns a piece's goods with the items set in it as lines of its bill.
+// The bill is incomplete if the book lacks one of them.
+func (s *Service) withSetParts(goods *custodyv1.ItemRegister, view *custodyv1.ItemView) (*custodyv1.ItemRegister, error) {
+	var children []ledger.ItemID
+	for _, child := range view.GetMatter().GetChildren() {
+		children = append(children, wire.ItemID(child))
+	}
+	if children == nil {
+		return goods, nil
+	}
+	rows, err := s.core.Book.Rows(book.WithID(children...))
+	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(children, a.ID) - slices.Index(children, b.ID) })
+	goods = proto.CloneOf(goods)
+	goods.BillIncomplete = goods.BillIncomplete || len(rows) < len(children)
+	for _, row := range rows {
+		if g := row.Goods; g.Form == custodyv1.Form_FORM_PIECE {
+			goods.Bill = append(goods.Bill, g.Bill...)
+			goods.BillIncomplete = goods.BillIncomplete || g.BillIncomplete || len(row.View.GetMatter().GetChildren()) > 0
+		} else {
+			goods.Bill = append(goods.Bill, &custodyv1.BillLine{
+				Material: g.Material, Form: g.Form, Nature: g.Nature, Stage: g.Stage, Mass: g.Mass, Count: g.Count,
+				Description: g.Description, Composition: g.Composition, Treatments: g.Treatments, Origin: g.Origin,
+			})
+		}
+	}
+	return goods, err
+}
+
+// afterFacts are the columns between the goods and the details, as add fills them.
+var afterFacts = []sheet.Column{
+	{Header: "total price", Number: true}, {Header: "price per carat", Number: true}, {Header: "other price"}, {Header: "currency"},
+	{Header: "customer"}, {Header: "registered on"}, {Header: "ledger state"}, {Header: "held by"}, {Header: "owned by"}, {Header: "due on"}, {Header: "ledger item"},
+}
+
+func (t *Export) add(item *dealer.Line, goods *custodyv1.ItemRegister) (err error) {
+	id, view := item.ID, item.View
+	row := []string{item.Stock, item.Name}
+	for _, fact := range format.Facts {
+		row = append(row, fact.Of(goods))
+	}
+	var until uint64
+	if len(view.Terms) > 0 {
+		until = view.Terms[len(view.Terms)-1].UntilMs
+	}
+	row = append(append(row, priceCells(item.Price)...), item.Customer, exportDay(view.RegisteredAtMs),
+		strings.TrimPrefix(format.NewItemReport(view, goods).StateText(), ", "),
+		t.who(view.Custody), t.who(view.GetTitle().GetManagingOwner()), exportDay(until), id.String())
+	for _, fact := range t.jewelry {
+		row = append(row, fact.Of(goods))
+	}
+	details := map[string]string{}
+	err = json.Unmarshal([]byte(cmp.Or(item.Details, "{}")), &details)
+	for _, c := range telling.Concerns(item.Shown().Filter(summary.Concern.Private)) {
+		t.Private = append(t.Private, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, item.Title()})
+	}
+	// These columns are there only if a row needs them.
+	for header, text := range map[string]string{
+		"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute(),
+	} {
+		if delete(details, header); text != "" && details != nil {
+			details[header] = text
+		}
+	}
+	t.rows, t.details = append(t.rows, row), append(t.details, details)
+	return err
+}
+
+// priceCells puts a price where a spreadsheet can add it up, if it is certain what it is the price of.
+func priceCells(price money.Price) []string {
+	switch {
+	case price.Is(money.Total):
+		return []string{price.Number(), "", "", price.Currency()}
+	case price.Is(money.PerCarat):
+		return []string{"", price.Number(), "", price.Currency()}
+	}
+	return []string{"", "", price.String(), ""}
+}
+
+func exportDay(ms uint64) string {
+	if ms == 0 {
+		return ""
+	}
+	return telling.Date(ms)
+}
+
+func (t *Export) who(holder *custodyv1.Holder) string {
+	if bytes.Equal(holder.GetParty(), t.party[:]) {
+		return "own"
+	}
+	party, _ := client.PartyOf(holder)
+	if outside := holder.GetOutside(); outside != nil {
+		return "a non-member in " + telling.Country(outside.Country)
+	}
+	return cmp.Or(t.names[party], party.String())
+}
+
+// Write writes the table once, with the other cells of the imported lists.
+func (t *Export) Write(w io.Writer) error {
+	columns := []sheet.Column{{Header: "stock number"}, {Header: "name"}}
+	for _, fact := range format.Facts {
+		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
+	}
+	columns = append(columns, afterFacts...)
+	for _, fact := range t.jewelry {
+		columns = append(columns, sheet.Column{Header: fact.Name, Number: fact.Number})
+	}
+	headers := map[string]string{}
+	for _, details := range t.details {
+		maps.Copy(headers, details)
+	}
+	for _, c := range afterFacts {
+		delete(headers, c.Header) // of an export that was imported
+	}
+	for _, fact := range t.jewelry {
+		delete(headers, fact.Name)
+	}
+	for _, header := range slices.Sorted(maps.Keys(headers)) {
+		for i := range t.rows {
+			t.rows[i] = append(t.rows[i], t.details[i][header])
+		}
+		if stocklist.IsHeader(header) { // or an import would take it for the column of that name
+			header += stocklist.AsListed
+		}
+		columns = append(columns, sheet.Column{Header: header})
+	}
+	return sheet.Write(w, t.format, columns, t.rows)
+}

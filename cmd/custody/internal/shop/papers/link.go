@@ -1,0 +1,258 @@
+package papers
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Default lifetimes of links, in days.
+const (
+	ShareLinkDays   = 90
+	LabelDays       = 730
+	CertificateDays = 3653
+)
+
+// Codes of the errors and warnings of links and printouts.
+const (
+	NoSite        fault.Code = "no-site"
+	NeverOwned    fault.Code = "never-owned"
+	LinksLimited  fault.Code = "links-limited"
+	UnusablePhoto fault.Code = "unusable-photo"
+	LabelCount    fault.Code = "label-count"
+)
+
+// LinkTerms says where and until when a share link answers. format.LinkReveals says what it shows.
+type LinkTerms struct {
+	Until time.Time
+	Site  string // it is remembered; empty for the last one, or else the association's
+}
+
+// SharedLink is a link, with what its maker must know.
+type SharedLink struct {
+	URL      string
+	Warnings []dealer.Warning
+	Concerns []Unprinted
+}
+
+// ShareLink signs a link to the record of an item that the business owns or has owned.
+func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (SharedLink, error) {
+	if dealer.IsSelfKept(s.core) {
+		return SharedLink{}, dealer.ErrSelfKept
+	}
+	link, err := s.linkTo(ctx, item, "", terms)
+	if err != nil {
+		return SharedLink{}, err
+	}
+	if !link.claim.linkable {
+		return SharedLink{}, s.unknownDelivery(item)
+	}
+	public := map[ledger.ItemID]summary.Concerns{item: link.record.Summary.Concerns}
+	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: []ledger.ItemID{item}, public: public})
+	return SharedLink{link.url, link.warnings, concerns}, err
+}
+
+type itemLink struct {
+	url      string // empty unless the claim is linkable
+	claim    claim
+	record   *proof.Summarized
+	goods    *dealer.Fetched
+	line     *dealer.Line
+	business book.Business
+	piece    string   // the shop's name for it
+	repairs  []string // after the entries end
+	warnings []dealer.Warning
+}
+
+func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string, terms LinkTerms) (link itemLink, err error) {
+	if terms, err = s.completeTerms(ctx, terms); err != nil {
+		return link, err
+	}
+	if link, err = s.readLinked(ctx, item); err != nil {
+		return link, err
+	}
+	if err := s.checkOwned(ctx, link.goods); err != nil {
+		return link, err
+	}
+	own, _ := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable) // the node checks both again for each visit
+	if own.GetParty().GetSuspended() {
+		link.warnings = []dealer.Warning{
+			{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"},
+		}
+	}
+	if link.claim, err = s.claimOfPiece(ctx, item, link.record.Summary, number); err != nil {
+		return link, err
+	}
+	if name := format.PaperName(link.piece, link.claim.Summary); name != link.piece {
+		link.warnings = append(link.warnings, dealer.Warning{Code: NameNotPrinted, Message: fmt.Sprintf(
+			"the record does not bear out %.80q, so that name is not printed; correct the name or the record", link.piece)})
+		link.piece = name
+	}
+	if !link.claim.linkable || dealer.IsSelfKept(s.core) {
+		return link, nil
+	}
+	signer, err := s.core.Signer()
+	if err != nil {
+		return link, err
+	}
+	for _, key := range own.GetParty().GetKeys() {
+		if ledger.Scopes(key.Scopes) == ledger.ScopeRead && bytes.Equal(key.Key, signer.Key.Public().Bytes()) {
+			return link, fault.New(fault.Invalid, "", "this key may only read, so it makes no links; use a computer that may record")
+		}
+	}
+	link.url, err = s.signLink(signer, terms, ledger.ShareLink{
+		Item: item, Shop: linkName(link.business.Name), Piece: linkName(link.piece),
+	})
+	return link, err
+}
+
+// readLinked reads what the ledger and the book have on an item today.
+func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link itemLink, err error) {
+	if link.record, err = s.core.FreshSummary(ctx, nil, item); err != nil {
+		return link, err
+	}
+	if link.goods, err = s.core.Fetch(ctx, item, nil, 0); err != nil {
+		return link, err
+	}
+	if link.line, err = s.core.LineOf(link.goods); err != nil {
+		return link, err
+	}
+	if link.record.Signed == nil {
+		var p Printout
+		if err := p.addNodeNews(ctx, s.core.Client, link.record.Entries, link.record.Summary); err != nil {
+			return link, err
+		}
+		link.repairs = p.repairs
+	}
+	if link.record.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
+		link.piece = words.OneLine(link.line.Name)
+	}
+	link.business, err = s.core.Book.Business()
+	return link, cmp.Or(err, s.core.AddRecord(link.line, link.record))
+}
+
+// checkOwned refuses goods that the business has a summary of, but has never owned.
+func (s *Service) checkOwned(ctx context.Context, goods *dealer.Fetched) error {
+	if len(goods.View.Within) == 0 && s.core.Owns(goods.View) || s.core.IsCustomers(goods.View) {
+		return nil
+	}
+	var owned bool
+	switch _, g, err := proof.UpstreamGraph(ctx, s.core.Client, goods.ID); {
+	case err == nil:
+		mine := func(share rules.Share) bool { return share.Owner.Is(s.core.Book.Party) }
+		owned = slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) })
+	case proof.IsConfidential(err):
+		piece, pieceErr := s.core.FetchWhole(ctx, goods.ID, goods.View)
+		trades, err := s.core.Book.TradesOf(goods.ID, book.AllTrades)
+		if err := cmp.Or(pieceErr, err); err != nil {
+			return err
+		}
+		owned = s.core.Owns(piece.View) || piece.Place == book.Gone || len(trades) > 0 // a former holder gets no summary
+	default:
+		return err
+	}
+	if !owned {
+		return fault.New(NeverOwned, "", "you have never owned %s; ask its owner for a link", s.core.ItemName(goods.ID))
+	}
+	return nil
+}
+
+// notice returns what the papers of a self-kept ledger have in place of a link, or "".
+func (s *Service) notice() string { return selfkept.NoticeOf(s.core.Client.Genesis().Name) }
+
+// completeTerms checks the terms and fills in the site.
+func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTerms, err error) {
+	if dealer.IsSelfKept(s.core) {
+		return terms, nil
+	}
+	if !terms.Until.After(s.core.Now()) || terms.Until.Unix() > math.MaxUint32 {
+		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", format.ISODay(terms.Until))
+	}
+	if terms.Site != "" {
+		terms.Site, err = rememberSite(s.core.Book, terms.Site)
+	} else {
+		terms.Site, err = s.site(ctx)
+	}
+	return terms, err
+}
+
+func (s *Service) signLink(by dealer.Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
+	link.Expires = uint32(terms.Until.Unix())
+	token, err := link.Sign(s.core.Book.Ledger, by.Key)
+	return terms.Site + ledger.ShareLinkPath + token, err
+}
+
+// checkSite is the note of the last site that a request named.
+const checkSite book.Kind = "check site"
+
+func rememberSite(b *book.Book, text string) (string, error) {
+	if !strings.Contains(text, "://") {
+		text = "https://" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" || strings.ContainsAny(text, "?#@ ") {
+		return "", fault.New(fault.Invalid, "site", "%.80q: expected a web address, such as https://guild-a.example.org", text)
+	}
+	site := strings.TrimSuffix(strings.TrimRight(u.String(), "/"), strings.TrimSuffix(ledger.ShareLinkPath, "/"))
+	if b.Absent() {
+		return site, nil
+	}
+	return site, b.SetNote(checkSite, "", site)
+}
+
+// site returns the last site that a request named, or else that of the business's association.
+func (s *Service) site(ctx context.Context) (string, error) {
+	if dealer.IsSelfKept(s.core) {
+		return "", dealer.ErrSelfKept
+	}
+	if site, err := s.core.Book.Note(checkSite, ""); site != "" || err != nil {
+		return site, err
+	}
+	members, err := s.core.Client.AskMembers(ctx)
+	if err != nil {
+		return "", err
+	}
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
+	if err != nil {
+		return "", err
+	}
+	for _, m := range own.GetParty().GetMemberships() {
+		if association, ok := members.Association(format.Party(m.Association)); ok && association.Left == 0 && !m.Suspended {
+			return "https://" + association.Name, nil
+		}
+	}
+	return "", fault.New(NoSite, "", "you are a member of no association just now")
+}
+
+// linkName cuts a name to what a link holds, between words if it can.
+func linkName(name string) string {
+	name = words.OneLine(strings.ReplaceAll(strings.ToValidUTF8(name, ""), "\ufffd", ""))
+	if len(name) <= ledger.ShareLinkNameBytesMax {
+		return name
+	}
+	name = strings.ToValidUTF8(name[:ledger.ShareLinkNameBytesMax], "")
+	if space := strings.LastIndex(name, " "); space > 0 {
+		return name[:space]
+	}
+	return name
+}

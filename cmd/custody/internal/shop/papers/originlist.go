@@ -1,0 +1,228 @@
+package papers
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// OriginList has what a web shop may say of the stock.
+type OriginList struct {
+	Products []ProductOrigin  `json:"products"`
+	LinksEnd string           `json:"links_end,omitempty"` // their last day
+	Notes    []string         `json:"notes,omitzero"`      // for the shop, not for its customers
+	Omitted  dealer.Omissions `json:"omitted,omitempty"`
+	Private  []Unprinted      `json:"private_concerns,omitempty"` // in no file
+	format   sheet.Format
+}
+
+// ProductOrigin is the origin of one SKU, in the words of its certificate.
+type ProductOrigin struct {
+	SKU      string   `json:"sku"`
+	Name     string   `json:"name"`
+	Text     string   `json:"text"` // Warnings, Origin, who "the seller" is, Treatments and Route
+	Origin   string   `json:"origin"`
+	Warnings []string `json:"warnings,omitempty"`
+	Link     string   `json:"link,omitempty"`
+	Item     string   `json:"item"`
+
+	Concerns   []telling.Concern `json:"concerns"`
+	Treatments string            `json:"treatments,omitempty"` // recorded or found
+	Route      summary.Route     `json:"route"`
+}
+
+func newProductOrigin(l *dealer.Line, c claim) ProductOrigin {
+	s := c.Summary
+	name := format.PaperName(l.Name, s)
+	concerns := s.Concerns.Public()
+	p := ProductOrigin{
+		SKU: l.Stock, Name: words.Join(", ", name, l.Specs()), Item: l.ID.String(), Origin: telling.OriginOf(s),
+		Warnings: append(telling.Sentences(concerns.Adverse()), c.caveats...), Concerns: telling.Concerns(concerns),
+		Treatments: telling.Treatments(s), Route: s.Route(),
+	}
+	if c.reduced {
+		p.Name = name
+	}
+	texts := append(slices.Clone(p.Warnings), p.Origin)
+	if telling.RestsOnSeller(s) {
+		texts = append(texts, telling.SellerNote)
+	}
+	if p.Treatments != "" {
+		texts = append(texts, "Treatment: "+p.Treatments+".")
+	}
+	if route := telling.Route(p.Route); route != "" {
+		texts = append(texts, "Route: "+route+".")
+	}
+	p.Text = strings.Join(texts, " ")
+	return p
+}
+
+// OriginListRequest asks for the stock that has all words of Search.
+type OriginListRequest struct {
+	Search  string
+	NoLinks bool
+	LinkTerms
+}
+
+// OriginList verifies the records of the shop's own stock in batches, and words the origin of each SKU.
+func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginList, error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	stock, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Brief: true})
+	if err != nil {
+		return nil, err
+	}
+	list := &OriginList{Products: []ProductOrigin{}, Notes: []string{}}
+	if list.format, err = s.core.Book.LastFormat(); err != nil {
+		return nil, err
+	}
+	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *dealer.Line) bool { return l.Stock == "" })
+	if count := len(stock.Lines) - len(lines); count > 0 {
+		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+".")
+	}
+	link, err := s.productLinker(ctx, r, list)
+	if err != nil {
+		return nil, err
+	}
+	ids := make([]ledger.ItemID, len(lines))
+	for i, l := range lines {
+		ids[i] = l.ID
+	}
+	if list.Private, err = s.PrivateConcerns(ctx, PrivateQuery{Items: ids, Offline: true}); err != nil {
+		return nil, err
+	}
+	summaries := summary.Known{}
+	q := dealer.SummaryQuery{Found: func(r *proof.Summarized) error {
+		summaries[r.Item] = r.Summary
+		return nil
+	}}
+	for _, l := range lines {
+		q.Goods = append(q.Goods, l.Copy)
+	}
+	omitted, err := s.core.ReadSummaries(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	list.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
+	list.Notes = append(list.Notes, list.Omitted.Notes()...)
+	deliveries, err := delivery.Load(s.core)
+	if err != nil {
+		return nil, err
+	}
+	var warned, unlinked []string
+	listed := map[ledger.ItemID]bool{}
+	slices.SortStableFunc(lines, dealer.ByNumber) // a product comes before its returned pieces
+	for _, l := range lines {
+		found, ok := summaries[l.ID]
+		if !ok || listed[l.ID] {
+			continue
+		}
+		if found.Concerns.Has(summary.NotChecked) { // the node may know more than the record proves
+			found.Concerns = found.Concerns.With(l.Concerns.Filter(dealer.IsChecked)...)
+		}
+		var shelf []*dealer.Line
+		if deliveries.IsRestocked(l.ID) {
+			if shelf, err = deliveries.Shelf(l.Stock); err != nil {
+				return nil, err
+			}
+		}
+		for _, other := range shelf {
+			listed[other.ID] = true
+		}
+		c, err := s.claimOf(ctx, deliveries, l.ID, deliveries.OnShelf(shelf), summaries)
+		if err != nil {
+			return nil, err
+		}
+		if c.corrected && c.linkable && list.LinksEnd != "" {
+			c.caveats = append(c.caveats, "The link still shows what was recorded.")
+		}
+		p := newProductOrigin(l, c)
+		p.Text = words.Join(" ", p.Text, s.notice())
+		if len(p.Warnings) > 0 {
+			warned = append(warned, p.SKU)
+		}
+		if !c.linkable {
+			unlinked = append(unlinked, p.SKU)
+		} else if p.Link, err = link(l); err != nil {
+			return nil, err
+		}
+		list.Products = append(list.Products, p)
+	}
+	if unlinked != nil {
+		list.Notes = append(list.Notes, "The text says what holds for all deliveries, without a link, for "+words.Some(unlinked, 10, "and")+".")
+	}
+	if warned != nil {
+		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+".")
+	}
+	return list, nil
+}
+
+// productLinker returns the function that signs a product's link, and notes when the links end.
+func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*dealer.Line) (string, error), error) {
+	if r.NoLinks || dealer.IsSelfKept(s.core) {
+		return func(*dealer.Line) (string, error) { return "", nil }, nil
+	}
+	terms, err := s.completeTerms(ctx, r.LinkTerms)
+	if err != nil {
+		return nil, err
+	}
+	own, err := s.core.Book.Business()
+	if err != nil {
+		return nil, err
+	}
+	list.LinksEnd = format.ISODay(terms.Until)
+	list.Notes = append(list.Notes, "The links work until "+list.LinksEnd+" and cannot be taken back. Export again before then, and after new papers or warnings.")
+	signer, err := s.core.Signer()
+	return func(l *dealer.Line) (string, error) {
+		return s.signLink(signer, terms, ledger.ShareLink{Item: l.ID, Shop: linkName(own.Name)})
+	}, err
+}
+
+// File returns the list as "csv", "xlsx" or "json", without the notes. With products it returns a file for
+// Shopify's product import instead, and adds notes on that.
+func (list *OriginList) File(as string, products *orderfile.Products) ([]byte, error) {
+	if products != nil {
+		return list.forShopify(products)
+	}
+	if as == "json" {
+		return json.MarshalIndent(OriginList{Products: list.Products, LinksEnd: list.LinksEnd, Omitted: list.Omitted}, "", "  ")
+	}
+	var rows [][]string
+	for _, p := range list.Products {
+		rows = append(rows, []string{p.SKU, p.Name, p.Text, p.Link, list.LinksEnd})
+	}
+	format := list.format
+	format.Workbook = as == "xlsx"
+	var file bytes.Buffer
+	err := sheet.Write(&file, format,
+		[]sheet.Column{{Header: "SKU"}, {Header: "name"}, {Header: "origin"}, {Header: "link"}, {Header: "link ends"}}, rows)
+	return file.Bytes(), err
+}
+
+func (list *OriginList) forShopify(products *orderfile.Products) ([]byte, error) {
+	origins := map[string]orderfile.Origin{}
+	for _, p := range list.Products {
+		origins[p.SKU] = orderfile.Origin{Text: p.Text, Link: p.Link}
+	}
+	file, count, mixed, err := products.Update(origins)
+	list.Notes = append(list.Notes, fmt.Sprintf("The file gives an origin to %s in Shopify.", telling.Count(count, "product")))
+	if mixed != nil {
+		list.Notes = append(list.Notes, "It empties the origin of "+words.Some(mixed, 10, "and")+", whose variants differ in origin or are not all in your stock.")
+	}
+	return file, err
+}

@@ -1,0 +1,66 @@
+package papers
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+)
+
+// TagsRequest asks for tags of some items or, without any, of the stock that has all words of Search.
+type TagsRequest struct {
+	Items     []ledger.ItemID
+	Search    string
+	WithPrice bool
+}
+
+// Tags returns tags for certificate.Tags. It needs neither the key nor a node.
+func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
+	var lines []*dealer.Line
+	var err error
+	if len(r.Items) > 0 {
+		lines, err = s.linesInOrder(r.Items)
+	} else {
+		lines, err = s.linesToLabel(LabelsRequest{Search: r.Search})
+	}
+	locale, tags := s.core.Locale(), make([]certificate.Tag, len(lines))
+	for i, l := range lines {
+		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: s.paperTitle(l), Code: tag.Code(l.ID)}
+		if r.WithPrice {
+			tags[i].Price = locale.Money(l.Price.String())
+		}
+	}
+	return tags, err
+}
+
+func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*dealer.Line, err error) {
+	if len(items) > labelsMax {
+		return nil, fault.New(LabelCount, "", "that makes %d tags: expected 1 to %d", len(items), labelsMax)
+	}
+	found, err := s.core.Lines(book.WithID(items...).Brief())
+	if err != nil {
+		return nil, err
+	}
+	byID := map[ledger.ItemID]*dealer.Line{}
+	for _, l := range found {
+		byID[l.ID] = l
+	}
+	for _, id := range items {
+		if lines = append(lines, byID[id]); byID[id] == nil {
+			return nil, fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, id)
+		}
+	}
+	return lines, nil
+}
+
+// Stationery reads a name for certificate.ParseStationery. Without one it returns the sheet of the business's country.
+func (s *Service) Stationery(name string) (certificate.Stationery, error) {
+	if name == "" {
+		name = string(s.core.Locale().Paper())
+	}
+	on, err := certificate.ParseStationery(name)
+	return on, fault.At("paper", err)
+}

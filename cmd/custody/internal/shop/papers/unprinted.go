@@ -1,0 +1,54 @@
+package papers
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Unprinted is a concern that whoever prints must know, and that the buyer's paper or file does not show.
+type Unprinted struct {
+	telling.ItemConcern
+	Name string `json:"name"` // the shop's, for the item
+}
+
+func (u Unprinted) String() string {
+	text := words.OneLine(u.Name) + ": " + u.Ranked()
+	if u.Corrects() {
+		text += " New papers give this, but the record itself is unchanged."
+	} else if u.Private() {
+		text += " Buyers do not see this."
+	}
+	return text
+}
+
+// PrivateQuery asks for the concerns of items that no certificate, report, form or export shows.
+type PrivateQuery struct {
+	Items   []ledger.ItemID
+	Offline bool // ask no node
+
+	public map[ledger.ItemID]summary.Concerns // to add, for a label or a link, which shows none itself
+}
+
+// PrivateConcerns returns stops and warnings, the most serious first.
+func (s *Service) PrivateConcerns(ctx context.Context, q PrivateQuery) (_ []Unprinted, err error) {
+	var private map[ledger.ItemID]summary.Concerns
+	if q.Offline {
+		private, err = s.core.CachedPrivateConcerns(q.Items)
+	} else {
+		private, err = s.core.SyncedPrivateConcerns(ctx, q.Items...)
+	}
+	list := []Unprinted{}
+	for _, id := range q.Items {
+		for _, c := range telling.Concerns(private[id].With(q.public[id].Public()...).Adverse()) {
+			list = append(list, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, s.core.ItemName(id)})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Unprinted) int { return cmp.Compare(b.Rank, a.Rank) })
+	return list, err
+}

@@ -1,0 +1,258 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of a fix. The first three are errors, and the others warnings.
+const (
+	NothingToFix    fault.Code = "nothing-to-fix"
+	NotFixable      fault.Code = "not-fixable"
+	NeedsNewID      fault.Code = "needs-new-id"
+	NewID           fault.Code = "new-id"
+	DocumentsLapse  fault.Code = "documents-lapse"
+	LastingWarning  fault.Code = "lasting-warning"
+	WarningsStay    fault.Code = "warnings-stay"
+	GradesPublished fault.Code = "grades-published"
+	LotNotFixed     fault.Code = "lot-not-fixed"
+	TellBuyer       fault.Code = "tell-buyer"
+)
+
+// Fix says what an item really is.
+type Fix struct {
+	Values stocklist.Values // those that were wrong; see stocklist.Edit
+	Lot    bool             // also fix the unsold items that were split off the same goods
+	NewID  bool             // the item may be voided and registered anew, if the rules have no other way
+}
+
+// PlanFix plans the mildest events that give an item the wanted values: fill-in, downgrade and correction, else an
+// amendment, else a new registration. All of them are recorded, or none. It syncs first.
+func (s *Service) PlanFix(ctx context.Context, t dealer.Target, f Fix) (*dealer.Batch, error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	r, err := s.readRecord(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	lot, err := s.LotOf(t.Item)
+	if err != nil {
+		return nil, err
+	}
+	r.plans, err = s.fixItem(ctx, r, f, lot)
+	if err != nil {
+		return nil, err
+	}
+	others, warnings, err := s.fixLot(ctx, r, f, lot)
+	fixed := append([]*record{r}, others...)
+	var plans []*dealer.Plan
+	for _, r := range fixed {
+		plans = append(plans, r.plans...)
+	}
+	b, err := dealer.Several(plans, err)
+	if err != nil {
+		return nil, err
+	}
+	b.Warnings = append(append(joinWarnings(b.Warnings, fixed), warnings...), dealer.ForGood)
+	b.Action = &dealer.Action{
+		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
+	}
+	b.Action.Question, b.Action.Text = describeFixes(fixed)
+	return b, nil
+}
+
+// itemFix is the fix of one item.
+type itemFix struct {
+	*record
+	wanted  *custodyv1.ItemRegister // like record.goods
+	signed  *custodyv1.ItemRegister // like record.public
+	changes summary.Changes
+}
+
+func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) ([]*dealer.Plan, error) {
+	v := r.Line.View
+	if v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(v) && !s.core.IsCustomers(v) {
+		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Line.Title(), r.Line.Status)
+	}
+	wanted, err := r.edit(r.goods, f.Values)
+	if err != nil {
+		return nil, err
+	}
+	x := &itemFix{record: r, wanted: wanted}
+	if err := s.core.FitRules(ctx, wanted); err != nil {
+		return nil, err
+	}
+	present, presentErr := r.edit(r.public, nil)
+	if x.signed, err = r.toSign(wanted); err != nil || presentErr != nil {
+		return nil, cmp.Or(err, presentErr)
+	}
+	// Goods that were worked on may have a form that no registration has. The ledger then judges the mild steps.
+	invalid := checkWanted(wanted)
+	if invalid != nil && checkWanted(present) == nil {
+		return nil, invalid
+	}
+	if sameGoods(present, x.signed) {
+		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Line.Label)
+	}
+	x.changes = summary.Compare(r.goods, wanted)
+	x.describe()
+	if err := s.prepare(ctx, x); err != nil {
+		return nil, err
+	}
+	if steps := s.mildSteps(r, present, x.signed); steps != nil && (invalid != nil || !s.prefersAmendment(ctx, x, steps)) {
+		return s.fixMildly(ctx, x, steps, lot)
+	}
+	if err := cmp.Or(s.checkRestatable(r), invalid); err != nil {
+		return nil, err
+	}
+	err = s.core.NeedRules(ctx, ledger.RulesVersion4, "changing these values of "+r.Line.Label)
+	if fault.CodeOf(err) == account.OldRules && s.canVoid(r.Fetched()) {
+		return s.replace(ctx, x, f.NewID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Goods: x.signed})
+	x.warnOfDocuments(x.amendment().Keeps)
+	x.warnOfAmendment(lot)
+	x.warnIfPublished()
+	return []*dealer.Plan{r.Plan}, nil
+}
+
+func (x *itemFix) amendment() *provenance.Amendment {
+	return &provenance.Amendment{Before: provenance.RecordOf(x.public), After: provenance.RecordOf(x.signed)}
+}
+
+// prefersAmendment reports whether an amendment can replace a downgrade at no cost. A downgrade would warn even those
+// who buy the goods as what they are.
+func (s *Service) prefersAmendment(ctx context.Context, x *itemFix, steps []proto.Message) bool {
+	downgrades := slices.ContainsFunc(steps, func(step proto.Message) bool {
+		_, ok := step.(*custodyv1.Downgrade)
+		return ok
+	})
+	v := x.Line.View
+	return downgrades && v.Amendable && len(v.Within) == 0 && dealer.Blocked(v, dealer.Altering) == "" &&
+		s.checkRestatable(x.record) == nil && len(x.changes.Upgrades()) == 0 && len(x.lapsing(x.amendment().Keeps)) == 0 &&
+		s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
+}
+
+func checkWanted(goods *custodyv1.ItemRegister) error {
+	goods = proto.CloneOf(goods)
+	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_TRADE_IN // any will do
+	field, rejection := stocklist.Rejection(goods)
+	if rejection == nil {
+		return nil
+	}
+	if field == "hs_code" {
+		field = "hs"
+	} else if !slices.Contains(stocklist.MatterNames, field) {
+		field = ""
+	}
+	return fault.New(fault.Invalid, field, "the goods cannot be recorded like that: %s", rejection.Message)
+}
+
+// prepare looks up new numbers, and has the book keep the wrong goods, by which an import knows an uncorrected list.
+func (s *Service) prepare(ctx context.Context, x *itemFix) error {
+	note, err := s.core.Book.FixedNote(x.Item, x.goods)
+	x.Change().Notes = []book.Note{note}
+	if err != nil || x.sealed { // a lookup would tell the node a sealed number
+		return err
+	}
+	x.Duplicates, err = s.core.Duplicates(ctx, x.Item, newNumbers(x.public, x.signed))
+	x.WarnOfDuplicates()
+	return err
+}
+
+func (s *Service) fixMildly(ctx context.Context, x *itemFix, steps []proto.Message, lot *Lot) ([]*dealer.Plan, error) {
+	v := x.Line.View
+	if !s.core.Owns(v) {
+		if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); err != nil {
+			return nil, err
+		}
+	}
+	for _, body := range steps {
+		if err := s.core.NeedRulesOf(ctx, body, "this correction"); err != nil {
+			return nil, err
+		}
+	}
+	x.warnOfSteps(steps, lot)
+	x.warnIfPublished()
+	if body, ok := steps[0].(*custodyv1.Downgrade); ok && len(v.Within) > 0 {
+		if len(steps) > 1 {
+			return nil, fault.New(NotFixable, "", "%s is set in a piece; fix one of its parts at a time", x.Line.Title())
+		}
+		piece, err := s.onPiece(ctx, x.Plan, body)
+		return []*dealer.Plan{piece}, err
+	}
+	x.SetBody(steps[0])
+	for _, body := range steps[1:] {
+		x.Then(x.Step(body, x.Item))
+	}
+	return []*dealer.Plan{x.Plan}, nil
+}
+
+// checkRestatable says why goods can be neither amended nor registered anew.
+func (s *Service) checkRestatable(r *record) error {
+	const downgrades = "that stones are not natural, or were treated"
+	l := r.Line
+	switch {
+	case !s.core.Owns(l.View):
+		return fault.New(NotFixable, "", "%s is sold, so you can only record %s. For anything else, take it back first", l.Title(), downgrades)
+	case len(l.View.Within) == 0 && l.State != dealer.InStock:
+		return fault.New(NotFixable, "", "%s is not on your shelf (%s); get it back, or withdraw the offer, first", l.Title(), l.Status)
+	case !l.View.Amendable && !s.canVoid(r.Fetched()):
+		return fault.New(NotFixable, "", "%s was worked on, or another member has had it, so these values stay. You can fill in what "+
+			"is unknown, weigh it again, and record %s. For anything else, add a document with the right values", l.Title(), downgrades)
+	case !l.Summary.Current:
+		return fault.New(dealer.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", l.Title())
+	}
+	return nil
+}
+
+// replace voids an item and registers the wanted goods, which take over all that the book has on it.
+func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []*dealer.Plan, err error) {
+	const vote = "until the associations have voted for rules version 4, this takes a new record"
+	if err := s.CheckVoid(x.Line); err != nil {
+		return nil, fault.New(fault.CodeOf(err), "", "%s: %s; %v", x.Line.Title(), vote, err)
+	}
+	first := x.Line.View.Registration
+	goods, sealed := proto.CloneOf(x.wanted), ""
+	goods.Acquisition = first.Acquisition
+	goods.Reference = first.Reference
+	goods.EarlierItem = first.EarlierItem
+	if err := s.core.NeedRulesOf(ctx, goods, noveltyOf(goods)); err != nil {
+		return nil, err
+	}
+	if !permitted {
+		return nil, fault.New(NeedsNewID, "", "%s: %s with a new id", x.Line.Title(), vote)
+	}
+	if x.sealed {
+		if goods, sealed, err = seal(goods); err != nil {
+			return nil, err
+		}
+	}
+	p := x.Step(goods, ledger.ItemID{})
+	p.Question = x.Question
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, x.Line.Stock)
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
+	*p.Change() = dealer.Change{Sealed: sealed, Replaces: &dealer.Replacement{Event: ledger.EventID(x.Line.View.CreatedBy), Outputs: 1}}
+	x.SetBody(&custodyv1.ItemVoid{Item: x.Ref(), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
+	x.Say("Take back the registration of", "Took back the registration of")
+	x.warnOfDocuments(func(int) bool { return false })
+	x.warn(NewID, "it gets a new record, with the same stock number, price, photo and supplier. Print its tag and papers again")
+	return []*dealer.Plan{x.Plan, p}, nil
+}

@@ -1,0 +1,59 @@
+package registry
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Fixable is what a Fix can change of an item.
+type Fixable struct {
+	Values stocklist.Values // the present ones
+	// Limit says why only some values can change, and what to do about the others. It is empty if all can.
+	Limit string
+
+	names map[string]bool
+}
+
+// Has reports whether a value can change.
+func (f *Fixable) Has(name string) bool { return f.Limit == "" || f.names[name] }
+
+// Fixable returns what a form should offer. With a Limit, those are the values that mildSteps can change.
+func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) (*Fixable, error) {
+	r, err := s.readRecord(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	f := &Fixable{Values: stocklist.ValuesOf(r.goods), names: map[string]bool{}}
+	if err := s.checkRestatable(r); fault.CodeOf(err) == NotFixable {
+		f.Limit = err.Error() + "."
+	}
+	allow := func(can bool, prefix string, names ...string) {
+		for _, name := range names {
+			f.names[prefix+name] = f.names[prefix+name] || can
+		}
+	}
+	g, v := r.goods, r.Line.View
+	isOwn := s.core.Owns(v) && len(v.Within) == 0
+	allow(telling.IsStone(g.Material), "", "nature", "treatments")
+	allow(isOwn && g.Mass == nil, "", "weight")
+	allow(isOwn && g.BillIncomplete, "", "bill-incomplete")
+	allow(isOwn && s.mayCorrect(v), "",
+		slices.Concat(stocklist.GradeNames, stocklist.NumberNames, stocklist.PlaceNames, []string{"hs", "origin"})...)
+	for i, line := range g.Bill {
+		prefix := stocklist.LinePrefix(i + 1)
+		allow(telling.IsStone(line.Material), prefix, "nature", "treatments")
+		allow(isOwn && line.Mass == nil, prefix, "weight")
+		allow(isOwn && line.Form == custodyv1.Form_FORM_BULK, prefix, "count")
+		allow(isOwn && line.Metal != 0 && line.FinenessPermyriad == 0, prefix, "material")
+	}
+	for i := range addedLines {
+		allow(isOwn && g.BillIncomplete, stocklist.LinePrefix(len(g.Bill)+i+1), stocklist.MatterNames...)
+	}
+	return f, nil
+}

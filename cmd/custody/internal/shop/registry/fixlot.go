@@ -1,0 +1,169 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Lot is what else the book has of the goods that an item was split off.
+type Lot struct {
+	Unsold []*dealer.Line // without the item itself
+	Sold   []book.Trade
+}
+
+// LotOf returns the lot of an item. It asks no node.
+func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	root := item
+	for _, split := range splits.Of(item) {
+		root = split.From
+	}
+	members := splits.From(root)
+	lines, linesErr := s.core.Lines(book.WithID(members...))
+	slices.SortFunc(lines, dealer.ByNumber)
+	sales, err := s.core.Trades(book.Sales)
+	return &Lot{
+		Unsold: slices.DeleteFunc(lines, func(l *dealer.Line) bool {
+			return l.ID == item || l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.View)
+		}),
+		Sold: slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || !slices.Contains(members, t.Item) }),
+	}, cmp.Or(linesErr, err)
+}
+
+// fixLot plans the same fix for the other unsold items, and names the goods that keep the wrong values.
+func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []dealer.Warning, err error) {
+	f.Values = f.Values.Against(stocklist.ValuesOf(r.goods))
+	maps.DeleteFunc(f.Values, func(name, _ string) bool { // these are of one item
+		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(stocklist.NumberNames, name)
+	})
+	if len(f.Values) == 0 {
+		return nil, nil, nil
+	}
+	for _, l := range lot.Unsold {
+		other, err := s.readRecord(ctx, dealer.Target{Item: l.ID})
+		if err != nil {
+			return nil, nil, err
+		}
+		more, err := s.fixSibling(ctx, r, other, f, lot)
+		switch {
+		case dealer.IsUnavailable(err):
+			return nil, nil, err
+		case fault.CodeOf(err) == NothingToFix, err == nil && more == nil:
+		case err == nil && f.Lot:
+			other.plans = more
+			fixed = append(fixed, other)
+		default:
+			text := l.Label + " is of the same lot, and is not fixed"
+			if err != nil {
+				text += ": " + err.Error()
+			}
+			warnings = append(warnings, dealer.Warning{Code: LotNotFixed, Routine: true, Message: text + "."})
+		}
+	}
+	buyers, err := s.tellBuyers(ctx, r, f, lot)
+	return fixed, append(warnings, buyers...), err
+}
+
+// tellBuyers names the buyers whose goods lack the right values, and says whether their records can be corrected.
+func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (warnings []dealer.Warning, _ error) {
+	wanted, err := r.edit(r.goods, f.Values)
+	if err != nil || len(lot.Sold) == 0 {
+		return nil, err
+	}
+	right := stocklist.ValuesOf(wanted)
+	mayDowngrade := s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
+	for _, sale := range lot.Sold {
+		what := s.core.ItemName(sale.Item)
+		advice := ""
+		switch sold, _ := s.core.Item(sale.Item); {
+		case sale.Part > 0:
+			what = "a part of " + what
+		case sold == nil || sold.Goods == nil || sale.Item == r.Item:
+		case hasValues(sold.Goods, right, f.Values):
+			continue
+		case mayDowngrade && s.core.IsCustomers(sold.View) && isDowngrade(sold.Goods, f.Values):
+			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
+		}
+		warnings = append(warnings, s.tellBuyer(sale, what, advice))
+	}
+	return warnings, nil
+}
+
+func (s *Service) tellBuyer(sale book.Trade, what, advice string) dealer.Warning {
+	name := cmp.Or(words.OneLine(sale.Name), "the customer")
+	if sale.WithMember() {
+		name = s.core.PartyName(sale.Partner)
+	}
+	return dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ", "Tell "+name,
+		"who bought "+what+" on "+s.core.Locale().Day(sale.At), words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice}
+}
+
+// hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value
+// proves nothing, since a copy lacks the grades of lines and the places of the lot.
+func hasValues(goods *custodyv1.ItemRegister, right, changed stocklist.Values) bool {
+	own := stocklist.ValuesOf(goods)
+	for name := range changed {
+		if own[name] == "" || own[name] != right[name] {
+			return false
+		}
+	}
+	return true
+}
+
+// isDowngrade reports whether downgrades alone make the changes.
+func isDowngrade(goods *custodyv1.ItemRegister, changes stocklist.Values) bool {
+	goods = proto.CloneOf(goods)
+	if goods.Mass.GetMicrograms() == 0 {
+		goods.Mass = nil
+	}
+	g, presentErr := stocklist.Edit(goods, nil, false)
+	wanted, err := stocklist.Edit(goods, changes, false)
+	if presentErr != nil || err != nil || len(g.Bill) != len(wanted.Bill) {
+		return false
+	}
+	return len(downgrades(nil, g, wanted)) > 0 && sameGoods(g, wanted)
+}
+
+// fixSibling refuses goods that have other values than the wrong ones, since they may have been sorted or fixed before.
+func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, lot *Lot) ([]*dealer.Plan, error) {
+	wanted, err := fixed.edit(fixed.goods, f.Values)
+	if err != nil {
+		return nil, err
+	}
+	wrong, right, own := stocklist.ValuesOf(fixed.goods), stocklist.ValuesOf(wanted), stocklist.ValuesOf(other.goods)
+	isLike := func(values stocklist.Values) bool {
+		for name := range f.Values {
+			material := name[:strings.Index(name, ".")+1] + "material"
+			if own[name] != values[name] || own[material] != values[material] {
+				return false
+			}
+		}
+		return len(own) == len(values)
+	}
+	switch {
+	case isLike(right):
+		return nil, nil
+	case !isLike(wrong):
+		return nil, errors.New("its record has other values, so check it by itself")
+	case dealer.Blocked(other.Line.View, dealer.Altering) != "", len(other.Line.View.Within) > 0:
+		return nil, errors.New("it is set in a piece or blocked, so fix it by itself")
+	}
+	return s.fixItem(ctx, other, f, lot)
+}

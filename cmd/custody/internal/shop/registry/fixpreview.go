@@ -1,0 +1,200 @@
+package registry
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+func (x *itemFix) describe() {
+	clauses := inTradeWords(x.changes)
+	was, now := stocklist.ValuesOf(x.goods), stocklist.ValuesOf(x.wanted)
+	var unsaid []string
+	saysGross := slices.ContainsFunc(x.changes, func(c summary.Change) bool { return c.Field == summary.FieldWeight && c.Of == "" })
+	if len(clauses) == 0 {
+		unsaid = slices.Sorted(maps.Keys(now))
+	} else if len(x.wanted.Bill) > 0 && !saysGross {
+		unsaid = []string{"weight"}
+	}
+	for _, name := range unsaid {
+		if was[name] != now[name] {
+			clauses = append(clauses, fmt.Sprintf("its %s was %s, now %s", name, cmp.Or(was[name], "not given"), cmp.Or(now[name], "not given")))
+		}
+	}
+	x.change = strings.Join(clauses, "; ")
+	x.SayOf("Fix", "Fixed", x.Line.Label+": "+x.change)
+	result := dealer.Unregistered(x.wanted).Stone
+	if len(x.Line.View.Matter.GetChildren()) == 0 && result != x.Line.Stone {
+		x.result = result
+	}
+}
+
+// inTradeWords is like telling.Amended, with gold in karats and the country in which goods were farmed or grown.
+func inTradeWords(changes summary.Changes) []string {
+	karats := func(permyriad string) int {
+		n, _ := strconv.ParseUint(permyriad, 10, 64)
+		return telling.Karats[n/10]
+	}
+	clauses := telling.Amended(changes)
+	for i, c := range changes {
+		was, now := karats(c.Was), karats(c.Now)
+		sameMetal := !slices.ContainsFunc(changes, func(d summary.Change) bool { return d.Of == c.Of && d.Field == summary.FieldMaterial })
+		switch {
+		case c.Field == summary.FieldFineness && c.Of == "gold" && sameMetal && was > 0 && now > 0 && was != now:
+			clauses[i] = fmt.Sprintf("gold was %dK, now %dK", was, now)
+		case c.Field == summary.FieldCountries && c.Now != "" && i > 0 && changes[i-1].Of == c.Of:
+			if start, ok := strings.CutSuffix(clauses[i-1], "a named country"); ok {
+				clauses[i-1] = start + telling.Names{InWords: true}.Countries(c.Now, "or")
+			}
+		}
+	}
+	return clauses
+}
+
+// labelsMax is how many items a sentence about a lot names.
+const labelsMax = 4
+
+// describeFixes words the fixes of a lot. Items with the same change share a sentence.
+func describeFixes(fixed []*record) (question, done string) {
+	var changes []string
+	labels := map[string][]string{}
+	pieces := map[string]int{}
+	for _, r := range fixed {
+		changes = words.AppendOnce(changes, r.change)
+		labels[r.change] = append(labels[r.change], r.Line.Label)
+		if r.goods.Form == custodyv1.Form_FORM_PIECE {
+			pieces[r.change] += int(max(r.goods.Count, 1))
+		}
+	}
+	for _, change := range changes {
+		what := words.Some(labels[change], labelsMax, "and")
+		if len(labels[change]) > 1 && pieces[change] > 0 {
+			what += " (" + telling.Count(pieces[change], "piece") + ")"
+		}
+		question = words.Join(" ", question, "Fix "+what+": "+change+"?")
+		done = words.Join("\n", done, "Fixed "+what+": "+change+".")
+	}
+	if len(fixed) == 1 && fixed[0].result != "" {
+		question += " It becomes: " + fixed[0].result + "."
+	}
+	if !slices.ContainsFunc(fixed, func(r *record) bool { return !r.harmless }) {
+		question += " This shows in the history, and adds no warning."
+	}
+	return question, done
+}
+
+// joinWarnings makes one warning of those that itemFix.warn gave to several items.
+func joinWarnings(all []dealer.Warning, fixed []*record) (joined []dealer.Warning) {
+	labels := map[string][]string{}
+	place := map[string]int{}
+	for _, w := range all {
+		label, clause, _ := strings.Cut(w.Message, ": ")
+		if !slices.ContainsFunc(fixed, func(r *record) bool { return r.Line.Label == label }) {
+			joined = append(joined, w)
+			continue
+		}
+		if labels[clause] == nil {
+			place[clause] = len(joined)
+			joined = append(joined, w)
+		}
+		labels[clause] = append(labels[clause], label)
+		joined[place[clause]].Message = words.Some(labels[clause], labelsMax, "and") + ": " + clause
+	}
+	return joined
+}
+
+func (x *itemFix) warn(code fault.Code, clause string) {
+	x.Warn(dealer.Warning{Code: code, Routine: code != GradesPublished, Message: x.Line.Label + ": " + clause + "."})
+}
+
+func (x *itemFix) warnIfPublished() {
+	if x.sealed && described(x.wanted) != described(x.goods) {
+		x.warn(GradesPublished, "this cannot be kept discreet; its grades and numbers go on the ledger for all its readers")
+		x.Change().Notes = append(x.Change().Notes, book.Note{Kind: book.Sealed, Subject: x.Item.String()})
+	}
+}
+
+// lapsing names the documents of the parts that are stated anew.
+func (x *itemFix) lapsing(keeps func(line int) bool) (lost []string) {
+	for i, part := range x.Line.Summary.Parts {
+		if keeps(int(x.Line.Summary.Places[i].Line)) {
+			continue
+		}
+		for _, d := range part.Documents {
+			lost = append(lost, words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer),
+				words.After("for the ", summary.MaterialOf(part.Matter))))
+		}
+	}
+	return slices.Compact(lost)
+}
+
+func (x *itemFix) warnOfDocuments(keeps func(line int) bool) {
+	if lost := x.lapsing(keeps); len(lost) > 0 {
+		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
+	}
+	if len(x.Line.Summary.Concerns.Filter(dealer.IsChecked).Adverse()) > 0 {
+		x.warn(WarningsStay, "its stops and warnings stay, and so does all that documents found against it")
+	}
+}
+
+func (x *itemFix) warnOfAmendment(lot *Lot) {
+	marked := slices.DeleteFunc(slices.Clone(x.changes), func(c summary.Change) bool {
+		return !c.Upgrade && (c.Field != summary.FieldCountries || c.Was == "" || c.Now == "")
+	})
+	x.warnIfLasting(lot, strings.Join(inTradeWords(marked), "; "))
+}
+
+func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
+	var marked []string
+	for _, step := range steps {
+		switch body := step.(type) {
+		case *custodyv1.Downgrade:
+			marked = append(marked, "corrected to "+format.Downgraded(body))
+		case *custodyv1.Correct:
+			if len(body.Origin) > 0 {
+				marked = append(marked, "the origin was corrected")
+			}
+		case *custodyv1.Specify:
+			warnOfWeights(x.Plan, body)
+		}
+	}
+	x.warnIfLasting(lot, strings.Join(marked, "; "))
+}
+
+// warnIfLasting says whether buyers get a warning about a change, as they do once somebody may have relied on the lot.
+func (x *itemFix) warnIfLasting(lot *Lot, change string) {
+	v := x.Line.View
+	hasDocuments := slices.ContainsFunc(x.Line.Summary.Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
+	hasPast := v.Registration == nil || !x.Line.Summary.Current || slices.ContainsFunc(x.Fetched().History, func(e client.Entry) bool {
+		switch e.Event.Body.(type) {
+		case *custodyv1.Attest, *custodyv1.Release, *custodyv1.Accept:
+			return true
+		}
+		return false
+	})
+	switch {
+	case change != "" && (len(lot.Sold) > 0 || hasDocuments || !v.Amendable):
+		x.warn(LastingWarning, "buyers will see a lasting warning, since others may have relied on the record: "+change)
+	case change != "" && (hasPast || len(x.Line.Concerns) > 0):
+		x.warn(LastingWarning, "buyers may see a lasting warning, unless the record shows them that nobody relied on it: "+change)
+	default:
+		x.harmless = true
+	}
+}

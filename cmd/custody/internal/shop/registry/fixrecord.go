@@ -1,0 +1,156 @@
+package registry
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// record is an item with all that is stated of it today.
+type record struct {
+	*dealer.Plan
+	// goods include a discreet description and the places of the lot. public is what the ledger has on the item itself.
+	goods, public *custodyv1.ItemRegister
+	inherited     *custodyv1.ItemRegister // only the places of the goods that it was split off
+	sealed        bool
+
+	// These are set once its fix is planned.
+	plans          []*dealer.Plan
+	change, result string
+	harmless       bool // buyers get no warning
+}
+
+// Values returns the present values of an item, for a Fix.
+func (s *Service) Values(ctx context.Context, t dealer.Target) (stocklist.Values, error) {
+	r, err := s.readRecord(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return stocklist.ValuesOf(r.goods), nil
+}
+
+func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, error) {
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: t.Item})
+	if err != nil {
+		return nil, err
+	}
+	v := p.Line.View
+	if t.Prev != (ledger.EventID{}) && !bytes.Equal(t.Prev[:], v.Prev) {
+		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Line.Title() + " has changed since it was shown"}
+	}
+	if err := s.core.CheckGoods(ctx, p); err != nil {
+		return nil, err
+	}
+	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
+	g := r.public
+	for _, entry := range p.Fetched().History {
+		if v.Details == nil {
+			book.Correct(g, entry.Event)
+		}
+	}
+	g.Reference = nil
+	g.Model = v.Matter.GetModel()
+	g.EqualPieces = v.Matter.GetEqualPieces()
+	g.FinenessPermyriad = cmp.Or(v.Details.GetFinenessPermyriad(), v.Registration.GetFinenessPermyriad(), v.Output.GetFinenessPermyriad())
+	if g.Mass.Micrograms == 0 {
+		g.Mass = nil
+	}
+	for i, place := range p.Line.Summary.Places { // a view has no grades of lines
+		if place.Item == p.Item && place.Line > 0 && int(place.Line) <= len(g.Bill) {
+			g.Bill[place.Line-1].Description = p.Line.Summary.Parts[i].Description
+		}
+	}
+	r.goods = proto.CloneOf(g)
+	r.goods.Description = p.Line.Goods.Description
+	r.goods.OutsideIds = p.Line.Goods.OutsideIds
+	r.sealed = described(r.goods) != described(g)
+	r.inherited, err = s.inheritedPlaces(ctx, p.Line)
+	fillPlaces(r.goods, r.inherited)
+	return r, err
+}
+
+func described(g *custodyv1.ItemRegister) string {
+	return stocklist.FormatGoods(g.Description, g.OutsideIds)
+}
+
+// inheritedPlaces asks for the goods that an item was split off, unless its route has no such places.
+func (s *Service) inheritedPlaces(ctx context.Context, l *dealer.Line) (*custodyv1.ItemRegister, error) {
+	places := &custodyv1.ItemRegister{}
+	if l.View.Registration != nil {
+		return places, nil
+	}
+	splits, err := s.core.TraceSplits(ctx, l.ID) // LotOf needs them too
+	if err != nil {
+		return places, err
+	}
+	if r := l.Route; l.Summary.Current && len(r.ProcessedIn)+len(r.CustomsOrigin)+len(r.ExportedFrom) == 0 {
+		return places, nil
+	}
+	for _, split := range splits {
+		lot, err := s.core.Fetch(ctx, split.From, nil, 0)
+		if errors.Is(err, client.ErrRefused) { // the parcel of a seller
+			break
+		}
+		if err != nil {
+			return places, err
+		}
+		fillPlaces(places, lot.Goods)
+	}
+	return places, err
+}
+
+func fillPlaces(g, from *custodyv1.ItemRegister) {
+	for i, place := range stocklist.Places(g) {
+		*place = cmp.Or(*place, *stocklist.Places(from)[i])
+	}
+}
+
+func (r *record) edit(goods *custodyv1.ItemRegister, changes stocklist.Values) (*custodyv1.ItemRegister, error) {
+	return stocklist.Edit(goods, changes, len(r.Line.View.Matter.GetChildren()) > 0)
+}
+
+// toSign returns wanted without the discreet description and the lot's places, as far as those are unchanged.
+func (r *record) toSign(wanted *custodyv1.ItemRegister) (*custodyv1.ItemRegister, error) {
+	g := proto.CloneOf(wanted)
+	if r.sealed && described(g) == described(r.goods) {
+		g.Description = wire.SpeciesOnly(g.Description)
+		g.OutsideIds = nil
+	}
+	for i, place := range stocklist.Places(g) {
+		switch ofLot := *stocklist.Places(r.inherited)[i]; {
+		case *place == "" && ofLot != "":
+			return nil, fault.New(NotFixable, stocklist.PlaceNames[i], "this country is recorded for the whole lot; it can be replaced, but not removed")
+		case *place == ofLot && *stocklist.Places(r.public)[i] == "":
+			*place = ""
+		}
+	}
+	return g, nil
+}
+
+// sameGoods reports whether two descriptions state the same, however the goods were weighed and counted.
+func sameGoods(a, b *custodyv1.ItemRegister) bool {
+	return maps.Equal(stocklist.ValuesOf(derived(a)), stocklist.ValuesOf(derived(b))) && len(summary.Compare(a, b)) == 0
+}
+
+// derived returns goods with the gross weight that the ledger would give them.
+func derived(g *custodyv1.ItemRegister) *custodyv1.ItemRegister {
+	if g.Mass == nil && !g.BillIncomplete {
+		g = proto.CloneOf(g)
+		g.Mass = stocklist.BillMass(g.Bill)
+	}
+	return g
+}

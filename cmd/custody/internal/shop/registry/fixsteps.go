@@ -1,0 +1,173 @@
+package registry
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// mildSteps returns the fill-in, downgrades and correction that turn present into wanted, or nil if they cannot.
+// Unlike an amendment, they leave every document in force. Each step changes g as the ledger will.
+func (s *Service) mildSteps(r *record, present, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
+	g := proto.CloneOf(present)
+	if len(wanted.Bill) < len(g.Bill) || g.Count != wanted.Count {
+		return nil
+	}
+	v := r.Line.View
+	isOwn := s.core.Owns(v) && len(v.Within) == 0
+	if g.Form == custodyv1.Form_FORM_PIECE && isOwn {
+		if body := fillIn(g, wanted); proto.Size(body) > 0 {
+			body.Item = r.Ref()
+			steps = append(steps, body)
+		}
+	}
+	steps = append(steps, downgrades(r.Ref(), g, wanted)...)
+	if isOwn && s.mayCorrect(v) {
+		if body := correction(g, wanted, r.inherited); proto.Size(body) > 0 {
+			body.Item = r.Ref()
+			body.Reason = custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA
+			steps = append(steps, body)
+		}
+	}
+	if !sameGoods(g, wanted) {
+		return nil
+	}
+	return steps
+}
+
+func (s *Service) mayCorrect(v *custodyv1.ItemView) bool {
+	return s.core.Holds(v) && s.core.IsMe(v.RegisteredBy) && (v.Registration != nil || v.Output != nil)
+}
+
+func fillIn(g, wanted *custodyv1.ItemRegister) *custodyv1.Specify {
+	body := &custodyv1.Specify{}
+	for i, line := range g.Bill {
+		if d := fillInLine(line, wanted.Bill[i]); proto.Size(d) > 0 {
+			d.Line = uint32(i + 1)
+			body.Lines = append(body.Lines, d)
+		}
+	}
+	if g.BillIncomplete {
+		body.Added = wanted.Bill[len(g.Bill):]
+		body.BillComplete = !wanted.BillIncomplete
+		g.Bill = append(g.Bill, body.Added...)
+		g.BillIncomplete = wanted.BillIncomplete
+	}
+	if g.Mass == nil {
+		body.Mass = wanted.Mass
+		g.Mass = wanted.Mass
+	}
+	return body
+}
+
+func fillInLine(l, wanted *custodyv1.BillLine) *custodyv1.LineDetails {
+	d := &custodyv1.LineDetails{}
+	if l.Mass == nil {
+		d.Mass = wanted.Mass
+		l.Mass = wanted.Mass
+	}
+	if l.Form == custodyv1.Form_FORM_BULK && l.Count == 0 && wanted.Form != l.Form {
+		d.Count = max(wanted.Count, 1)
+		l.Form = wanted.Form
+		l.Count = wanted.Count
+	}
+	if l.Metal != 0 && l.FinenessPermyriad == 0 {
+		d.FinenessPermyriad = wanted.FinenessPermyriad
+		l.FinenessPermyriad = wanted.FinenessPermyriad
+	}
+	if l.NatureUnknown && wanted.Nature != 0 {
+		d.Nature = wanted.Nature
+		l.Nature = wanted.Nature
+		l.NatureUnknown = false
+		if l.Origin[0].Kind == unknownOrigin && wanted.Origin[0].Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN {
+			l.Origin[0].Kind = wanted.Origin[0].Kind // it says no more than the nature
+		}
+	}
+	return d
+}
+
+const unknownOrigin = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
+
+func downgrades(item *custodyv1.ItemRef, g, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
+	if g.Form != custodyv1.Form_FORM_PIECE {
+		line := stocklist.AsLine(g)
+		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item)}, line, stocklist.AsLine(wanted))
+		stocklist.SetLine(g, line)
+	}
+	for i, line := range g.Bill {
+		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item), BillLine: uint32(i + 1)}, line, wanted.Bill[i])
+	}
+	return steps
+}
+
+func appendDowngrade(steps []proto.Message, body *custodyv1.Downgrade, l, wanted *custodyv1.BillLine) []proto.Message {
+	if l.Nature == custodyv1.Nature_NATURE_NATURAL && wanted.Nature > l.Nature {
+		body.Nature = wanted.Nature
+		l.Nature = wanted.Nature
+		stocklist.FitNature(l)
+	}
+	untreated := []string{"N"}
+	had := without(l.Treatments.GetCodes(), untreated)
+	added := without(wanted.Treatments.GetCodes(), slices.Concat(had, untreated))
+	if len(added) > 0 && len(without(had, wanted.Treatments.Codes)) == 0 {
+		body.Treatments = &custodyv1.Treatments{List: wanted.Treatments.List, Codes: added}
+		l.Treatments = wanted.Treatments
+	}
+	if body.Nature == 0 && body.Treatments == nil {
+		return steps
+	}
+	return append(steps, body)
+}
+
+func without(codes, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(codes), func(code string) bool { return slices.Contains(others, code) })
+}
+
+func correction(g, wanted, inherited *custodyv1.ItemRegister) *custodyv1.Correct {
+	body := &custodyv1.Correct{}
+	species := g.Description.GetSpecies()
+	sameKind := species == "" || vocabulary.SpeciesGroup(species) == vocabulary.SpeciesGroup(wanted.Description.GetSpecies())
+	if sameKind && wanted.Description != nil && !proto.Equal(g.Description, wanted.Description) {
+		body.Description = wanted.Description
+		g.Description = wanted.Description
+	}
+	if len(wanted.OutsideIds) > 0 && (len(newNumbers(g, wanted)) > 0 || len(newNumbers(wanted, g)) > 0) {
+		body.OutsideIds = wanted.OutsideIds
+		g.OutsideIds = wanted.OutsideIds
+	}
+	replace := func(signed, present *string, value string) {
+		if value != "" && value != *present {
+			*signed = value
+			*present = value
+		}
+	}
+	replace(&body.HsCode, &g.HsCode, wanted.HsCode)
+	for i, place := range []*string{&body.ProcessedIn, &body.CustomsOrigin, &body.ExportedFrom} {
+		if *stocklist.Places(inherited)[i] == "" { // only an amendment replaces the lot's
+			replace(place, stocklist.Places(g)[i], *stocklist.Places(wanted)[i])
+		}
+	}
+	for i, c := range g.Origin[:min(len(g.Origin), len(wanted.Origin))] {
+		switch to := wanted.Origin[i]; {
+		case to.Kind == unknownOrigin && c.Kind != unknownOrigin:
+			g.Origin[i] = &custodyv1.OriginComponent{Kind: unknownOrigin, Metal: c.Metal, Micrograms: c.Micrograms}
+		case len(c.Countries) > 0 && len(to.Countries) > len(c.Countries) && len(without(c.Countries, to.Countries)) == 0:
+			c.Countries = to.Countries
+			c.Mine = ""
+		default:
+			continue
+		}
+		body.Origin = append(body.Origin, &custodyv1.OriginCorrection{Component: uint32(i + 1), Countries: g.Origin[i].Countries})
+	}
+	return body
+}
+
+func newNumbers(present, wanted *custodyv1.ItemRegister) []*custodyv1.OutsideId {
+	return slices.DeleteFunc(slices.Clone(wanted.OutsideIds), func(id *custodyv1.OutsideId) bool {
+		return slices.ContainsFunc(present.OutsideIds, func(old *custodyv1.OutsideId) bool { return proto.Equal(old, id) })
+	})
+}

@@ -1,0 +1,30 @@
+package registry
+
+import (
+	"context"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ParseIncident parses a kind of incident; "found" means recovered.
+func ParseIncident(text string) (custodyv1.IncidentKind, error) {
+	if strings.EqualFold(text, "found") {
+		text = "recovered"
+	}
+	return words.Parse[custodyv1.IncidentKind](text)
+}
+
+// PlanIncident plans a report of what happened to an item.
+func (s *Service) PlanIncident(ctx context.Context, t dealer.Target, kind custodyv1.IncidentKind) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	p.Say("Report", "Reported", words.Of(kind))
+	p.Text = p.Line.Title() + " is reported " + words.Of(kind) + "."
+	p.SetBody(&custodyv1.Incident{Item: p.Ref(), Kind: kind})
+	return p, nil
+}

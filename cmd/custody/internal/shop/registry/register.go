@@ -1,0 +1,181 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// OwnEarlierItem is the code of the warning that a trade-in is an item that the business sold. It has the value "item".
+const OwnEarlierItem fault.Code = "own-earlier-item"
+
+// Registration is goods that are new to the ledger.
+type Registration struct {
+	Goods *custodyv1.ItemRegister
+	dealer.Label
+	Purchase Purchase
+	// Discreet puts description and numbers on the ledger as a salted hash only.
+	Discreet bool
+	// PhotoSHA256 replaces the hash of Picture, for a photo that the book cannot keep.
+	PhotoSHA256 []byte
+	// Delivery says that the goods are a further delivery of their stock number, if that is in use.
+	// MayBeDelivery asks that with a warning.
+	Delivery, MayBeDelivery bool
+
+	fields        stocklist.Fields // nil unless the goods were typed
+	earlierReport string           // names the earlier record of a trade-in
+}
+
+// ParseRegistration parses goods as a person types them; an error names its field.
+// The caller adds the Label and Purchase, and passes the result to PlanRegistration.
+func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
+	r := Registration{fields: maps.Clone(fields)}
+	if text := fields["earlier"]; !strings.Contains(text, "/") && dealer.ReportNumbers(text) != nil && len(text) < reportBytesMax {
+		r.earlierReport = text
+		delete(r.fields, "earlier")
+	}
+	var err error
+	r.Goods, err = r.fields.Registration(bill...)
+	return r, err
+}
+
+// goodsWithPhoto returns a copy of the goods, with the hash of a stone's photo.
+func (r Registration) goodsWithPhoto() *custodyv1.ItemRegister {
+	goods := proto.CloneOf(r.Goods)
+	if r.PhotoSHA256 == nil && len(r.Picture) > 0 {
+		sum := sha256.Sum256(r.Picture)
+		r.PhotoSHA256 = sum[:]
+	}
+	if r.fields["carat"] != "" && r.PhotoSHA256 != nil {
+		goods.Description = cmp.Or(goods.Description, &custodyv1.Description{})
+		goods.Description.PhotoSha256 = r.PhotoSHA256
+	}
+	return goods
+}
+
+// obstacle returns the refusal to expect for the description itself, at the field where it was typed.
+func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
+	field, rejection := stocklist.Rejection(public)
+	switch {
+	case rejection == nil:
+		return nil
+	case r.fields["is"] != "":
+		field = "is"
+	case !slices.Contains(stocklist.StoneFields, field):
+		field = ""
+	}
+	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
+	return &dealer.Refusal{
+		Refused: refused, Fault: fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message),
+	}
+}
+
+// PlanRegistration plans a registration.
+func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *dealer.Plan, err error) {
+	// The ledger itself refuses a stock number that was registered before.
+	if err := s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Picture: r.Picture}); err != nil {
+		return nil, err
+	}
+	r.Goods = r.goodsWithPhoto()
+	if r.earlierReport != "" {
+		if r.Goods.EarlierItem, err = s.itemOfReport(ctx, r.earlierReport); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.core.FitRules(ctx, r.Goods); err != nil {
+		return nil, err
+	}
+	if err := s.core.NeedRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
+		return nil, err
+	}
+	public, sealed := r.Goods, ""
+	if r.Discreet {
+		if public, sealed, err = seal(r.Goods); err != nil {
+			return nil, err
+		}
+	}
+	p = dealer.NewPlan(public)
+	p.Line = &dealer.Line{
+		Label: words.OneLine(r.Stock), Row: book.Row{Copy: dealer.Unregistered(r.Goods), Private: book.Private{Name: r.Name}},
+	}
+	p.Say("Register", "Registered")
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, r.Price.String())
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, r.Stock)
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
+	p.Obstacle = r.obstacle(public)
+	for _, d := range stocklist.Doubts(r.Goods, r.Stock) {
+		p.Warn(dealer.Warning{
+			Code: d.Code, Field: d.Field, Routine: d.Code != stocklist.GrownReport,
+			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
+		})
+	}
+	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
+		return nil, err
+	}
+	*p.Change() = dealer.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods), Invoice: r.Purchase.File}
+	if err := s.restock(ctx, p, r); err != nil {
+		return nil, err
+	}
+	if r.Discreet {
+		p.Exposed = exposed(public)
+		readers := dealer.ReaderOf(s.core).Choose("Every association", "Whoever gets a proof")
+		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: readers + " still sees: " + p.Exposed + ".", Routine: true})
+	}
+	// Only public numbers are asked about: a question would tell the node a sealed one.
+	if p.Duplicates, err = s.core.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {
+		p.Duplicates, err = s.core.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
+	}
+	p.WarnOfDuplicates()
+	return p, err
+}
+
+// noveltyOf names what may make a registration need later rules.
+func noveltyOf(goods *custodyv1.ItemRegister) string {
+	hasRefiner := func(origin []*custodyv1.OriginComponent) bool {
+		return slices.ContainsFunc(origin, func(c *custodyv1.OriginComponent) bool { return c.Refiner+c.RefinerId != "" })
+	}
+	switch {
+	case stocklist.IsCultivated(goods):
+		return stocklist.CultivationText
+	case len(goods.EarlierItem) > 0:
+		return "naming the earlier record of a trade-in"
+	case goods.BillIncomplete:
+		return "an incomplete list of parts"
+	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
+		return "naming a refiner"
+	}
+	return dealer.UnknownValuesText
+}
+
+// Purchase is what the book keeps of goods that were bought outside the ledger.
+type Purchase struct {
+	Supplier, Invoice string
+	Cost              money.Price
+	File              *book.File // the invoice; may be nil
+}
+
+// trade returns nil for goods that were not bought, as far as is known.
+func (p Purchase) trade(goods *custodyv1.ItemRegister) *book.Trade {
+	how := goods.Acquisition
+	bought := how == custodyv1.Acquisition_ACQUISITION_TRADE_IN || how == custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
+	if !bought && p == (Purchase{}) {
+		return nil
+	}
+	return &book.Trade{Purchase: true, Name: p.Supplier, Invoice: p.Invoice, Price: p.Cost.For(goods.Count, goods.Mass.GetMicrograms())}
+}

@@ -1,0 +1,51 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// DeliveredBefore is the code of the warning that a product has a delivery with the same invoice.
+const DeliveredBefore fault.Code = "delivered-before"
+
+// restock makes a registration a further delivery, if it is meant as one.
+func (s *Service) restock(ctx context.Context, p *dealer.Plan, r Registration) error {
+	switch fits := r.Stock != "" && format.IsJewelryOrMetal(r.Goods); {
+	case r.Delivery && !fits:
+		return fault.New(fault.Invalid, "delivery", "expected jewelry or metal with a stock number; give stones a number of their own")
+	case !fits || !r.Delivery && !r.MayBeDelivery:
+		return nil
+	}
+	if err := s.core.Sync(ctx); err != nil {
+		return err
+	}
+	product, err := delivery.ProductNumbered(s.core, r.Stock)
+	if err != nil || product == (ledger.ItemID{}) {
+		return err
+	}
+	if !r.Delivery {
+		p.Warn(delivery.Warning(r.Stock))
+	}
+	first, firstErr := s.core.Book.PrivateOf(product)
+	all, allErr := s.core.Book.Deliveries()
+	purchases, err := s.core.Book.Trades(book.Purchases)
+	p.Change().Restocks = product
+	p.Change().Label.Name = cmp.Or(r.Name, first.Name)
+	if r.Purchase.Invoice != "" && slices.ContainsFunc(purchases, func(t book.Trade) bool {
+		return t.Invoice == r.Purchase.Invoice && parse.Key(t.Name) == parse.Key(r.Purchase.Supplier) && all.Product(t.Item) == product
+	}) {
+		p.Warn(dealer.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(
+			"%.60q has a delivery with invoice %.60q already.", r.Stock, r.Purchase.Invoice)})
+	}
+	return cmp.Or(firstErr, allErr, err)
+}

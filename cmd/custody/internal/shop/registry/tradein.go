@@ -1,0 +1,86 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Codes about the earlier record of a trade-in.
+const (
+	EarlierMissing   fault.Code = "earlier-missing"   // a warning: it is reported stolen or lost
+	EarlierUnchecked fault.Code = "earlier-unchecked" // a warning
+	EarlierNamed     fault.Code = "earlier-named"     // a warning: the reference is signed
+	EarlierDiffers   fault.Code = "earlier-differs"   // a warning: it describes other goods
+	EarlierNotNamed  fault.Code = "earlier-not-named" // a report number does not lead to it
+)
+
+// reportBytesMax keeps an item id from being read as a laboratory and a number.
+const reportBytesMax = 32
+
+// itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
+func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
+	if id, err := s.core.ResolveItem(ctx, report, dealer.Gone); err == nil {
+		if l, _ := s.core.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
+			return l.View.Within, nil
+		}
+		return id[:], nil
+	}
+	claims, err := s.core.Claims(ctx, report)
+	if err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(claims, func(d dealer.Duplicate) bool { return d.Stolen }); at >= 0 {
+		return nil, fault.New(EarlierMissing, "earlier", "%s", claims[at].Text)
+	}
+	if len(claims) == 0 {
+		return nil, fault.New(fault.Invalid, "earlier", "no goods on the ledger show the number %.40q; check it, or leave it out", report)
+	}
+	return nil, fault.New(EarlierNotNamed, "earlier", "%s is on the ledger and is not reported stolen, but another business recorded it. "+
+		"Only the link on its certificate names that record: scan the QR code, or leave this out.", claims[0].Number)
+}
+
+// checkEarlier warns if a trade-in is reported missing, or if the business could continue its earlier record.
+func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registration) error {
+	if len(r.Goods.EarlierItem) == 0 {
+		return nil
+	}
+	var checked, stolen, lost bool
+	if l, _ := s.core.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
+		p.Warn(dealer.Warning{
+			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
+			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
+		})
+	}
+	token := stocklist.LinkToken(r.fields["earlier"])
+	if _, err := ledger.ParseShareLink(token); err == nil {
+		found, err := s.core.Client.FindLinked(ctx, token, client.Linearizable)
+		if err != nil && !errors.Is(err, client.ErrRefused) {
+			return err
+		}
+		if found.GetClaims() > 0 {
+			checked, stolen, lost = true, found.Stolen, found.Lost
+		}
+	}
+	call := dealer.ReaderOf(s.core).Choose(" Call your association", " Find out why") + " before you buy them."
+	switch {
+	case stolen:
+		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
+	case lost:
+		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
+	case !checked:
+		p.Warn(dealer.Warning{
+			Code: EarlierUnchecked, Field: "earlier", Routine: true,
+			Message: "Whether the earlier record is reported stolen could not be checked. That needs a certificate whose link still works.",
+		})
+	}
+	return s.compareEarlier(ctx, p, r.Goods, token)
+}

@@ -1,0 +1,278 @@
+package retail
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Means lists the means of payment.
+var Means = []string{"cash", "card", "transfer", "cheque", "financing", "trade-in", "voucher", "crypto", "other"}
+
+// ParsePayment reads a means of payment and, before or after it, an amount if it is a part: "cash 500EUR".
+func ParsePayment(text string) (p book.Payment, err error) {
+	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ':' || r == '=' })
+	if at := slices.IndexFunc(fields, func(word string) bool { return strings.EqualFold(word, "check") }); at >= 0 {
+		fields[at] = "cheque" // as it is stored
+	}
+	at := slices.IndexFunc(fields, func(word string) bool { return slices.Contains(Means, strings.ToLower(word)) })
+	if at < 0 {
+		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'",
+			text, telling.List(words.Nearest(text, Means), "or"))
+	}
+	p.Means = strings.ToLower(fields[at])
+	p.Amount, err = ParseAmount(strings.Join(slices.Delete(fields, at, at+1), " "))
+	return p, err
+}
+
+// ParseAmount is like money.Parse, but keeps a bare number, which later takes the currency of its sale.
+func ParseAmount(text string) (money.Price, error) {
+	if money.IsBare(text) {
+		return money.Stored(text), nil
+	}
+	return money.Parse(text)
+}
+
+// amountFor gives a bare amount the currency of a sale.
+func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
+	if !money.IsBare(amount.String()) {
+		return amount, nil
+	}
+	return money.ParseLike(amount.String(), sale.Price)
+}
+
+// mismatch says why the last payment of a sale looks like a mistake, or returns "".
+func (s *Service) mismatch(sale book.Trade) string {
+	signs := dealer.Signs(s.core)
+	price, known := owed(sale)
+	currency := sale.Price.Currency()
+	last := len(sale.Payments) - 1
+	open := price - min(price, sumOf(sale.Payments[:last]).Cents(currency))
+	amount := sale.Payments[last].Amount
+	switch cents, fits := amount.CentsIn(currency); {
+	case !known: // paymentText says so
+	case !fits:
+		return fmt.Sprintf("The payment is %s, but the price is in %s, so no balance can be shown.", signs.Price(amount), currency)
+	case cents > open && open == 0:
+		return fmt.Sprintf("The payment is %s, but the price is paid in full.", signs.Price(amount))
+	case cents > open:
+		return fmt.Sprintf("The payment is %s, but only %s is open.", signs.Price(amount), signs.Price(money.New(open, currency)))
+	}
+	return ""
+}
+
+// Unpaid returns the rest of a sale's price; none if it is paid, an amount is unclear, or currencies differ.
+func Unpaid(sale book.Trade) money.Price {
+	price, ok := owed(sale)
+	currency := sale.Price.Currency()
+	paid := sumOf(sale.Payments)
+	if !ok || paid.Omitted > 0 || paid.HasOther(currency) || paid.Cents(currency) >= price {
+		return money.Price{}
+	}
+	return money.New(price-paid.Cents(currency), currency)
+}
+
+// isUnclear reports whether a sale has a price or payment that is not a total.
+func isUnclear(sale book.Trade) bool {
+	all := sumOf(sale.Payments)
+	all.Add(sale.Price)
+	return all.Omitted > 0
+}
+
+func sumOf(payments []book.Payment) (sum money.Sum) {
+	for _, p := range payments {
+		sum.Add(p.Amount)
+	}
+	return sum
+}
+
+func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
+	if p.Amount, err = amountFor(*sale, p.Amount); err != nil {
+		return err
+	}
+	if p.Amount.Is(money.Each, money.PerCarat, money.PerGram) {
+		return fault.New(dealer.BadPrice, "", "%s is a rate: expected the total that was paid, as in 'cash 500EUR'", p.Amount)
+	}
+	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount.IsZero() {
+		if isUnclear(*sale) {
+			return fmt.Errorf("the price or an earlier payment is unclear; say how much was paid, as in '%s 500EUR'", p.Means)
+		}
+		return fmt.Errorf("no price is left to pay; say how much was paid, as in '%s 500EUR'", p.Means)
+	}
+	if p.At.IsZero() {
+		p.At = s.core.Now()
+	}
+	p.Means = cmp.Or(p.Means, "other")
+	sale.Payments = append(sale.Payments, p)
+	return nil
+}
+
+// Codes of payments that fit no single sale.
+const (
+	NoSale       fault.Code = "no-sale"
+	SeveralSales fault.Code = "several-sales"
+)
+
+// PaymentRequest notes a payment in the book.
+type PaymentRequest struct {
+	Item ledger.ItemID
+	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
+	book.Payment
+	Key      dealer.RequestKey
+	Accepted []fault.Code // the warnings that the caller has accepted
+	Action   *book.Action // that the payment is undone with, if any; it needs a Key
+}
+
+// Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
+// The warning PaymentMismatch is an error until the request accepts it.
+func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
+	if s.soldAgainUnbooked(r.Item) { // or the payment would go to the earlier sale
+		if _, err := s.addBareSale(ctx, r.Item); err != nil {
+			return nil, err
+		}
+	}
+	result, err := s.ChangePayments(ctx, r, s.AddPayment)
+	if fault.CodeOf(err) != NoSale {
+		return result, err
+	}
+	if added, addErr := s.addBareSale(ctx, r.Item); !added {
+		return nil, cmp.Or(addErr, err)
+	}
+	return s.ChangePayments(ctx, r, s.AddPayment)
+}
+
+// ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
+func (s *Service) ChangePayments(
+	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*dealer.Result, error),
+) (*dealer.Result, error) {
+	return s.core.Once(ctx, r.Key, func() (*dealer.Result, error) {
+		sales, err := s.salesMeant(r)
+		if err != nil {
+			return nil, err
+		}
+		return change(r, sales)
+	})
+}
+
+// AddPayment adds a payment to the sale that it fits. Call it from ChangePayments.
+func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
+	sale, err := saleToPay(sales)
+	if err != nil {
+		return nil, err
+	}
+	if r.Key.ID != "" {
+		r.ID = r.Key.ID + " " + r.Key.Digest
+	}
+	if err := s.appendPayment(&sale, r.Payment); err != nil {
+		return nil, err
+	}
+	if text := s.mismatch(sale); text != "" && !slices.Contains(r.Accepted, dealer.PaymentMismatch) {
+		return nil, fault.New(dealer.PaymentMismatch, "", "%s", text)
+	}
+	result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", s.paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
+	return result, s.storePayments(r, result, func(t *book.Tx) {
+		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
+		t.UpholdSale(sale.Event)
+		t.Log(r.Action, book.Step{
+			Verb: book.Paid, Item: r.Item, Event: sale.Event, Payment: r.ID,
+			Edits: []book.Edit{{Slot: book.Slot{Kind: book.Undone, Subject: r.Key.ID}, Was: "yes"}},
+		})
+	})
+}
+
+func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
+	requests, err := s.core.PendingRequests()
+	if err != nil {
+		return nil, err
+	}
+	for _, pending := range requests {
+		if slices.Contains(pending.Locks, r.Item) {
+			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
+			return nil, fault.New(dealer.ItemPending, "",
+				"the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
+		}
+	}
+	sales, err := s.payableSales(r.Item)
+	if err != nil {
+		return nil, err
+	}
+	if len(sales) == 0 {
+		return nil, fault.New(NoSale, "", "your private book has no sale of %s", s.core.ItemName(r.Item))
+	}
+	return chooseSales(sales, r.Sale, s.core.ItemName(r.Item))
+}
+
+// chooseSales returns the sales of an item that a buyer, invoice or id names. A whole name wins over a part of one.
+func chooseSales(sales []book.Trade, text, item string) ([]book.Trade, error) {
+	exact := func(t book.Trade) bool {
+		return text != "" && (words.Lower(text) == words.Lower(t.Name) || strings.EqualFold(text, t.Invoice) ||
+			text == t.Event.String() || t.Waits() && text == t.MemoOffer.String())
+	}
+	for _, fits := range []func(book.Trade) bool{exact, SalesQuery{Text: text}.names} {
+		if slices.ContainsFunc(sales, fits) {
+			return slices.DeleteFunc(sales, func(t book.Trade) bool { return !fits(t) }), nil
+		}
+	}
+	return nil, fault.New(fault.Invalid, "sale", "%.80q: expected the buyer or the invoice of a sale of %s", text, item)
+}
+
+func saleToPay(sales []book.Trade) (none book.Trade, err error) {
+	last := sales[len(sales)-1]
+	open := slices.DeleteFunc(sales, func(t book.Trade) bool {
+		return !t.TakenBack.IsZero() || !t.Price.IsZero() && !isUnclear(t) && Unpaid(t).IsZero()
+	})
+	switch {
+	case !last.WithMember() && last.Clash == "" || len(open) == 0:
+		return last, nil
+	case len(open) == 1:
+		return open[0], nil
+	}
+	return none, severalSales("several sales are unpaid", open)
+}
+
+func severalSales(problem string, sales []book.Trade) error {
+	var choices []string
+	for _, t := range sales {
+		id := cmp.Or(words.After("invoice ", t.Invoice), t.Event.String())
+		if t.Waits() { // two computers may have used one invoice number
+			id = t.Event.String()
+		}
+		choices = append(choices, words.Join(", ", t.Name, t.Price.String(), id))
+	}
+	return fault.New(SeveralSales, "sale", "%s, so name the buyer or the invoice: %s", problem, strings.Join(choices, "; "))
+}
+
+// paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
+func (s *Service) paymentText(sale book.Trade) string {
+	signs := dealer.Signs(s.core)
+	last := sale.Payments[len(sale.Payments)-1]
+	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, sale.Item)
+	if sale.WithMember() {
+		text += " from " + sale.Partner.String()
+	}
+	if isUnclear(sale) {
+		return text + ". The price or a payment is unclear, so no balance can be shown."
+	}
+	currency := sale.Price.Currency()
+	paid := sumOf(sale.Payments).Cents(currency)
+	if price, ok := owed(sale); ok && paid > price {
+		return text + ". That is " + signs.Price(money.New(paid-price, currency)) + " more than the price."
+	}
+	if unpaid := Unpaid(sale); !unpaid.IsZero() {
+		return text + ". " + signs.Price(unpaid) + " is still to be paid."
+	}
+	return text + "."
+}

@@ -1,0 +1,59 @@
+package retail
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AdoptSale is for an edit of an item's last sale. If only the ledger has that sale, it adds it to the book, without
+// customer and price.
+func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
+	sales, err := s.payableSales(item)
+	if err == nil && (len(sales) == 0 || s.soldAgainUnbooked(item)) {
+		_, err = s.addBareSale(ctx, item)
+	}
+	return err
+}
+
+// addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
+// row has no customer and no price. It merges with that of the computer that signed, should that arrive.
+func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
+	if err != nil || p.Fetched() == nil || !s.core.IsMe(p.Fetched().View.GetCustody().GetOutside().GetReleasedBy()) {
+		return false, nil // without a node, the book's answer stands
+	}
+	for _, entry := range slices.Backward(p.Fetched().History) {
+		release, ok := entry.Event.Body.(*custodyv1.Release)
+		if !ok {
+			continue
+		}
+		if entry.Event.Party != s.core.Book.Party || wire.ItemID(release.Item.GetItem()) != item ||
+			release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+			break
+		}
+		err := s.core.Book.Update(func(t *book.Tx) error {
+			at := time.UnixMilli(int64(entry.RecordedAt))
+			t.AddTrade(book.Trade{Event: entry.Event.ID, Item: item, At: at, Entry: entry.Index})
+			return nil
+		})
+		return err == nil, err
+	}
+	return false, nil
+}
+
+// soldAgainUnbooked reports whether an item is gone, although its last sale in the book was taken back.
+func (s *Service) soldAgainUnbooked(item ledger.ItemID) bool {
+	sales, _ := s.payableSales(item) // the payment reports the error
+	if len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
+		return false
+	}
+	line, err := s.core.Item(item)
+	return err == nil && line.State == dealer.Gone
+}

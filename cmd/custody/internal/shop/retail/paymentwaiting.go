@@ -1,0 +1,33 @@
+package retail
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// payableSales returns the sales of an item in the order of the ledger, and last one that waits for the title.
+func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
+	sales, err := s.core.TradesOf(item, book.Sales)
+	if err == nil && slices.ContainsFunc(sales, book.Trade.WithMember) { // another line's credit may pay for it
+		sales, err = s.allSales()
+		sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return t.Item != item })
+		slices.SortStableFunc(sales, func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) })
+	}
+	if err != nil {
+		return nil, err
+	}
+	waiting, err := s.WithWaitingSales(nil)
+	return append(sales, slices.DeleteFunc(waiting, func(t book.Trade) bool { return t.Item != item })...), err
+}
+
+// storePayments stores a request's result with the change to a sale's payments.
+func (s *Service) storePayments(r PaymentRequest, result *dealer.Result, change func(*book.Tx)) error {
+	return s.core.Book.Update(func(t *book.Tx) error {
+		change(t)
+		return r.Key.Store(t, ledger.EventID{}, []*dealer.Result{result})
+	})
+}

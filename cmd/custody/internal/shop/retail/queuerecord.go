@@ -1,0 +1,219 @@
+package retail
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// The clashes that only queued sales have.
+const (
+	NewConcern   SaleClash = "new-concern"
+	GoodsChanged SaleClash = "goods-changed"
+	NotAccepted  SaleClash = "not-accepted"
+	LotChanged   SaleClash = "lot-changed"
+)
+
+// SaleHeld is the code of the warning that queued sales are not recorded without a person. It has the value "item".
+const SaleHeld fault.Code = "sale-held"
+
+// MayRecord reports whether a person may try to record a queued sale despite the clash.
+func (c SaleClash) MayRecord() bool {
+	return c == "" || c == NewConcern || c == GoodsChanged || c == NotAccepted
+}
+
+// queueClash returns the clash of a queued sale whose goods are not sold on the ledger. line may be nil.
+func (sale WaitingSale) queueClash(line *dealer.Line, all WaitingSales) SaleClash {
+	switch q := sale.Queue; {
+	case sale.isOfLot() && q.view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+		return LotChanged
+	case line == nil || line.Queued == 0 && line.State != dealer.InStock:
+		return GoodsGone
+	case all.reservations()[sale.Item].Count > q.inLot():
+		return SoldTwice
+	case !sale.isOfLot() && !bytes.Equal(q.Prev, q.view.GetPrev()):
+		return GoodsChanged
+	case q.local != queuedHere:
+		return SaleClash(q.local)
+	}
+	return ""
+}
+
+func (s *Service) keyIsLocked() bool { return s.core.Secret == nil || s.core.Secret() == nil }
+
+func (s *Service) whyQueued(sale WaitingSale, clash SaleClash) string {
+	switch {
+	case clash != "":
+		return clashTexts[clash] + ". Record it if it holds, or cancel it and refund its payments."
+	case sale.Queue.local == "":
+		return "the computer that made it signs it. If that one is gone, record it here."
+	case s.keyIsLocked():
+		return "your key is locked. Unlock it, and the sale is signed once the ledger is back."
+	}
+	return "it is signed once the ledger is back. Do not enter it a second time."
+}
+
+// QueueWarnings returns a warning if queued sales need a person.
+func (s *Service) QueueWarnings() ([]dealer.Warning, error) {
+	sales, err := s.WaitingSales()
+	var held []string
+	for _, sale := range sales {
+		if sale.Queue != nil && (sale.Queue.local == "" || s.clashOf(sale, sales) != "" || s.keyIsLocked()) {
+			held = append(held, s.core.ItemName(sale.Item))
+		}
+	}
+	if held = slices.Compact(held); held == nil {
+		return nil, err
+	}
+	return []dealer.Warning{{
+		Code: SaleHeld, Values: map[string]string{"item": held[0]},
+		Message: "This computer cannot record the sale of " + words.Some(held, 8, "and") + " by itself.",
+	}}, err
+}
+
+// PlanRecording plans recording a queued sale of an item: the one with a buyer, invoice or id, or else the oldest.
+func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which string) (*dealer.Plan, error) {
+	if err := s.catchUp(ctx); err != nil {
+		return nil, err
+	}
+	all, err := s.WaitingSales()
+	if err != nil {
+		return nil, err
+	}
+	for _, sale := range all.Of(item) {
+		if named, _ := chooseSales([]book.Trade{sale.trade()}, which, ""); sale.Queue == nil || len(named) == 0 {
+			continue
+		}
+		if clash := s.clashOf(sale, all); !clash.MayRecord() {
+			return nil, fault.New(SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
+				With("item", s.core.ItemName(item))
+		}
+		return s.planRecording(ctx, sale)
+	}
+	return nil, fault.New(fault.Invalid, "", "no such sale of %s waits for a node; look at your sales", s.core.ItemName(item))
+}
+
+// catchUp takes in the ledger, and what other computers have sold or canceled. Unlike Sync, it records no sale.
+func (s *Service) catchUp(ctx context.Context) error {
+	if syncer := s.core.BookSyncer(); syncer != nil {
+		syncer.RefreshNow(ctx)
+	}
+	return s.core.SyncLedger(ctx)
+}
+
+func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*dealer.Plan, error) {
+	deliveries, loadErr := delivery.Load(s.core)
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: sale.Item})
+	if err := cmp.Or(loadErr, err); err != nil {
+		return nil, err
+	}
+	if !bytes.Equal(p.Line.View.Prev, sale.Queue.view.GetPrev()) {
+		return nil, fault.New(dealer.ItemChanged, "", "%s has just changed; look at your sales again", p.Line.Title())
+	}
+	terms := Sale{Country: sale.Country, Count: sale.Queue.Count}
+	others, err := s.release(ctx, p, deliveries, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, terms)
+	if err != nil {
+		return nil, err
+	}
+	if reason := dealer.Blocked(p.Line.View, dealer.Selling); reason != "" {
+		s.core.Expect(ctx, p, reason, dealer.InStock)
+	}
+	sale.Release(p)
+	p.Change().MayBeFrom = sale.Queue.MayBeFrom
+	if err := s.core.CheckTrade(ctx, p, others...); err != nil {
+		return nil, err
+	}
+	return s.core.FindDuplicates(ctx, p)
+}
+
+// RecordQueued signs the sales that this computer has queued, if the key opens without a question. Those that it
+// cannot record stay in the book and the inbox.
+func (s *Service) RecordQueued(ctx context.Context) error {
+	tried := map[ledger.EventID]bool{}
+	next := func() (WaitingSale, bool) {
+		all, _ := s.WaitingSales() // the inbox reports the error
+		for _, sale := range all {
+			if sale.Queue != nil && sale.Queue.local == queuedHere && !tried[sale.id] && s.clashOf(sale, all) == "" {
+				return sale, true
+			}
+		}
+		return WaitingSale{}, false
+	}
+	if _, due := next(); !due || s.core.DryRun || s.keyIsLocked() {
+		return nil
+	}
+	if err := s.catchUp(ctx); err != nil {
+		return err
+	}
+	ctx, _ = dealer.NewAction(ctx) // it is no part of what the caller is doing
+	for sale, due := next(); due; sale, due = next() {
+		tried[sale.id] = true
+		clash, err := s.recordUnasked(ctx, sale)
+		switch {
+		case clash != "":
+			_ = s.core.Book.UpdateCopy(func(t *book.Tx) error { // or the next sync finds it again
+				t.SetSetting(sale.setting(), string(clash))
+				return nil
+			})
+		case errors.Is(err, client.ErrUnreachable), errors.Is(err, client.ErrOutcomeUnknown):
+			return nil
+		case err == nil:
+			if err := s.core.SyncLedger(ctx); err != nil { // the next sale may be of the rest of this lot
+				return err
+			}
+		}
+	}
+	s.core.BackUp(ctx)
+	return nil
+}
+
+// recordUnasked returns a clash if a person must decide, and only an error if a later sync may succeed.
+func (s *Service) recordUnasked(ctx context.Context, sale WaitingSale) (SaleClash, error) {
+	p, err := s.planRecording(ctx, sale)
+	if fault.CodeOf(err) == fault.Invalid || err == nil && p.Obstacle != nil {
+		return NotAccepted, err
+	}
+	if err != nil {
+		return "", err
+	}
+	for _, w := range p.Warnings {
+		switch {
+		case w.Concern != nil && dealer.LacksNews(*w.Concern):
+			return "", w.Err()
+		case !w.Routine, w.Concern != nil && !slices.Contains(sale.Queue.Accepted, concernMark(*w.Concern)):
+			return NewConcern, nil
+		}
+	}
+	_, err = s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll})
+	if refused, ok := errors.AsType[*client.Refused](err); ok && slices.Contains(ledger.Reasons, refused.Reason) &&
+		refused.Reason != ledger.StalePrev && refused.Reason != ledger.ItemConsumed {
+		return NotAccepted, err
+	}
+	return "", err
+}
+
+// ResolveWaiting finds the item of a waiting sale, whose stock number may also be that of other deliveries, or of
+// the rest of its lot. It does not sync, which could complete the sale.
+func (s *Service) ResolveWaiting(ctx context.Context, name string) (ledger.ItemID, error) {
+	queued, err := s.Reservations()
+	named := slices.DeleteFunc(slices.Collect(maps.Keys(queued)), func(item ledger.ItemID) bool {
+		return !strings.EqualFold(s.core.ItemName(item), name)
+	})
+	if len(named) == 1 {
+		return named[0], err
+	}
+	return s.core.ResolveItem(ctx, name, dealer.Borrowed, dealer.Waiting)
+}

@@ -1,0 +1,194 @@
+package retail
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// SaleEdit corrects a sale in the book. Empty fields change nothing.
+type SaleEdit struct {
+	Item                       ledger.ItemID
+	Sale                       string      // buyer, invoice or event id; empty for the last sale
+	Price                      money.Price // as ParseAmount returns it
+	Customer, Address, Invoice string
+	// Payments replace the one that has the PaymentRecord.ID in Replaces, or else all. One without an amount is of the
+	// rest of the price. Each keeps the day and note of the payment in its place.
+	Payments []book.Payment
+	Replaces string
+}
+
+// FindSale returns the recorded sale of an item that a buyer, invoice or event id names, or else its last one.
+func (s *Service) FindSale(item ledger.ItemID, named string) (SaleRecord, error) {
+	sale, err := s.saleToEdit(item, named)
+	sale.Credits = nil // an edit is of the price before credits
+	return newSale(sale, nil), err
+}
+
+func (s *Service) saleToEdit(item ledger.ItemID, named string) (none book.Trade, err error) {
+	sales, err := s.salesMeant(PaymentRequest{Item: item, Sale: named})
+	if err != nil {
+		return none, err
+	}
+	last := sales[len(sales)-1]
+	switch {
+	case last.Waits():
+		return none, fault.New(fault.Invalid, "", "this sale is not recorded yet; cancel it and enter it again")
+	case last.WithMember() && len(sales) > 1:
+		return none, severalSales("there are several sales", sales)
+	}
+	return last, nil
+}
+
+// EditSale corrects a sale, keeps the earlier values, and describes the result. Nothing is signed. If the payments
+// would not fit the price, it goes on only if confirm returns nil.
+func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(dealer.Warning) error) (string, error) {
+	if e.Sale == "" {
+		if err := s.AdoptSale(ctx, e.Item); err != nil {
+			return "", err
+		}
+	}
+	was, err := s.saleToEdit(e.Item, e.Sale)
+	if err != nil {
+		return "", err
+	}
+	now, err := s.edited(was, e)
+	if err != nil {
+		return "", err
+	}
+	if len(now.Payments) > 0 && (!now.Price.Equal(was.Price) || !reflect.DeepEqual(now.Payments, was.Payments)) {
+		if text := s.mismatch(now); text != "" {
+			if err := confirm(dealer.Warning{Code: dealer.PaymentMismatch, Message: text}); err != nil {
+				return "", err
+			}
+		}
+	}
+	_, err = s.core.Once(ctx, dealer.RequestKey{}, func() (*dealer.Result, error) {
+		if current, err := s.saleToEdit(e.Item, was.Event.String()); err != nil || !reflect.DeepEqual(current, was) {
+			return nil, cmp.Or[error](err, fault.New(dealer.ItemChanged, "", "the sale has just changed; look at it again"))
+		}
+		return nil, s.core.WriteNotesAnd(nil, func(t *book.Tx) { storeEdit(t, was, now) })
+	})
+	if err != nil {
+		return "", err
+	}
+	return s.describeEdit(was, now), nil
+}
+
+// edited returns the sale after an edit. New payments have no id.
+func (s *Service) edited(was book.Trade, e SaleEdit) (now book.Trade, err error) {
+	now = was
+	now.Name = cmp.Or(strings.TrimSpace(e.Customer), was.Name)
+	now.Address = cmp.Or(strings.TrimSpace(e.Address), was.Address)
+	now.Invoice = cmp.Or(strings.TrimSpace(e.Invoice), was.Invoice)
+	if !e.Price.IsZero() {
+		if now.Price, err = amountFor(was, e.Price); err != nil {
+			return now, fault.At("price", err)
+		}
+		if !now.Price.Is(money.Total) {
+			return now, fault.New(dealer.BadPrice, "price", "%s is no total: expected the price of the whole sale", now.Price)
+		}
+	}
+	if was.WithMember() && !reflect.DeepEqual(now, was) {
+		return now, fault.New(fault.Invalid, "", "%s accepted this sale with its price and invoice, so only payments can "+
+			"be changed; have the goods returned for credit, and invoice them again", was.Name)
+	}
+	if len(e.Payments) == 0 {
+		return now, nil
+	}
+	var replaced []book.Payment
+	now.Payments = nil
+	for _, p := range was.Payments {
+		if e.Replaces == "" || e.Replaces == newPayment(p).ID {
+			replaced = append(replaced, p)
+		} else {
+			now.Payments = append(now.Payments, p)
+		}
+	}
+	if e.Replaces != "" && replaced == nil {
+		return now, fault.New(fault.Invalid, "", "the sale has no such payment; look at your sales")
+	}
+	for i, p := range e.Payments {
+		old := book.Payment{At: was.At}
+		if i < len(replaced) {
+			old = replaced[i]
+		}
+		if p.Amount.IsZero() && i < len(e.Payments)-1 {
+			return now, fault.New(fault.Missing, "paid", "only the last payment may be without an amount")
+		}
+		p.At = old.At
+		p.Note = old.Note
+		if err := s.appendPayment(&now, p); err != nil {
+			return now, fault.At("paid", err)
+		}
+		if added := &now.Payments[len(now.Payments)-1]; added.Means == old.Means && added.Amount.Equal(old.Amount) {
+			*added = old
+		}
+	}
+	return now, nil
+}
+
+func storeEdit(t *book.Tx, was, now book.Trade) {
+	t.EditSale(was, now)
+	var dropped []string
+	for _, p := range was.Payments {
+		if !slices.ContainsFunc(now.Payments, func(kept book.Payment) bool { return kept.ID == p.ID }) {
+			dropPayment(t, was.Event, p)
+			dropped = append(dropped, p.ID)
+		}
+	}
+	for i, p := range now.Payments {
+		if p.ID != "" {
+			continue
+		}
+		if dropped != nil { // two computers that correct one payment must not add two
+			p.ID = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, dropped, i)))
+		}
+		t.AddPayment(was.Event, p)
+	}
+}
+
+func (s *Service) describeEdit(was, now book.Trade) string {
+	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(dealer.Signs(s.core), now) + "."
+	if unpaid := Unpaid(now); !unpaid.IsZero() && now.TakenBack.IsZero() {
+		text += " " + dealer.Signs(s.core).Price(unpaid) + " is still to be paid."
+	}
+	if now.Name != was.Name && was.Name != "" {
+		text += " If a certificate names the earlier customer, print a new one."
+	}
+	return words.Join(" ", text, s.CashReminder(now))
+}
+
+// DescribeSale returns customer, price, invoice and payments in one line.
+func DescribeSale(signs format.Locale, sale book.Trade) string {
+	parts := []string{sale.Name, signs.Price(sale.Price), words.After("invoice ", sale.Invoice)}
+	for _, p := range sale.Payments {
+		parts = append(parts, "paid "+newPayment(p).text(signs))
+	}
+	return words.OneLine(words.Join(", ", parts...))
+}
+
+// CheckDisclosure refuses to prove the buyer that a sale commits to if the book knows that to be wrong.
+func (s *Service) CheckDisclosure(o book.Opening) error {
+	switch sale, voided, err := s.core.Book.Sale(o.Event); {
+	case voided:
+		return fault.New(fault.Invalid, "", "this sale was voided, so the file would show a buyer who bought nothing")
+	case sale.Name != "" && NameKey(sale.Name) != NameKey(o.Value):
+		return fault.New(fault.Invalid, "", "the buyer was corrected in your book, and the ledger can prove only the "+
+			"earlier name; show the invoice instead")
+	default:
+		return err
+	}
+}

@@ -1,0 +1,203 @@
+package retail
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// SalesQuery chooses sales. The zero value is all of them.
+type SalesQuery struct {
+	Text     string // words of a customer's name, or an invoice number
+	From, To string // first and last day of a sale or one of its payments, as 2027-07-10
+}
+
+// SalesRecords are sales by customer, the customer of the latest sale first.
+type SalesRecords struct {
+	Customers []*CustomerRecord `json:"customers"`
+}
+
+// CustomerRecord has sales that are linked by a name or an invoice number.
+type CustomerRecord struct {
+	Name  string       `json:"name"`
+	Total []string     `json:"total"` // of Sales that were not taken back, for each currency
+	Cash  []string     `json:"cash"`  // paid for Sales
+	Flags []string     `json:"flags"` // of all the customer's sales, whatever the Query's days
+	Sales []SaleRecord `json:"sales"`
+}
+
+// SaleRecord is one item that was sold.
+type SaleRecord struct {
+	Day       string          `json:"day"`
+	Customer  string          `json:"customer,omitempty"`
+	Party     string          `json:"party,omitempty"` // of a member
+	Address   string          `json:"address,omitempty"`
+	Item      string          `json:"item"`
+	Goods     string          `json:"goods"`
+	Price     string          `json:"price,omitempty"`
+	Unpaid    string          `json:"unpaid,omitempty"`
+	Invoice   string          `json:"invoice,omitempty"`
+	Note      string          `json:"note,omitempty"`
+	TakenBack string          `json:"taken_back,omitempty"`
+	Payments  []PaymentRecord `json:"payments"`
+	Event     string          `json:"event"`
+	// Credited describes returns for credit. Overpaid was paid for those goods, and is owed to the buyer.
+	Credited string `json:"credited,omitempty"`
+	Overpaid string `json:"overpaid,omitempty"`
+	// SetOff was paid for returned goods of the same invoice, and counts for this sale.
+	SetOff string `json:"set_off,omitempty"`
+	// Waiting is the id of a sale of memo goods that is not on the ledger yet. Event is then the memo's offer.
+	Waiting string    `json:"waiting,omitempty"`
+	Clash   SaleClash `json:"clash,omitempty"`
+	// Queued marks a sale that waits for a node. Waiting and Event then have its id.
+	Queued bool `json:"queued,omitempty"`
+	// Copied marks a sale that the records from before a move have too. With Partial, only they have its whole invoice.
+	Copied  bool `json:"copied,omitempty"`
+	Partial bool `json:"partial,omitempty"`
+	// Earlier has the values that edits have replaced, oldest first.
+	Earlier []book.Earlier `json:"earlier,omitempty"`
+}
+
+// PaymentRecord is all or a part of a price.
+type PaymentRecord struct {
+	ID     string `json:"-"`
+	Day    string `json:"day"`
+	Amount string `json:"amount"`
+	Means  string `json:"means"`
+	Note   string `json:"note,omitempty"`
+}
+
+func (q SalesQuery) check() error {
+	for _, text := range []string{q.From, q.To} {
+		if _, err := time.Parse(time.DateOnly, text); text != "" && err != nil {
+			return fault.New(fault.Invalid, "", "%.40q is not a day: expected one such as 2027-07-10", text)
+		}
+	}
+	return nil
+}
+
+// Sales lists the sales to customers and to members. It needs no node.
+func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
+	if err := q.check(); err != nil {
+		return nil, err
+	}
+	all, err := s.allSales()
+	if err == nil {
+		all, err = s.WithWaitingSales(all)
+	}
+	r := &SalesRecords{Customers: []*CustomerRecord{}}
+	country := s.OwnCountry()
+	customers := slices.DeleteFunc(link(all), func(linked []book.Trade) bool { return !slices.ContainsFunc(linked, q.names) })
+	var shown []ledger.ItemID
+	for _, linked := range customers {
+		for _, sale := range linked {
+			if q.covers(sale) {
+				shown = append(shown, sale.Item)
+			}
+		}
+	}
+	lines := s.core.ReadableLines(shown)
+	earlier, earlierErr := s.core.Book.EarlierValues()
+	copied, copiedErr := s.core.Book.Notes(book.CopiedSale)
+	partial, partialErr := s.core.Book.Notes(book.PartialInvoice)
+	signs := dealer.Signs(s.core)
+	for _, linked := range customers {
+		if c := newCustomer(linked, lines, q, flags(linked, country, signs)); len(c.Sales) > 0 {
+			for i, sale := range c.Sales {
+				c.Sales[i].Earlier = earlier[cmp.Or(sale.Waiting, sale.Event)]
+				c.Sales[i].Copied = copied[sale.Event] != ""
+				c.Sales[i].Partial = partial[words.Lower(sale.Invoice)] != ""
+			}
+			r.Customers = append(r.Customers, c)
+		}
+	}
+	return r, cmp.Or(err, earlierErr, copiedErr, partialErr)
+}
+
+func (q SalesQuery) names(sale book.Trade) bool {
+	name := NameKey(sale.Name)
+	missing := func(word string) bool { return !strings.Contains(name, word) }
+	return !slices.ContainsFunc(strings.Fields(NameKey(q.Text)), missing) || strings.EqualFold(q.Text, sale.Invoice)
+}
+
+func (q SalesQuery) covers(sale book.Trade) bool {
+	within := func(t time.Time) bool { return format.ISODay(t) >= q.From && (q.To == "" || format.ISODay(t) <= q.To) }
+	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
+}
+
+func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q SalesQuery, flags []string) *CustomerRecord {
+	c := &CustomerRecord{Flags: flags}
+	var total, cash money.Sum
+	for _, sale := range linked {
+		c.Name = cmp.Or(c.Name, words.OneLine(sale.Name))
+		if !q.covers(sale) {
+			continue
+		}
+		c.Sales = append(c.Sales, newSale(sale, lines[sale.Item]))
+		if sale.TakenBack.IsZero() {
+			total.Add(sale.Net())
+		}
+		for _, p := range inCash(sale) {
+			cash.Add(p.Amount)
+		}
+	}
+	c.Total, c.Cash = total.Texts(), cash.Texts()
+	return c
+}
+
+func newSale(from book.Trade, line *dealer.Line) SaleRecord {
+	sale := SaleRecord{
+		Day: format.ISODay(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
+		Price: from.Price.String(), Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),
+	}
+	if from.Waits() {
+		sale.Waiting = from.Event.String()
+		sale.Event = from.MemoOffer.String()
+		sale.Queued = from.Queued
+	}
+	sale.Credited = CreditText(from)
+	if cents := overpaid(from); cents > 0 {
+		sale.Overpaid = money.New(cents, from.Price.Currency()).String()
+	}
+	if from.SetOffIn > 0 {
+		sale.SetOff = money.New(from.SetOffIn, from.Price.Currency()).String()
+	}
+	if from.TakenBack.IsZero() {
+		sale.Price = from.Net().String()
+	}
+	sale.Clash = SaleClash(from.Clash)
+	part := parse.FormatCarats(from.Part) + " ct"
+	if line != nil {
+		sale.Goods = line.Title()
+		if line.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
+			part = vocabulary.Format(from.Part, custodyv1.Unit_UNIT_GRAM)
+		}
+	}
+	if from.Part > 0 {
+		sale.Goods = part + " out of " + sale.Goods
+	}
+	if from.WithMember() {
+		sale.Party = from.Partner.String()
+	}
+	if from.TakenBack.IsZero() {
+		sale.Unpaid = Unpaid(from).String()
+	} else {
+		sale.TakenBack = format.ISODay(from.TakenBack)
+	}
+	for _, p := range from.Payments {
+		sale.Payments = append(sale.Payments, newPayment(p))
+	}
+	return sale
+}

@@ -1,0 +1,307 @@
+package retail
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Sale is a sale to a customer, or another release to a non-member. The ledger learns only its country.
+type Sale struct {
+	Customer, Address string
+	Price             money.Price
+	Invoice, Note     string
+	Payments          []book.Payment // one without an amount is of the rest of the price
+	Day               time.Time      // for the book, as ParseDay returns it; zero for now
+	Country           string         // ISO 3166-1; empty for the shop's own
+	Count             uint32         // how many of several equal pieces go; 0 for all
+	Cut               *workshop.Cut  // the length that goes, of a spool
+	Due               time.Time      // when goods that are not sold should be back; for the book
+	// Number is the stock number that the goods were chosen by, if no tag says which delivery they are from.
+	Number string
+	// Like, if set, limits Number to the deliveries with this item's materials and natures.
+	Like ledger.ItemID
+	// Purpose is set for goods that go to a business on an invoice, memo or return; see PlanOutgoing.
+	Purpose book.Purpose
+	Part    *custodyv1.Portion // in place of Count, with a Purpose
+
+	shipment   string // the id that several lines share
+	partNumber string // for what goes; empty for the next free one
+}
+
+func (s Sale) hasDetails() bool {
+	return s.Address+s.Price.String()+s.Invoice+s.Note != "" || len(s.Payments) > 0 || !s.Day.IsZero()
+}
+
+// PlanSale plans a sale to a private customer.
+func (s *Service) PlanSale(ctx context.Context, t dealer.Target, sale Sale) (*dealer.Plan, error) {
+	return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
+}
+
+// PlanRelease plans handing goods to anybody who is not on the ledger. Unless that is a consumer,
+// the ledger gets a salted hash of the name.
+func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custodyv1.OutsideReason, to Sale) (*dealer.Plan, error) {
+	p, err := s.core.StartPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.CheckNotSold(t.Item); err != nil {
+		return nil, err
+	}
+	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
+		return nil, err
+	}
+	deliveries, err := delivery.Load(s.core)
+	if err != nil {
+		return nil, err
+	}
+	others, err := s.release(ctx, p, deliveries, reason, to)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckTrade(ctx, p, others...); err != nil {
+		return nil, err
+	}
+	if o := p.Change().Outgoing; o != nil {
+		o.Treatments = p.Line.Treatments // the check may have found one
+	}
+	return s.core.FindDuplicates(ctx, p)
+}
+
+// release makes p the release of its goods, without checking their concerns. It returns an item of each other
+// delivery that they may be from.
+func (s *Service) release(
+	ctx context.Context, p *dealer.Plan, deliveries *delivery.Index, reason custodyv1.OutsideReason, to Sale,
+) (others []ledger.ItemID, err error) {
+	whole := p.Line
+	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+		s.warnOfMember(p, to)
+	} else {
+		p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY, to.Customer)
+		if err := deliveries.WarnIfMixed(p, whole); err != nil {
+			return nil, err
+		}
+	}
+	p.Warn(dealer.ForGood)
+	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: reason, Country: to.Country})
+	var cutNote string
+	if to.Cut != nil {
+		p.Line, cutNote, err = s.workshop.CutFirst(ctx, p, *to.Cut)
+	} else {
+		to.Part, err = s.separate(ctx, p, to)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.addTerms(p, reason, to); err != nil {
+		return nil, err
+	}
+	if to.Cut != nil { // price and wording are of the length, and the checks are of the spool
+		p.Line = whole
+		p.Note(cutNote)
+	}
+	if others, err = s.noteDeliveries(p, deliveries, whole, to); err != nil {
+		return nil, err
+	}
+	if stock := p.Change().Label.Stock; stock != "" {
+		p.Text += " What went is " + stock + " in your book; the rest keeps its number."
+	}
+	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone, dealer.Waiting)
+	s.core.Expect(ctx, p, ledger.NotOwner, dealer.Borrowed, dealer.InRepair)
+	s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
+	if p.Line.View.GetCustody().GetOutside() == nil {
+		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out)
+	}
+	return others, nil
+}
+
+// addTerms words a release, and adds what the book keeps of it.
+func (s *Service) addTerms(p *dealer.Plan, reason custodyv1.OutsideReason, to Sale) error {
+	if !wire.IsSale(reason) {
+		if !to.Due.IsZero() && to.Due.Before(s.core.Now()) {
+			return fault.New(dealer.DueTooEarly, "until", "the goods would be due back by %s, which is in the past", format.ISODay(to.Due))
+		}
+		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
+		p.Change().Outwork = &dealer.Outwork{With: to.Customer, Due: to.Due}
+	}
+	switch {
+	case format.ISODay(to.Day) > format.ISODay(s.core.Now()):
+		return futureDay(to.Day)
+	case to.Purpose != "":
+		return s.addOutgoing(p, to)
+	case wire.IsSale(reason):
+		return s.addSale(p, to)
+	case to.hasDetails():
+		return fault.New(fault.Invalid, "", "price, date, invoice, address, note and payments are kept for sales only; leave them out")
+	}
+	return nil
+}
+
+func futureDay(day time.Time) error {
+	return fault.New(fault.Invalid, "date", "%s is in the future: expected the day of the sale", format.ISODay(day))
+}
+
+// saleCountry returns the shop's own country in place of an empty one.
+func (s *Service) saleCountry(ctx context.Context, country string) (string, error) {
+	if country != "" {
+		return country, nil
+	}
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Stale)
+	if letterhead, _ := s.core.Book.Business(); err != nil && letterhead.Country != "" {
+		return letterhead.Country, nil
+	}
+	return own.GetParty().GetCountry(), err
+}
+
+func (s *Service) warnOfMember(p *dealer.Plan, to Sale) {
+	customer := to.Customer
+	for party, name := range s.core.Contacts() {
+		if party.String() == customer || dealer.SameBusiness(name, customer) {
+			name = cmp.Or(name, customer)
+			p.Warn(dealer.Warning{
+				Code: dealer.BuyerIsMember, Field: "to", Values: map[string]string{"party": name}, Routine: to.Purpose != "",
+				Message: name + " is a member, and would not get the item this way.",
+			})
+			return
+		}
+	}
+}
+
+// ParseDay reads a date as noon of that day on this computer. Empty text is the zero time.
+func ParseDay(text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	start, err := time.ParseInLocation(time.DateOnly, text, time.Local)
+	if err != nil || start.Year() < 1971 {
+		return time.Time{}, errors.New("expected a day such as 2027-01-31")
+	}
+	return start.Add(12 * time.Hour), nil
+}
+
+func (s *Service) addSale(p *dealer.Plan, to Sale) error {
+	if format.ISODay(to.Day) > format.ISODay(s.core.Now()) {
+		return futureDay(to.Day)
+	}
+	count := p.Line.View.GetMatter().GetCount()
+	weight := book.PricedWeight(to.Price, &p.Line.Row)
+	if 0 < to.Count && to.Count < count {
+		weight = money.Prorate(weight, uint64(to.Count), uint64(count))
+	}
+	to.Price = to.Price.For(cmp.Or(to.Count, count), weight)
+	p.WarnIfRate("price", to.Price)
+	sale := book.Trade{At: to.Day, Name: to.Customer, Address: to.Address, Price: to.Price, Invoice: to.Invoice, Note: to.Note}
+	restLast := func(x, y book.Payment) int { return min(len(y.Amount.String()), 1) - min(len(x.Amount.String()), 1) }
+	for _, payment := range slices.SortedStableFunc(slices.Values(to.Payments), restLast) {
+		payment.At = cmp.Or(payment.At, to.Day)
+		if err := s.appendPayment(&sale, payment); err != nil {
+			return fault.At("paid", err)
+		}
+		if text := s.mismatch(sale); text != "" {
+			p.Warn(dealer.Warning{Code: dealer.PaymentMismatch, Field: "paid", Message: text})
+		}
+	}
+	terms := words.After("for ", words.OneLine(dealer.Signs(s.core).Price(to.Price)))
+	if !to.Day.IsZero() {
+		terms = words.Join(" ", terms, "on", format.ISODay(to.Day))
+	}
+	p.Say("Sell", "Sold", "to", cmp.Or(words.OneLine(to.Customer), "a customer"), terms)
+	p.Change().Trade = &sale
+	if reminder := s.CashReminder(sale); reminder != "" {
+		p.Note(reminder)
+	}
+	return nil
+}
+
+// TakingIn says how goods that come back were recognised, and what was found.
+type TakingIn struct {
+	dealer.Label
+	Identity custodyv1.Identity // zero: on the shop's word
+	Mass     *custodyv1.Mass    // nil: as before
+	Count    uint32
+	// Exactly takes only the named item. Otherwise a set stone stands for its piece, because
+	// customers bring a ring with its stone's report.
+	Exactly bool
+	// Metal numbers the metal that a piece has lost weight of, from 1. It is needed if the piece has several.
+	Metal uint32
+	// With has other goods that come back in one new piece with the item, and Add what else went into that,
+	// in lines for stocklist.ParseGoods. Label and Mass are then those of the piece.
+	With []ledger.ItemID
+	Add  []string
+}
+
+// PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
+func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn) (*dealer.Plan, error) {
+	if len(in.With)+len(in.Add) > 0 {
+		return s.planMadeOutside(ctx, t, in)
+	}
+	if line, _ := s.core.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
+		t.Item = wire.ItemID(line.View.Within)
+	}
+	p, err := s.core.StartPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckLabel(t.Item, in.Label); err != nil {
+		return nil, err
+	}
+	p.Change().Label = in.Label
+	p.Say("Take", "Took", "back into your stock")
+	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
+	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: identity, Mass: in.Mass, Count: in.Count})
+	if outside := p.Line.View.GetCustody().GetOutside(); outside == nil {
+		s.core.Expect(ctx, p, ledger.ItemNotOutside, dealer.States...)
+	} else if !s.core.IsMe(outside.ReleasedBy) {
+		s.core.Expect(ctx, p, ledger.NotReleaser, dealer.States...)
+	}
+	if !in.Exactly {
+		if err := cmp.Or(s.mentionRepair(ctx, p), s.weighReturn(ctx, p, in)); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.core.CheckGoods(ctx, p); err != nil {
+		return nil, err
+	}
+	if len(p.Line.View.GetStolenNumbers()) > 0 {
+		return s.core.FindDuplicates(ctx, p)
+	}
+	return p, nil
+}
+
+// mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
+func (s *Service) mentionRepair(ctx context.Context, p *dealer.Plan) error {
+	fromVendor := p.Line.Outgoing != nil && p.Line.Outgoing.Purpose == book.ForReturn
+	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Line.View) {
+		return nil
+	}
+	if s.CheckNeverLeft(ctx, p.Line.View) == nil {
+		p.Warn(dealer.Warning{
+			Code: SaleStays, Routine: true,
+			Message: "The sale and its payments stay, and the piece shows as pre-owned. If it never left the shop, void the sale instead.",
+		})
+	}
+	available, err := s.core.OnVersion3(ctx)
+	if available {
+		p.Warn(dealer.Warning{
+			Code: dealer.BecomesStock, Routine: true, Values: map[string]string{"item": p.Line.Label},
+			Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
+		})
+	}
+	return err
+}

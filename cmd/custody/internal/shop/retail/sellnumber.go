@@ -1,0 +1,132 @@
+package retail
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// PlanByNumber plans the release of pieces of a restocked number, from the oldest delivery on, with one plan for each
+// delivery. It returns nil if to.Number is no such number, or is sold out.
+func (s *Service) PlanByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*dealer.Plan, error) {
+	to.shipment = newShipmentID()
+	return s.byNumber(to, func(item ledger.ItemID, part Sale) (*dealer.Plan, error) {
+		return s.PlanRelease(ctx, dealer.Target{Item: item}, reason, part)
+	})
+}
+
+func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*dealer.Plan, error)) (plans []*dealer.Plan, _ error) {
+	all, err := delivery.ShelfOf(s.core, to.Number)
+	shelf := delivery.Like(all, to.Like)
+	switch total := delivery.Pieces(shelf...); {
+	case err != nil || shelf == nil:
+		return nil, err
+	case to.Count > total:
+		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", total)
+	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && delivery.Pieces(shelf[0]) > 1:
+		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
+	case to.Count <= delivery.Pieces(shelf[0]):
+		p, err := plan(shelf[0].ID, to)
+		return []*dealer.Plan{p}, err
+	}
+	shortest := slices.MinFunc(all, func(a, b *dealer.Line) int { return len(a.Stock) - len(b.Stock) })
+	numbers, err := s.workshop.PartNumbers(shortest.Stock, len(shelf))
+	if err != nil {
+		return nil, err
+	}
+	for i, before := 0, uint32(0); before < to.Count; i++ {
+		part := to.share(before, min(delivery.Pieces(shelf[i]), to.Count-before))
+		before += part.Count
+		part.partNumber = numbers[i]
+		if before == delivery.Pieces(all...) { // the last piece keeps the number in the book
+			part.partNumber = shelf[i].Stock
+		}
+		p, err := plan(shelf[i].ID, part)
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
+	}
+	s.remindOfAllCash(plans)
+	return plans, nil
+}
+
+// share returns the sale of count pieces after the first ones. The shares of each amount add up to the cent.
+func (s Sale) share(before, count uint32) Sale {
+	all := uint64(s.Count)
+	divide := func(amount money.Price) money.Price {
+		cents, ok := amount.Cents()
+		if !ok || !amount.Is(money.Total) {
+			return amount
+		}
+		return money.New(money.Prorate(cents, uint64(before+count), all)-money.Prorate(cents, uint64(before), all), amount.Currency())
+	}
+	s.Payments = slices.Clone(s.Payments)
+	for i, p := range s.Payments {
+		if amount, err := money.ParseLike(p.Amount.String(), s.Price); err == nil {
+			p.Amount = amount
+		}
+		s.Payments[i].Amount = divide(p.Amount)
+	}
+	s.Price = divide(s.Price)
+	s.Count = count
+	return s
+}
+
+// remindOfAllCash checks the cash of a divided sale as one sum.
+func (s *Service) remindOfAllCash(plans []*dealer.Plan) {
+	last := plans[len(plans)-1]
+	if last.Change().Trade == nil {
+		return
+	}
+	whole := *last.Change().Trade
+	whole.Payments = nil
+	for _, p := range plans {
+		whole.Payments = append(whole.Payments, p.Change().Trade.Payments...)
+	}
+	if reminder := s.CashReminder(whole); reminder != "" && !slices.Contains(last.Notes, reminder) {
+		last.Note(reminder)
+	}
+}
+
+// noteDeliveries has the book keep which deliveries a piece may be from, and returns an item of each other one.
+func (s *Service) noteDeliveries(p *dealer.Plan, x *delivery.Index, lot *dealer.Line, to Sale) ([]ledger.ItemID, error) {
+	if !x.IsRestocked(lot.ID) && to.Number == "" {
+		return nil, nil
+	}
+	shelf, err := x.Shelf(cmp.Or(to.Number, lot.Stock))
+	if err != nil {
+		return nil, err
+	}
+	c := p.Change()
+	sharesNumber := slices.ContainsFunc(shelf, func(l *dealer.Line) bool { return l.ID != lot.ID && l.Stock == lot.Stock })
+	if sharesNumber && c.Trade != nil && c.Label.Stock == "" && to.Cut == nil && to.partNumber != lot.Stock {
+		next, err := s.workshop.PartNumber(lot.Stock) // or its number would name another delivery
+		if err != nil {
+			return nil, err
+		}
+		c.Label.Stock = cmp.Or(to.partNumber, next)
+	}
+	shelf = delivery.Like(shelf, to.Like)
+	if to.Number != "" && len(delivery.Like(shelf, lot.ID)) < len(shelf) {
+		p.Warn(dealer.Warning{Code: delivery.Mixed, Routine: true, Message: fmt.Sprintf(
+			"The deliveries of %s differ in material or nature, and this sale is taken from: %s. To sell another, scan its tag.",
+			to.Number, lot.Specs())})
+	}
+	candidates := x.OfPiece(lot.ID)
+	if mixed := x.OnShelf(shelf); to.Number != "" && len(mixed) > 1 {
+		candidates = mixed
+		c.MayBeFrom = mixed
+		p.Note(fmt.Sprintf("Without its tag, it may be from any of %d deliveries; its papers say what holds for all.", len(mixed)))
+	}
+	others, _, err := x.Samples(lot.ID, candidates)
+	return others, err
+}

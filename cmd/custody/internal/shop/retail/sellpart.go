@@ -1,0 +1,80 @@
+package retail
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AllPiecesGo is the code of the warning that a sale is of all of several equal pieces.
+const AllPiecesGo fault.Code = "all-pieces-go"
+
+// separate makes a release one of a part, if the sale names one. It returns that part, or nil if all goes.
+func (s *Service) separate(ctx context.Context, p *dealer.Plan, to Sale) (*custodyv1.Portion, error) {
+	part, err := partOf(p, to)
+	if part == nil {
+		return nil, err
+	}
+	if p.Line.State == dealer.Out {
+		return nil, fault.New(fault.Invalid, "part", "%s is %s; take it back first, and then sell the part", p.Line.Title(), p.Line.Status)
+	}
+	split, err := s.workshop.PlanSplit(ctx, p.Item, part, dealer.Label{Stock: to.partNumber})
+	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "take" {
+		invalid.Field = "part"
+	}
+	if err != nil {
+		return nil, err
+	}
+	p.SplitFirst(split)
+	p.Change().Label.Stock = split.Change().Taken.Stock
+	nameAsPart(p, part)
+	taken := split.Body().(*custodyv1.Transform).Outputs[dealer.TakenOutput]
+	return &custodyv1.Portion{Micrograms: taken.Mass.GetMicrograms(), Count: cmp.Or(taken.Count, part.Count)}, nil
+}
+
+func nameAsPart(p *dealer.Plan, part *custodyv1.Portion) {
+	amount := fmt.Sprint(part.Count)
+	if part.Micrograms > 0 {
+		amount = format.TagPortion(part, p.Line.View.GetMatter())
+	}
+	p.Line = new(*p.Line)
+	p.Line.Label = amount + " of " + p.Line.Label
+}
+
+// partOf returns the part that a sale names, or nil for all. It asks no node.
+func partOf(p *dealer.Plan, to Sale) (*custodyv1.Portion, error) {
+	m := p.Line.View.GetMatter()
+	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
+	switch count := cmp.Or(to.Count, to.Part.GetCount()); {
+	case to.Part != nil && IsWhole(to.Part, m):
+		return nil, nil
+	case to.Part.GetMicrograms() > 0:
+		return to.Part, nil
+	case count == 0 && several:
+		p.Warn(dealer.Warning{
+			Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count),
+		})
+		return nil, nil
+	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
+		return nil, nil
+	case to.Purpose != "" && m.GetForm() == custodyv1.Form_FORM_COUNTED_PARCEL && !wire.IsAlike(m):
+		return nil, fault.New(fault.Invalid, "part", "%s is a parcel; weigh the part, and give it as in 0.24ct/%d", p.Line.Title(), count)
+	case workshop.MayCut(m):
+		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; for a length of it, add the unit, such as 18in or 3.2g",
+			p.Line.Title())
+	case !several && m.GetMaterial() != custodyv1.Material_MATERIAL_METAL:
+		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Line.Title())
+	case count > m.Count:
+		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
+	default:
+		return &custodyv1.Portion{Count: count}, nil
+	}
+}

@@ -1,0 +1,431 @@
+package retail
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// WaitingSale is a sale to a customer that waits for the title of memo goods, or for a node. The book stores it as JSON.
+type WaitingSale struct {
+	Item    ledger.ItemID  `json:"item"`
+	Offer   ledger.EventID `json:"offer,omitzero"` // of the memo
+	Country string         `json:"country"`
+	Trade   book.Trade     `json:"trade"`
+	// Kept says that the goods were kept before the sale, and so stay kept if it is canceled.
+	Kept bool `json:"kept,omitzero"`
+	// Canceled hides the sale, unless another computer has noted a payment for it meanwhile.
+	Canceled bool    `json:"canceled,omitzero"`
+	Queue    *Queued `json:"queue,omitzero"` // nil for memo goods
+
+	// id is the key of the note and of the payments. It is random, because two computers can sell one piece
+	// while they are offline. Release c7ac53a6 used the offer.
+	id    ledger.EventID
+	offer *book.Offer // nil if the ledger has lost it
+	paid  []book.Payment
+}
+
+// Note returns the note that stores it.
+func (sale WaitingSale) Note() book.Note {
+	kind := book.WaitingSale
+	if sale.Queue != nil {
+		kind = book.QueuedSale
+	}
+	return book.Note{Kind: kind, Subject: sale.id.String(), Value: book.JSONText(sale)}
+}
+
+// trade returns the sale as lists show it.
+func (sale WaitingSale) trade() book.Trade {
+	t := sale.Trade
+	t.Item = sale.Item
+	t.Event = sale.id
+	t.MemoOffer = sale.Offer
+	t.Queued = sale.Queue != nil
+	t.Payments = sale.paid
+	return t
+}
+
+// WaitingSales is a list of sales, oldest first.
+type WaitingSales []WaitingSale
+
+// Of returns the sales of an item.
+func (all WaitingSales) Of(item ledger.ItemID) WaitingSales {
+	return slices.DeleteFunc(slices.Clone(all), func(sale WaitingSale) bool { return sale.Item != item })
+}
+
+// WaitingSales returns the sales that are not on the ledger yet.
+func (s *Service) WaitingSales() (all WaitingSales, err error) {
+	notes, err := s.core.Book.WaitingSales()
+	if err != nil {
+		return nil, err
+	}
+	for subject, text := range notes {
+		var sale WaitingSale
+		if sale.id, err = ledger.ParseEventID(subject); err != nil || json.Unmarshal([]byte(text), &sale) != nil {
+			continue
+		}
+		if sale.paid, err = s.core.Book.PaymentsUnder(sale.id); err != nil {
+			return nil, err
+		}
+		if sale.Canceled && len(sale.paid) == 0 {
+			continue
+		}
+		sale.Offer = cmp.Or(sale.Offer, sale.id)
+		find := s.findMemo
+		if sale.Queue != nil {
+			find = s.findRest
+		}
+		if err := find(&sale); err != nil {
+			return nil, err
+		}
+		all = append(all, sale)
+	}
+	slices.SortFunc(all, func(a, b WaitingSale) int {
+		return cmp.Or(a.Trade.At.Compare(b.Trade.At), bytes.Compare(a.id[:], b.id[:]))
+	})
+	return all, nil
+}
+
+// findMemo sets a sale's offer, and follows lost goods to the id under which they were received again. The note stays
+// as it is, because a rewritten one could undo another computer's cancellation in a merge.
+func (s *Service) findMemo(sale *WaitingSale) error {
+	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
+		seen[sale.Item] = true
+		offers, err := s.core.Book.OffersOn(sale.Item)
+		if sale.offer = s.memoAmong(offers, sale.Offer); sale.offer != nil || err != nil {
+			return err
+		}
+		text, err := s.core.Book.Note(book.ReceivedAs, sale.Item.String())
+		if err != nil {
+			return err
+		}
+		if next, err := ledger.ParseItemID(text); err == nil {
+			sale.Item = next
+			sale.Trade.Item = next
+		}
+	}
+	return nil
+}
+
+// memoAmong returns the offer with an id. If the ledger has lost that, it returns a memo that was sent in its place, or nil.
+func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book.Offer) {
+	for _, o := range offers {
+		switch {
+		case o.Event.ID == id:
+			return o
+		case o.Mode == custodyv1.Mode_MODE_MEMO && s.core.IsMe(o.To):
+			memo = o
+		case o.Mode == custodyv1.Mode_MODE_RETURN:
+			memo = nil
+		}
+	}
+	return memo
+}
+
+// CheckNotSold refuses goods whose sale to a customer waits in the book.
+func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
+	sales, err := s.WaitingSales()
+	for _, sale := range sales {
+		if slices.Contains(items, sale.Item) {
+			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale %s",
+				s.goodsOf(sale), customerOf(sale.Trade), format.ISODay(sale.Trade.At), sale.waitsFor()).With("item", s.core.ItemName(sale.Item))
+		}
+	}
+	return err
+}
+
+// MarkWaitingSales sets SaleWaits and SoldTo on lines of memo goods.
+func (s *Service) MarkWaitingSales(lines ...*dealer.Line) error {
+	sales, err := s.WaitingSales()
+	for _, l := range lines {
+		var customers []string
+		for _, sale := range sales {
+			if sale.Item == l.ID && sale.Queue == nil {
+				customers = append(customers, customerOf(sale.Trade))
+			}
+		}
+		if customers != nil {
+			l.SaleWaits = true
+			l.SoldTo = strings.Join(customers, " and ")
+		}
+	}
+	return err
+}
+
+func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name), "a customer") }
+
+// CancelWaitingSale takes back a sale that still waits in the book, and says what it did. If the item has several,
+// which names the buyer, the invoice or the id of one. With the last sale it stores the notes that restore returns.
+func (s *Service) CancelWaitingSale(
+	ctx context.Context, item ledger.ItemID, which string, restore func(memo *book.Offer, kept bool) []book.Note,
+) (string, error) {
+	unlock, err := s.core.Book.LockOutbox(ctx, true) // so that nobody records it meanwhile
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	all, err := s.WaitingSales()
+	if err := cmp.Or(err, s.checkNotPending(item)); err != nil {
+		return "", err
+	}
+	sales := all.Of(item)
+	var trades []book.Trade
+	for _, sale := range sales {
+		trades = append(trades, sale.trade())
+	}
+	chosen, err := chooseSales(trades, which, s.core.ItemName(item))
+	switch {
+	case len(sales) == 0:
+		return "", fault.New(fault.Invalid, "", "no sale of %s waits in your book", s.core.ItemName(item))
+	case err != nil:
+		return "", err
+	case len(chosen) > 1:
+		return "", severalSales("the piece was sold more than once", chosen)
+	}
+	sale := sales[slices.IndexFunc(sales, func(sale WaitingSale) bool { return sale.id == chosen[0].Event })]
+	text := s.cancelText(sale, sales)
+	sale.Canceled = true
+	sale.Trade = book.Trade{At: sale.Trade.At, Price: sale.Trade.Price, Invoice: sale.Trade.Invoice} // no hidden customer
+	notes := []book.Note{sale.Note()}
+	if sale.id == sale.Offer && sale.Queue == nil { // the release that wrote it takes any value for a sale
+		notes[0].Value = ""
+	}
+	if len(sales) == 1 && sale.offer != nil {
+		notes = append(notes, restore(sale.offer, sale.Kept)...)
+	}
+	err = s.core.WriteNotesAnd(notes, func(t *book.Tx) {
+		t.CancelWaiting(sale.id)
+		t.BlankWaitingResults()
+		for _, p := range sale.paid {
+			t.RemovePayment(p.ID)
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+	return text, nil
+}
+
+// cancelText says what canceling one of an item's sales does.
+func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
+	text := fmt.Sprintf("Canceled the sale of %s to %s.", s.goodsOf(sale), customerOf(sale.Trade))
+	var payments, others []string
+	for _, p := range sale.paid {
+		payments = append(payments, newPayment(p).String())
+	}
+	if payments != nil {
+		text += " Payments removed from your book: " + strings.Join(payments, ", ") + "."
+	}
+	if s.clashOf(sale, sales) == SoldOnLedger {
+		return text + " The ledger still shows the piece as sold, perhaps by this very sale."
+	}
+	if payments != nil {
+		text += " Refund what you received."
+	}
+	if sale.isOfLot() {
+		return text
+	}
+	if recorded, ok := s.recordedSale(sale.Item); ok {
+		others = append(others, customerOf(recorded))
+	}
+	for _, other := range sales {
+		if other.id != sale.id && !other.Canceled {
+			others = append(others, customerOf(other.Trade))
+		}
+	}
+	switch len(others) {
+	case 0:
+		return text
+	case 1:
+		return text + " The sale to " + others[0] + " stands."
+	}
+	return text + " The sales to " + strings.Join(others, " and ") + " still clash."
+}
+
+// recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
+func (s *Service) recordedSale(item ledger.ItemID) (book.Trade, bool) {
+	sales, err := s.core.Book.TradesOf(item, book.CustomerSales)
+	if err != nil || len(sales) == 0 {
+		return book.Trade{}, false
+	}
+	last := sales[len(sales)-1]
+	return last, last.TakenBack.IsZero()
+}
+
+// SaleClash says why a waiting sale needs a person's decision. It is empty if the sale only waits.
+type SaleClash string
+
+// The clashes. All but MemoLost and SoldOnLedger come of two computers that worked without each other's changes.
+const (
+	SoldTwice           SaleClash = "sold-twice"
+	SoldOnLedger        SaleClash = "sold-on-ledger" // and the book lacks the recorded sale
+	GoodsGone           SaleClash = "goods-gone"
+	PaidAfterCancel     SaleClash = "paid-after-cancel"
+	RecordedAfterCancel SaleClash = "recorded-after-cancel"
+	MemoLost            SaleClash = "memo-lost"
+)
+
+var clashTexts = map[SaleClash]string{
+	SoldTwice:           "the piece was also sold on another computer",
+	SoldOnLedger:        "the ledger shows the piece as sold, perhaps by this very sale",
+	GoodsGone:           "the piece is no longer with you",
+	PaidAfterCancel:     "it was canceled on one computer, and paid on another",
+	RecordedAfterCancel: "it was canceled on one computer, and recorded on another",
+	MemoLost:            "the ledger has lost its memo",
+	NewConcern:          "the goods have a stop or warning to look at",
+	GoodsChanged:        "the record of the goods has changed since the sale",
+	NotAccepted:         "the ledger does not accept it",
+	LotChanged:          "its lot was divided or used on another computer, perhaps for this very sale",
+}
+
+func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
+	line, err := s.core.Item(sale.Item)
+	switch {
+	case sale.Canceled:
+		return PaidAfterCancel
+	case sale.Queue == nil && sale.offer == nil:
+		return MemoLost
+	case sale.Queue == nil && len(all.Of(sale.Item)) > 1:
+		return SoldTwice
+	case err == nil && line.State == dealer.Gone && s.core.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+		if _, ok := s.recordedSale(sale.Item); ok {
+			return SoldTwice
+		}
+		return SoldOnLedger
+	case sale.Queue != nil:
+		return sale.queueClash(line, all)
+	case err == nil && line.State == dealer.Gone:
+		return GoodsGone
+	}
+	return ""
+}
+
+// WithWaitingSales adds the waiting sales to a list of sales, and marks the clashes.
+func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
+	canceled, err := s.core.Book.CanceledSales()
+	if err != nil {
+		return nil, err
+	}
+	for i, t := range all {
+		if slices.ContainsFunc(canceled, func(c book.Trade) bool { return c.Event == t.Event }) {
+			all[i].Clash = string(RecordedAfterCancel)
+			all[i].Note = words.Join("; ", t.Note, clashTexts[RecordedAfterCancel])
+		}
+	}
+	sales, err := s.WaitingSales()
+	for _, sale := range sales {
+		t := sale.trade()
+		clash := s.clashOf(sale, sales)
+		t.Clash = string(clash)
+		remark := cmp.Or(clashTexts[clash], sale.waitsFor())
+		if sale.Queue == nil {
+			remark = "memo goods: " + remark
+		} else if sale.isOfLot() {
+			remark = fmt.Sprintf("%d of these: %s", sale.Queue.Count, remark)
+		}
+		t.Note = words.Join("; ", t.Note, remark)
+		all = append(all, t)
+	}
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
+	return all, err
+}
+
+// WaitingSaleNotices returns a sentence for each sale that waits or clashes.
+func (s *Service) WaitingSaleNotices() (notices []string, err error) {
+	n := s.core.Namer()
+	canceled, err := s.core.Book.CanceledSales()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range canceled {
+		notices = append(notices,
+			fmt.Sprintf("Check the sale of %s to %s: %s. Take the piece back, or note its payments again if the sale holds.",
+				s.core.ItemName(t.Item), customerOf(t), clashTexts[RecordedAfterCancel]))
+	}
+	sales, err := s.WaitingSales()
+	for _, sale := range sales {
+		text := fmt.Sprintf("The sale of %s to %s ", s.goodsOf(sale), customerOf(sale.Trade))
+		switch clash := s.clashOf(sale, sales); {
+		case clash == MemoLost:
+			text += "cannot be recorded: " + clashTexts[clash] + ". Ask the owner to record it again, and receive it. " +
+				"The sale and its payments then move to it. Cancel the sale and enter it anew only if this notice " +
+				"stays after all your computers have synced."
+		case clash == LotChanged:
+			text += "still waits in your book, but " + clashTexts[clash] + ". If this notice stays after all your computers " +
+				"have synced, count the lot; cancel the sale, and enter it anew with its day if the ledger has too many."
+		case clash == SoldOnLedger:
+			text += "still waits in your book, but " + clashTexts[clash] + ". Your book lacks that record, which another " +
+				"of your computers or a missing part of the backup may have. Keep the sale and its payments."
+		case sale.Queue != nil && clash.MayRecord():
+			text += "is not on the ledger yet: " + s.whyQueued(sale, clash)
+		case clash != "":
+			text += "cannot be recorded: " + clashTexts[clash] + ". Look at your sales, cancel the one that does not hold, and refund its payments."
+		default:
+			text += "is not on the ledger yet: its memo from " + n.PartyName(sale.offer.Event.Party) + " must be settled first."
+		}
+		notices = append(notices, text)
+	}
+	return notices, err
+}
+
+// Codes about waiting sales.
+const (
+	SoldAlready fault.Code = "sold-already" // an error
+	SaleWaits   fault.Code = "sale-waits"   // a warning
+)
+
+// PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale
+// and its payments, for the caller to store.
+func (s *Service) PlanWaitingSale(
+	ctx context.Context, line *dealer.Plan, offer ledger.EventID, sale Sale,
+) (waiting WaitingSale, paid book.Trade, err error) {
+	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
+		return waiting, paid, err
+	}
+	s.warnOfMember(line, sale)
+	if err := cmp.Or(s.addSale(line, sale), s.core.CheckCopy(ctx, line.Line), s.core.WarnFromCopy(ctx, line)); err != nil {
+		return waiting, paid, err
+	}
+	waiting, paid = s.newWaitingSale(line, offer, sale.Country)
+	return waiting, paid, nil
+}
+
+func (s *Service) newWaitingSale(line *dealer.Plan, offer ledger.EventID, country string) (waiting WaitingSale, paid book.Trade) {
+	waiting = WaitingSale{Item: line.Item, Offer: offer, Country: country, Trade: *line.Change().Trade}
+	rand.Read(waiting.id[:])
+	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.core.Now())
+	// Payments are rows of their own, so that those of two computers add up.
+	paid = book.Trade{Event: waiting.id, Payments: waiting.Trade.Payments}
+	for i := range paid.Payments {
+		paid.Payments[i].At = cmp.Or(paid.Payments[i].At, waiting.Trade.At)
+	}
+	waiting.Trade.Payments = nil
+	return waiting, paid
+}
+
+// Release makes p the event that records the sale.
+func (sale WaitingSale) Release(p *dealer.Plan) {
+	p.Say("Record the sale of", "Recorded the sale of")
+	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country})
+	c := p.Change()
+	c.Trade = &sale.Trade
+	c.PaidUnder = sale.id
+	c.Notes = []book.Note{{Kind: sale.Note().Kind, Subject: sale.id.String()}}
+	p.UseReservation()
+}
+
+// Memo returns the offer by which the goods came, or nil if the ledger has lost it.
+func (sale WaitingSale) Memo() *book.Offer { return sale.offer }

@@ -1,0 +1,47 @@
+package screening
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+)
+
+// ScreenDeclared screens verified summaries by a built-in rule file and the book's lists. It asks no node.
+// The result has no Items, to save memory.
+func (s *Service) ScreenDeclared(
+	ctx context.Context, rules string, goods []*signed.Summary, label func(ledger.ItemID) string,
+	word func(ledger.ItemID) screen.Declared,
+) (*Screening, error) {
+	policy, err := watchlist.Rules{Name: rules}.Parse()
+	if err != nil {
+		return nil, err
+	}
+	with, err := s.Screener(ScreenOptions{Policy: policy})
+	if err != nil {
+		return nil, err
+	}
+	partners := map[ledger.ItemID]knownPartners{}
+	if len(with.Lists.Lists()) > 0 { // built-in rules name no partners
+		err = s.addSellers(partners)
+	}
+	noted, notedErr := s.core.NotedConcerns()
+	if err := cmp.Or(err, notedErr); err != nil {
+		return nil, err
+	}
+	t := newTally(with, nil)
+	t.byRule = true
+	for _, g := range goods {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		p := partners[g.Item]
+		result := with.WithParties(p.parties...).WithDeclared(word(g.Item)).Summary(g.Item, g.Body, g.At, 0, p.suppliers...)
+		result.Include(noted[g.Item])
+		t.add(ScreenedItem{Label: label(g.Item), Report: with.Report(result, nil)})
+	}
+	return t.result([]ScreenedItem{}), nil
+}

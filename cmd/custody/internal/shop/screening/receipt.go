@@ -1,0 +1,127 @@
+package screening
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// screenTimeout bounds the wait for the record of offered goods: a trade must not hang on a warning.
+const screenTimeout = 15 * time.Second
+
+// ScreenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
+// may be the only true record of where the goods are.
+func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOptions) {
+	ctx, cancel := context.WithTimeout(ctx, screenTimeout)
+	defer cancel()
+	with, err := s.Screener(o)
+	if err == nil && !with.IsSetUp() {
+		return
+	}
+	var r *Screening
+	if err == nil {
+		r, err = s.ScreenLines(ctx, with, []*dealer.Line{p.Line}, nil)
+	}
+	if err != nil {
+		p.Warn(notScreened(p.Line.Title(), err))
+		return
+	}
+	item := r.Items[0]
+	p.Screening = item.Verdict.String()
+	text := r.sentences()
+	switch max(item.Verdict, item.Loose) {
+	case screen.Clear:
+		p.Note(text)
+	case screen.Undetermined:
+		p.Warn(dealer.Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
+	case screen.Flagged:
+		p.Warn(dealer.Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
+	}
+}
+
+func notScreened(goods string, err error) dealer.Warning {
+	cause := err.Error()
+	if dealer.IsUnavailable(err) {
+		cause = "the records cannot be read just now; screen your stock later"
+	}
+	return dealer.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
+}
+
+// sentences words the screening of one item.
+func (r *Screening) sentences() string {
+	item := r.Items[0]
+	var causes []string
+	for _, c := range r.Causes {
+		causes = append(causes, c.String())
+	}
+	text := "Screening: " + words.Join(": ", strings.ToUpper(item.Verdict.String()), strings.Join(causes, "; ")) + "."
+	text += words.After(" ", r.Caveat)
+	text += " Origin of " + strings.Join(item.Origin(), "; ") + "."
+	if r.Reviewed != "" {
+		text += " Rules: " + r.Title() + "." + words.After(" ", strings.Join(r.Limits(), " "))
+	}
+	if len(r.Lists) > 0 {
+		text += " Compared with " + telling.List(r.Lists, "and") + ". " + screen.OwnershipNote
+	}
+	return text
+}
+
+// Delivered is the screening of one line of a delivery. It is zero if the line was not screened.
+type Delivered struct {
+	Origin          []string
+	Verdict, Caveat string
+}
+
+// ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
+// It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
+func (s *Service) ScreenDelivery(
+	ctx context.Context, plans []*dealer.Plan, withOrigin bool,
+) (lines []Delivered, warnings []dealer.Warning) {
+	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(plans))*50*time.Millisecond)
+	defer cancel()
+	with, err := s.Screener(ScreenOptions{})
+	if err == nil && !with.IsSetUp() && !withOrigin {
+		return nil, nil
+	}
+	var r *Screening
+	if err == nil {
+		goods := make([]*dealer.Line, len(plans))
+		for i, line := range plans {
+			goods[i] = line.Line
+		}
+		r, err = s.ScreenLines(ctx, with, goods, nil)
+	}
+	if err != nil {
+		return nil, []dealer.Warning{notScreened("The goods", err)}
+	}
+	for _, o := range r.Omitted {
+		warnings = append(warnings, notScreened(o.Label, dealer.Omissions{o}.Err()))
+	}
+	lines = make([]Delivered, len(plans))
+	for _, item := range r.Items {
+		i := item.position
+		if lines[i].Origin = item.Origin(); !with.IsSetUp() {
+			continue
+		}
+		lines[i].Verdict = item.Verdict.String()
+		lines[i].Caveat = r.Caveat
+		plans[i].Screening = lines[i].Verdict
+		if verdict := max(item.Verdict, item.Loose); verdict != screen.Clear {
+			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]
+			var causes []string
+			for _, reason := range item.mainReasons() {
+				causes = words.AppendOnce(causes, reason.Cause())
+			}
+			warnings = append(warnings, dealer.Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
+				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
+		}
+	}
+	return lines, warnings
+}

@@ -1,0 +1,263 @@
+package screening
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ScreenOptions change one screening. The zero value uses the book's rule file and lists.
+type ScreenOptions struct {
+	Policy *screen.Policy    // instead of the book's
+	Lists  []*sanctions.List // beside the book's
+	AsOf   uint64            // as for screen.Screener.Item
+}
+
+// Screener is a rule file with the book's lists, decisions and partners.
+type Screener struct {
+	*screen.Screener
+	Policy *screen.Policy
+	Lists  *screen.Watchlist
+	asOf   uint64
+}
+
+// IsSetUp reports whether there is a rule or a list. Without either, only bad news about goods counts.
+func (s *Screener) IsSetUp() bool { return len(s.Policy.Rules)+len(s.Lists.Lists()) > 0 }
+
+// Screener prepares a screening.
+func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
+	if o.Policy == nil {
+		rules, err := s.core.Watchlists.Rules()
+		if err == nil {
+			o.Policy, err = rules.Parse()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	lists, err := s.core.Watchlists.Watchlist(o.Lists...)
+	var partners screen.Partners
+	if len(lists.Lists()) > 0 && err == nil {
+		partners, err = s.partners()
+	}
+	return NewScreener(o, lists, partners), err
+}
+
+// NewScreener prepares a screening without a book. It ignores o.Lists, and without o.Policy there are no rules.
+func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partners) *Screener {
+	policy := cmp.Or(o.Policy, screen.NoRules())
+	return &Screener{screen.NewScreener(policy).WithLists(lists, partners), policy, lists, o.AsOf}
+}
+
+// ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
+func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
+	lines, err := s.core.Matching(dealer.Query{})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(lines, dealer.ByNumber)
+	names, err := s.PartnerNames()
+	if err != nil {
+		return nil, err
+	}
+	return s.ScreenLines(ctx, with, lines, names)
+}
+
+// ScreenIncoming screens goods that are offered to the business, before it accepts them, in as few requests as
+// nodes allow. Without items it screens all open offers, for which the caller syncs first.
+// The result has each item once, in their order.
+func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...ledger.ItemID) (*Screening, error) {
+	if len(items) == 0 {
+		lines, err := s.core.Matching(dealer.Query{State: dealer.Waiting})
+		if err != nil {
+			return nil, err
+		}
+		return s.ScreenLines(ctx, with, lines, nil)
+	}
+	seen := map[ledger.ItemID]bool{}
+	items = slices.DeleteFunc(slices.Clone(items), func(id ledger.ItemID) bool {
+		repeated := seen[id]
+		seen[id] = true
+		return repeated
+	})
+	lines := make([]*dealer.Line, len(items))
+	err := meter.Each(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
+		f, err := s.core.Fetch(ctx, items[i], nil, 0)
+		if err != nil {
+			return s.core.Explain(ctx, items[i], err)
+		}
+		lines[i], err = s.core.LineOf(f)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.ScreenLines(ctx, with, lines, nil)
+}
+
+// ScreenLines screens goods, and names that belong to none of them. An item that cannot be read is omitted.
+func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
+	items := make([]ScreenedItem, len(lines))
+	at := map[ledger.ItemID]int{}
+	for i, l := range lines {
+		items[i].Label = s.core.RowLabel(&l.Row)
+		items[i].position = i
+		at[l.ID] = i
+		for _, o := range l.View.GetOpenOffers() {
+			if s.core.IsMe(o.To) && o.Part.GetMicrograms() > 0 {
+				items[i].Offered = telling.Weight(o.Part.Micrograms, l.View.GetMatter().GetMaterial())
+			} else if s.core.IsMe(o.To) && o.Part != nil {
+				items[i].Offered = telling.Count(int(o.Part.Count), "piece")
+			}
+		}
+	}
+	refused, err := s.screenSummaries(ctx, with, lines, func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r })
+	if err != nil {
+		return nil, err
+	}
+	var held []ledger.ItemID
+	var omitted []proof.Omission
+	for _, o := range refused {
+		if fault.CodeOf(o.Err) == proof.OwnersProve {
+			held = append(held, o.Item)
+		} else {
+			omitted = append(omitted, o)
+		}
+	}
+	hidden := make([]error, len(held))
+	err = meter.Each(ctx, "Screening the goods", len(held), func(ctx context.Context, i int) (err error) {
+		items[at[held[i]]].Report, err = s.screenHeld(ctx, with, held[i])
+		if wire.RefusedFor(err, client.ReasonNotFound) {
+			hidden[i] = err
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i, err := range hidden {
+		if err != nil {
+			omitted = append(omitted, proof.Omission{Item: held[i], Err: err})
+		}
+	}
+	if len(items) == 1 && len(omitted) == 1 {
+		return nil, omitted[0].Err
+	}
+	r := Summarize(with, slices.DeleteFunc(items, func(item ScreenedItem) bool { return item.Report == nil }), names)
+	r.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
+	return r, nil
+}
+
+// screenSummaries screens goods by their verified summaries. On an open ledger it also cites the entries.
+func (s *Service) screenSummaries(
+	ctx context.Context, with *Screener, lines []*dealer.Line, keep func(ledger.ItemID, *screen.Report),
+) ([]proof.Omission, error) {
+	var q dealer.SummaryQuery
+	for _, l := range lines {
+		q.Goods = append(q.Goods, l.Copy)
+	}
+	partners, partnersErr := s.partnersOf(ctx, with, q.Goods)
+	noted, notedErr := s.core.NotedConcerns()
+	confidentialFrom, err := s.core.Client.Confidential(ctx)
+	if err := cmp.Or(partnersErr, notedErr, err); err != nil {
+		return nil, err
+	}
+	q.Entries = func(r *proof.Summarized) bool {
+		return confidentialFrom == 0 || r.Screen(with.Screener, with.asOf).NeedsEntries()
+	}
+	q.Found = func(r *proof.Summarized) error {
+		result := partners[r.Item].screen(with, r)
+		result.Include(noted[r.Item])
+		keep(r.Item, reportOf(with, r, result, nil))
+		return nil
+	}
+	return s.core.ReadSummaries(ctx, q)
+}
+
+func reportOf(with *Screener, r *proof.Summarized, result screen.Result, moved []screen.Moved) *screen.Report {
+	report := with.Report(result, moved)
+	report.Checked = string(r.Basis())
+	if r.Signed == nil || r.Entries == nil {
+		report.Notices = append(report.Notices, "Checked: "+r.Basis().Text()+".")
+	}
+	return report
+}
+
+// ScreenItem screens goods that the business has, had or is offered. The verdicts on their moves need the entries.
+func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.ItemID, moves bool) (*screen.Report, error) {
+	r, err := s.core.FreshSummary(ctx, dealer.WithEntries, item)
+	if fault.CodeOf(err) == proof.OwnersProve && !moves {
+		return s.screenHeld(ctx, with, item)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var moved []screen.Moved
+	if moves {
+		_, g, err := proof.UpstreamGraph(ctx, s.core.Client, item)
+		if err != nil {
+			return nil, err
+		}
+		moved = with.Moves(g, g.Subjects[0])
+	}
+	view, news, err := dealer.FetchNews(ctx, s.core.Client, item)
+	if r.Signed != nil {
+		news = nil
+	}
+	var partners map[ledger.ItemID]knownPartners
+	if r.Entries == nil && err == nil {
+		if err = s.core.SyncLedger(ctx); err == nil {
+			partners, err = s.partnersOf(ctx, with, []book.Copy{{ID: item, View: view}})
+		}
+	}
+	noted, notedErr := s.core.NotedConcerns()
+	result := partners[item].screen(with, r)
+	result.Include(noted[item].With(news...))
+	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)
+}
+
+// screenHeld screens goods of another owner by a node's description, while no quorum signs their summary.
+func (s *Service) screenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
+	l, f, err := s.core.LookUnproven(ctx, item)
+	if err != nil {
+		return nil, err
+	}
+	u := screen.Unproven{
+		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.core.Now().UnixMilli()),
+		HSCode:   f.View.Registration.GetHsCode(),
+		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !dealer.IsFlag(c) }),
+		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
+	}
+	for _, share := range f.View.GetTitle().GetShares() {
+		u.Owners = append(u.Owners, wire.PartyID(share.GetOwner().GetParty()))
+	}
+	for open := []*dealer.Fetched{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+		u.Parts = append(u.Parts, open[0].View.GetMatter())
+	}
+	return with.Report(with.Described(u, with.asOf), nil), nil
+}
+
+// Codes of errors and warnings about screening.
+const (
+	NoLists          fault.Code = "no-lists"
+	NoMatch          fault.Code = "no-match"
+	SeveralMatches   fault.Code = "several-matches"
+	GoodsFlagged     fault.Code = "goods-flagged"
+	GoodsUndecided   fault.Code = "goods-undetermined"
+	GoodsNotScreened fault.Code = "goods-not-screened"
+)

@@ -1,0 +1,294 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Incoming is a shipment with all that its receiver should see before answering.
+type Incoming struct {
+	*Shipment
+	// Warnings are those of accepting all open lines. ShipmentAnswer may have fewer, never other codes.
+	Warnings []dealer.Warning `json:"-"`
+}
+
+// Incoming syncs, and returns a shipment with the origin, screening and next stock number of each open line.
+func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
+	sh, err := s.syncedShipment(ctx, id)
+	if err != nil || !sh.Incoming || len(sh.In(LineOpen)) == 0 {
+		return &Incoming{Shipment: sh}, err
+	}
+	p, err := s.planAnswer(ctx, sh, ShipmentAnswer{All: true}, true)
+	if err != nil {
+		return nil, err
+	}
+	return &Incoming{sh, p.Warnings}, nil
+}
+
+func (s *Service) syncedShipment(ctx context.Context, id string) (*Shipment, error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	return s.Shipment(id)
+}
+
+// ShipmentAnswer accepts some open lines of a shipment and declines the rest.
+type ShipmentAnswer struct {
+	Shipment string // its id
+	All      bool
+	Accept   []ledger.ItemID         // unless All
+	Reason   custodyv1.DeclineReason // zero: not wanted
+	// Unpriced says that the person saw the shipment without its manifest. Planning fails if one has come since.
+	Unpriced bool
+}
+
+// PlanAnswer plans the answer to all open lines of a shipment, as one group. It syncs first.
+func (s *Service) PlanAnswer(ctx context.Context, a ShipmentAnswer) (*ShipmentPlan, error) {
+	sh, err := s.syncedShipment(ctx, a.Shipment)
+	if err != nil {
+		return nil, err
+	}
+	if !sh.Incoming || len(sh.In(LineOpen)) == 0 {
+		return nil, fault.New(fault.Invalid, "", "%s does not wait for your answer: %s", sh.Title(), sh.Status())
+	}
+	if a.Unpriced && sh.HasManifest {
+		return nil, fault.New(PriceChanged, "", "the prices of %s have just arrived; look at it again", sh.Title())
+	}
+	return s.planAnswer(ctx, sh, a, false)
+}
+
+// ticked returns the lines that items name. Each must be in one of the states.
+func (s *Service) ticked(sh *Shipment, items []ledger.ItemID, verb string, states ...LineState) ([]*ShipmentLine, error) {
+	byItem := map[ledger.ItemID]*ShipmentLine{}
+	for _, l := range sh.Lines {
+		byItem[l.Item], byItem[l.now()] = l, l
+	}
+	chosen := map[*ShipmentLine]bool{}
+	for _, item := range items {
+		l := byItem[item]
+		if l == nil {
+			return nil, fault.New(fault.Invalid, "lines", "%s is not on %s", s.core.ItemName(item), sh.Title())
+		}
+		if !slices.Contains(states, l.State) {
+			return nil, fault.New(fault.Invalid, "lines", "%s cannot be %s: its state on %s is %q", l.Label, verb, sh.Title(), l.State)
+		}
+		chosen[l] = true
+	}
+	return slices.DeleteFunc(slices.Clone(sh.Lines), func(l *ShipmentLine) bool { return !chosen[l] }), nil
+}
+
+func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer, withOrigin bool) (_ *ShipmentPlan, err error) {
+	accepted := sh.In(LineOpen)
+	if !a.All {
+		if accepted, err = s.ticked(sh, a.Accept, "accepted", LineOpen); err != nil {
+			return nil, err
+		}
+	}
+	declined := slices.DeleteFunc(sh.In(LineOpen), func(l *ShipmentLine) bool { return slices.Contains(accepted, l) })
+	p := &ShipmentPlan{service: s, Shipment: sh}
+	if err := s.acceptLines(ctx, p, sh, accepted, withOrigin); err != nil {
+		return nil, err
+	}
+	plans, err := s.core.PlansFromCopy(ctx, itemsOf(declined))
+	if err != nil {
+		return nil, err
+	}
+	for i, line := range plans {
+		declined[i].Label = cmp.Or(declined[i].SenderStock, declined[i].Label)
+		line.Say("Decline", "Declined", "from", sh.PartnerName)
+		line.SetBody(&custodyv1.Decline{
+			Item: line.Ref(), Offer: declined[i].Offer[:], Reason: cmp.Or(a.Reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED),
+		})
+		p.plans = append(p.plans, line)
+	}
+	if len(accepted) == 0 {
+		p.say("Decline", "Declined", sh.Title()+": "+s.linesText(declined))
+		return p, nil
+	}
+	p.say("Accept", "Accepted", words.Join("; ", sh.Title()+": "+s.linesText(accepted), words.After("not accepted: ", labelsOf(declined))))
+	var numbers []string
+	for _, l := range accepted {
+		if l.NextStock != "" {
+			numbers = append(numbers, l.NextStock)
+		}
+	}
+	if len(numbers) > 2 && !sh.Credit && slices.Equal(numbers[1:], continueSeries(numbers[:1], nil, "0", len(numbers)-1)) {
+		numbers = []string{numbers[0] + " to " + numbers[len(numbers)-1]}
+	}
+	if len(numbers) > 0 {
+		p.Text += " In your book: " + words.Some(numbers, 8, "and") + "."
+	}
+	return p, nil
+}
+
+func itemsOf(lines []*ShipmentLine) []ledger.ItemID {
+	items := make([]ledger.ItemID, len(lines))
+	for i, l := range lines {
+		items[i] = l.now()
+	}
+	return items
+}
+
+// acceptLines adds to p the acceptance of open lines of sh.
+func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment, lines []*ShipmentLine, withOrigin bool) error {
+	if len(lines) == 0 {
+		return nil
+	}
+	plans, plansErr := s.core.PlansFromCopy(ctx, itemsOf(lines))
+	numbers, err := s.newNumberer(sh.Partner)
+	lost, lostErr := s.LostAnswers()
+	if err := cmp.Or(plansErr, err, lostErr); err != nil {
+		return err
+	}
+	n, mode := s.core.Namer(), lines[0].offer.Mode
+	taken := &takenBack{credits: map[ledger.EventID][]book.Credit{}}
+	for i, line := range plans {
+		l, r := lines[i], Receipt{}
+		if sh.Credit {
+			if r.Label, err = s.takeBack(p, l, taken); err != nil {
+				return err
+			}
+			l.NextStock = r.Stock
+		}
+		earlier := lost.renewedBy(l.Offer[:])
+		if earlier != nil && earlier.stock != "" {
+			l.NextStock = earlier.stock
+			r.Stock = earlier.stock
+		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Line.Stock == "" || l.Part != "") {
+			if !sh.Credit && wire.MovesTitle(mode) {
+				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Line.Goods); err != nil {
+					return err
+				}
+			}
+			if r.Stock == "" {
+				r.Stock = numbers.next(line.Line.Goods.GetMaterial())
+			}
+			l.NextStock = r.Stock
+		}
+		if wire.MovesTitle(mode) {
+			r.Cost, r.Invoice = l.Price, sh.Number
+		}
+		o := l.offer
+		open := &custodyv1.OpenOffer{EventId: l.Offer[:], From: sh.Partner[:], Mode: o.Mode, UntilMs: o.UntilMs, Part: o.Part}
+		if err := s.accept(n, line, open, sh.Partner, r); err != nil {
+			return err
+		}
+		earlier.replaceWith(line)
+		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
+		if sh.Credit {
+			line.Line.Label = l.returnedName()
+		}
+		p.completesSale = p.completesSale || mode == custodyv1.Mode_MODE_MEMO_TO_SALE
+		if err := s.core.WarnFromCopy(ctx, line); err != nil {
+			return err
+		}
+		if err := p.add(line); err != nil {
+			return err
+		}
+	}
+	if sh.NameIsOwnWord {
+		p.nameSender(n, sh)
+	}
+	switch {
+	case !sh.HasManifest && isPriced(mode):
+		p.Warnings = append(p.Warnings, dealer.Warning{
+			Code: NoManifest, Routine: true, Message: "No prices came with these goods. If they arrive later, they go into your book.",
+		})
+	case sh.HasManifest:
+		p.warnOfPrices(lines, mode)
+	}
+	if mode != custodyv1.Mode_MODE_RETURN {
+		screened, warnings := s.screening.ScreenDelivery(ctx, plans, withOrigin)
+		for i, found := range screened {
+			lines[i].Origin = found.Origin
+			lines[i].Screening = found.Verdict
+			lines[i].Caveat = found.Caveat
+		}
+		p.Warnings = append(p.Warnings, warnings...)
+	}
+	return nil
+}
+
+// nameSender puts the sender's own name into the address book, unless another business has it there.
+func (p *ShipmentPlan) nameSender(n dealer.Namer, sh *Shipment) {
+	for _, taken := range n.Known {
+		if dealer.SameBusiness(taken, sh.sender.Name) {
+			p.Warnings = append(p.Warnings, dealer.Warning{Code: dealer.NameTaken, Message: fmt.Sprintf(
+				"The sender calls itself %q, but your address book has another business of that name. Call them before you accept or pay.", sh.sender.Name)})
+			return
+		}
+	}
+	p.notes = append(p.notes, book.Note{Kind: book.PartyName, Subject: sh.Partner.String(), Value: sh.sender.Name})
+	if sh.sender.Telephone != "" {
+		p.notes = append(p.notes, book.Note{Kind: book.Telephone, Subject: sh.Partner.String(), Value: sh.sender.Telephone})
+	}
+}
+
+// FillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
+// that a person has entered, and does not depend on whether the manifest or the acceptance came first.
+func (s *Service) FillAccepted() error {
+	offers, err := s.core.Book.UnfilledOffers()
+	if len(offers) == 0 || err != nil {
+		return err
+	}
+	manifests, lines := map[string]*manifest{}, map[ledger.EventID]manifestLine{}
+	for _, o := range offers {
+		if manifests[o.Shipment] != nil || !s.core.IsMe(o.To) {
+			continue
+		}
+		if manifests[o.Shipment], err = s.manifestOf(o.Shipment); err != nil {
+			return err
+		}
+		for offer, line := range manifests[o.Shipment].byOffer() {
+			lines[offer] = line
+		}
+	}
+	return s.core.Book.Update(func(t *book.Tx) error {
+		for _, o := range offers {
+			t.SetFilled(o.Event.ID)
+			if line, ok := lines[o.Event.ID]; ok {
+				line.fill(t, o, manifests[o.Shipment].Number)
+			}
+		}
+		return nil
+	})
+}
+
+func (l manifestLine) fill(t *book.Tx, o *book.Offer, number string) {
+	for _, f := range l.Files {
+		t.LinkFile(f.SHA256, o.Received)
+	}
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
+		return
+	}
+	if l.Name != "" {
+		t.FillName(o.Received, l.Name)
+	}
+	if l.Stock != "" && isPriced(o.Mode) && !l.isCredit() {
+		t.SetNote(book.SupplierStock, o.Received.String(), l.Stock)
+	}
+	if l.Sealed != nil && o.Received != l.Item {
+		t.SetNote(book.Sealed, o.Received.String(), l.Sealed.Value)
+		t.Invalidate(o.Received, 0)
+	}
+	if l.Described != "" && o.Received != l.Item {
+		t.SetNote(book.Sealed, o.Received.String(), l.Described)
+		t.Invalidate(o.Received, 0)
+	}
+	t.CopyPicture(l.Item, o.Received)
+	if o.Outcome == book.AcceptedShort { // the price is for more than arrived
+		l.Total = money.Price{}
+	}
+	t.FillPurchase(o.Event.ID, l.Total, number)
+}

@@ -1,0 +1,286 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes about returns for credit.
+const (
+	NotReturnable fault.Code = "not-returnable"
+	CreditDiffers fault.Code = "credit-differs"
+	GoodsBought   fault.Code = "goods-bought" // bought goods were sent as a plain return; it has the value "shipment"
+)
+
+// CreditRequest sends bought goods back to their seller, at the prices of its invoice.
+type CreditRequest struct {
+	Shipment string // the invoice's id
+	Items    []ledger.ItemID
+	Parts    map[ledger.ItemID]*custodyv1.Portion // of those Items that do not go whole
+	Number   string                               // empty for the next one
+}
+
+// IsInvoice reports whether the shipment sells goods.
+func (sh *Shipment) IsInvoice() bool {
+	return (sh.Kind == SaleShipment || sh.Kind == MemoSaleShipment) && !sh.Credit
+}
+
+// Returnable returns the lines that the business bought, and has not returned in full.
+func (sh *Shipment) Returnable() []*ShipmentLine {
+	if !sh.Incoming || !sh.IsInvoice() {
+		return nil
+	}
+	return slices.DeleteFunc(sh.In(LineAccepted), func(l *ShipmentLine) bool { return l.Returned })
+}
+
+// PlanCredit plans a return for credit. The ledger records a sale back to the seller. It syncs first.
+func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPlan, error) {
+	s.refreshNumbers(ctx)
+	sh, err := s.syncedShipment(ctx, r.Shipment)
+	if err != nil {
+		return nil, err
+	}
+	if len(sh.Returnable()) == 0 {
+		return nil, fault.New(NotReturnable, "", "%s has no goods that you bought and have not returned", sh.Title())
+	}
+	lines, err := s.ticked(sh, r.Items, "returned for credit", LineAccepted)
+	if len(lines) == 0 {
+		return nil, cmp.Or[error](err, fault.New(fault.Missing, "", "choose the lines that go back"))
+	}
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	back := ShipmentRequest{Kind: SaleShipment, To: sh.Partner, Number: r.Number}
+	for _, l := range lines {
+		goods, err := s.creditLines(ctx, l, cmp.Or(r.Parts[l.Item], r.Parts[l.Received]), splits)
+		if err != nil {
+			return nil, err
+		}
+		back.Lines = append(back.Lines, goods...)
+	}
+	p, err := s.planShipment(ctx, back, false)
+	if err == nil {
+		p.Text += " The credit counts once they accept it."
+	}
+	return p, err
+}
+
+// creditLines returns what is in stock of a bought line, or a part of that, each item with its share of the price.
+func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custodyv1.Portion, splits book.Splits) ([]LineRequest, error) {
+	purchase, purchaseErr := s.tradeOf(l.Received, l.Offer)
+	stock, err := s.core.Lines(book.WithID(splits.From(l.Received)...))
+	if err := cmp.Or(purchaseErr, err); err != nil {
+		return nil, err
+	}
+	stock = slices.DeleteFunc(stock, func(line *dealer.Line) bool {
+		return line.State != dealer.InStock || line.ID != l.Received &&
+			slices.ContainsFunc(splits.Of(line.ID), func(s book.Split) bool { return s.From == l.Received && s.Entry <= purchase.Entry })
+	})
+	if len(stock) == 0 || l.Returned {
+		return nil, fault.New(NotReturnable, "", "%s is not on your shelf: it was returned, sent, sold or worked on; leave it out", l.Label)
+	}
+	bought, err := s.quantityBought(l)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(stock, func(a, b *dealer.Line) int {
+		x, y := a.View.Matter, b.View.Matter
+		return cmp.Or(cmp.Compare(y.Micrograms, x.Micrograms), cmp.Compare(y.Count, x.Count), dealer.ByNumber(a, b))
+	})
+	if part != nil { // it comes out of the largest packet
+		if stock = stock[:1]; retail.IsWhole(part, stock[0].View.Matter) {
+			part = nil
+		}
+		part, err = s.completePortion(ctx, &dealer.Plan{Line: stock[0]}, "part", part)
+		if err := cmp.Or(err, CheckPart(stock[0], part)); err != nil {
+			return nil, err
+		}
+	}
+	if !l.Short {
+		purchase.Price = cmp.Or(l.Price, purchase.Price)
+	}
+	var requests []LineRequest
+	for _, line := range stock {
+		m := line.View.Matter
+		goes := cmp.Or(part, &custodyv1.Portion{Micrograms: m.Micrograms, Count: m.Count})
+		share, whole := goes.Micrograms, bought.Micrograms
+		if m.Form == custodyv1.Form_FORM_PIECE || l.Rate.Is(money.Each) {
+			share, whole = uint64(max(goes.Count, 1)), uint64(bought.Count)
+		}
+		amount := creditOf(purchase, share, whole)
+		purchase.Credits = append(purchase.Credits, book.Credit{Amount: amount})
+		requests = append(requests, LineRequest{
+			Item: line.ID, Part: part, Price: amount, reverses: book.Reversal{Offer: l.Offer, Whole: share >= whole},
+		})
+	}
+	return requests, nil
+}
+
+// creditOf returns a share of a price. The last share takes the cents that earlier ones rounded off.
+func creditOf(purchase book.Trade, share, whole uint64) money.Price {
+	amount := purchase.Price.Share(min(share, whole), whole)
+	cents, _ := amount.Cents()
+	if rest, ok := purchase.Net().Cents(); ok && cents+uint64(len(purchase.Credits)) >= rest {
+		return purchase.Net()
+	}
+	return amount
+}
+
+// quantityBought returns what a line's item is or last was, with the parts that were sent out of it since.
+func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
+	if l.offer.Part != nil && !l.Short {
+		return &custodyv1.Portion{Micrograms: l.offer.Part.Micrograms, Count: max(l.offer.Part.Count, 1)}, nil
+	}
+	item, err := s.core.Item(l.Received)
+	if err != nil {
+		return nil, err
+	}
+	bought := &custodyv1.Portion{Micrograms: item.View.Matter.GetMicrograms(), Count: max(item.View.Matter.GetCount(), 1)}
+	offers, err := s.core.Book.OffersOn(l.Received)
+	for _, o := range offers {
+		if o.Entry > l.offer.Entry && o.Received != (ledger.ItemID{}) {
+			bought.Micrograms += o.Part.GetMicrograms()
+			bought.Count += o.Part.GetCount()
+		}
+	}
+	return bought, err
+}
+
+// tradeOf returns the zero trade if the book has none under the offer.
+func (s *Service) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade, error) {
+	trades, err := s.core.TradesOf(item, book.AllTrades)
+	if at := slices.IndexFunc(trades, func(t book.Trade) bool { return t.Event == offer }); at >= 0 {
+		return trades[at], err
+	}
+	return book.Trade{}, err
+}
+
+// verifyReversals keeps the marks of a received return only if each fits a sale to its sender. Otherwise the
+// shipment is shown as what the ledger says: an invoice.
+func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) error {
+	for i, l := range m.Lines {
+		sold, err := s.core.Book.OfferOf(l.Reverses.Offer)
+		if err != nil {
+			return err
+		}
+		fits := sold != nil && offers[i].Mode == custodyv1.Mode_MODE_SALE && wire.MovesTitle(sold.Mode) &&
+			wire.PartyID(sold.To) == m.From && sold.Received != (ledger.ItemID{})
+		if fits && l.Item != sold.Received { // the seller cannot see the buyer's splits
+			was, err := s.core.Item(wire.ItemID(sold.Item.Item))
+			fits = err == nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.View.Matter)) &&
+				was.Goods.GetMaterial() == rows[l.Item].Goods.GetMaterial()
+		}
+		if !fits {
+			for i := range m.Lines {
+				m.Lines[i].Reverses = book.Reversal{}
+			}
+			return nil
+		}
+		m.Lines[i].Reverses.Whole = l.Reverses.Whole && l.Item == sold.Received && offers[i].Part == nil
+	}
+	return nil
+}
+
+// takeBack checks a line of a return against its sale, and returns its label. The stock number is empty if the goods
+// need the next one. taken has the numbers and credits of the lines before.
+func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label dealer.Label, err error) {
+	sold, err := s.core.Book.OfferOf(l.reverses)
+	if sold == nil {
+		return label, err
+	}
+	item := wire.ItemID(sold.Item.Item)
+	sale, saleErr := s.tradeOf(item, l.reverses)
+	own, err := s.core.Book.PrivateOf(item)
+	if err := cmp.Or(saleErr, err); err != nil {
+		return label, err
+	}
+	sale.Credits = slices.Concat(sale.Credits, taken.credits[l.reverses])
+	taken.credits[l.reverses] = append(taken.credits[l.reverses], book.Credit{Amount: l.Price})
+	name := l.returnedName()
+	rest, _ := sale.Net().Cents()
+	if cents, ok := l.Price.CentsIn(sale.Price.Currency()); !l.Price.IsZero() && (!ok || cents > rest) {
+		p.Warnings = append(p.Warnings, dealer.Warning{Code: CreditDiffers, Message: fmt.Sprintf(
+			"%s: they ask for a credit of %s, but its sale stands at %s in your book.", name, l.Price, cmp.Or(sale.Net().String(), "no price"))})
+	}
+	if l.Item != sold.Received {
+		p.Warnings = append(p.Warnings, dealer.Warning{Code: CreditDiffers, Routine: true, Message: fmt.Sprintf(
+			"%s: that it comes out of your %s is the sender's word. Check the goods.", name, s.core.ItemName(item))})
+	}
+	label.Stock = own.Stock
+	if l.Item != item || l.Part != "" {
+		label.Name = own.Name
+		label.Stock, err = s.workshop.PartNumber(own.Stock)
+		if !own.Price.Is(money.Total) {
+			label.Price = own.Price
+		}
+	}
+	if slices.Contains(taken.numbers, label.Stock) || s.core.CheckLabel(l.Item, label) != nil {
+		label.Stock = ""
+	}
+	taken.numbers = append(taken.numbers, label.Stock)
+	return label, err
+}
+
+type takenBack struct {
+	numbers []string
+	credits map[ledger.EventID][]book.Credit
+}
+
+// adviseCredit replaces the obstacle of a plain return if the goods were bought from a member.
+func (s *Service) adviseCredit(p *dealer.Plan) error {
+	splits, splitsErr := s.core.Book.Splits()
+	items := []ledger.ItemID{p.Item}
+	for _, split := range splits.Of(p.Item) {
+		items = append(items, split.From)
+	}
+	offers, err := s.core.Book.OffersOn(items...)
+	for _, o := range slices.Backward(offers) {
+		if !s.core.IsMe(o.To) || !wire.MovesTitle(o.Mode) || !slices.Contains(items, o.Received) {
+			continue
+		}
+		sh, err := s.Shipment(o.Shipment)
+		if err == nil && sh.IsInvoice() {
+			bought := fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
+				p.Line.Title(), sh.Title()).With("shipment", sh.ID[:8])
+			p.Obstacle = &dealer.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Line.Status}, Fault: bought}
+		}
+		return err
+	}
+	return cmp.Or(splitsErr, err)
+}
+
+// HasStop reports whether a person must choose the line to accept it.
+func (l *ShipmentLine) HasStop() bool {
+	return slices.ContainsFunc(l.Shown, func(c summary.Concern) bool { return c.Rank == summary.Stop })
+}
+
+// ShipmentOfOffer returns the id of the shipment that has an offer, or "".
+func (s *Service) ShipmentOfOffer(offer ledger.EventID) (string, error) {
+	o, err := s.core.Book.OfferOf(offer)
+	if o == nil {
+		return "", err
+	}
+	return o.Shipment, nil
+}
+
+// returnedName marks the sender's number of returned goods, which the receiver may use for other goods.
+func (l *ShipmentLine) returnedName() string {
+	if l.SenderStock == "" || l.SenderStock == l.Label {
+		return l.Label
+	}
+	return "their " + l.SenderStock
+}

@@ -1,0 +1,91 @@
+package shipping
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// OpenShipments returns the unsettled shipments that the items of notices are on, oldest first. It leaves out a
+// return or invoice that only settles lines of a memo among them. It asks no node.
+func (s *Service) OpenShipments(notices []dealer.Notice) ([]*Shipment, error) {
+	items := make([]ledger.ItemID, len(notices))
+	var ids []string
+	for i, n := range notices {
+		items[i] = n.ID
+		if n.Outgoing != nil && n.State == dealer.Out {
+			ids = append(ids, n.Outgoing.Shipment)
+		}
+	}
+	offers, err := s.core.Book.OffersOn(items...)
+	for _, o := range offers {
+		ids = append(ids, o.Shipment)
+	}
+	if len(ids) == 0 || err != nil {
+		return nil, err
+	}
+	r, err := s.shipmentReader()
+	if err != nil {
+		return nil, err
+	}
+	var open []*Shipment
+	read, settling := map[string]bool{}, map[ledger.EventID]bool{}
+	for _, id := range ids {
+		if read[id] {
+			continue
+		}
+		read[id] = true
+		sh, err := r.read(id)
+		if fault.CodeOf(err) == UnknownShipment { // its goods keep their own notices
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if sh.Settled() {
+			continue
+		}
+		open = append(open, sh)
+		for _, l := range sh.Lines {
+			if l.next != nil && len(sh.Lines) > 1 {
+				settling[l.next.Event.ID] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(open, func(sh *Shipment) bool {
+		return !slices.ContainsFunc(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning),
+			func(l *ShipmentLine) bool { return !settling[l.Offer] })
+	}), nil
+}
+
+// WaitsForAnswer reports whether the next step is this business's.
+func (sh *Shipment) WaitsForAnswer() bool {
+	proposed := sh.Proposed()
+	return sh.Incoming && len(sh.In(LineOpen)) > 0 || len(proposed.Return)+len(proposed.Keep) > 0
+}
+
+// ShipmentRef names a shipment.
+type ShipmentRef struct {
+	ID     string `json:"id"`
+	Number string `json:"number,omitempty"` // once its manifest has arrived
+}
+
+// ShipmentOf returns the shipment of an offer of an item; nil if the book has no such offer. It asks no node.
+func (s *Service) ShipmentOf(item ledger.ItemID, offer ledger.EventID) (*ShipmentRef, error) {
+	offers, err := s.core.Book.OffersOn(item)
+	at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == offer })
+	if at < 0 {
+		return nil, err
+	}
+	found := &ShipmentRef{ID: offers[at].Shipment}
+	numbers, err := s.core.Book.ShipmentNumbers()
+	for _, n := range numbers {
+		if n.Shipment == found.ID {
+			found.Number = n.Number
+		}
+	}
+	return found, err
+}

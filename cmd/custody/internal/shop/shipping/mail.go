@@ -1,0 +1,373 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+const (
+	fileBytesMax = mail.FileBytesMax
+	// letterBytes is about how much of a shipment's files goes into one letter.
+	letterBytes = 64 << 20
+	photoBytes  = 512 << 10 // an estimate
+
+	// mailTimeout bounds the first call to a mailbox, whose node may be down while the ledger works.
+	mailTimeout = 3 * time.Second
+	// mailPause is for how long a process then leaves that mailbox alone.
+	mailPause  = 30 * time.Second
+	postedFor  = 90 * 24 * time.Hour
+	noticeDays = 7 * 24 * time.Hour
+)
+
+// letterFormat starts the body of each letter. One line of JSON follows, a letterBody.
+const letterFormat = "custody-shipment/v1\n"
+
+// letterBody has one of its fields. Readers ignore fields that they do not know.
+type letterBody struct {
+	Manifest *manifest   `json:"manifest,omitzero"`
+	Keep     *keepNotice `json:"keep,omitzero"`
+}
+
+func (b letterBody) encode() []byte { return []byte(letterFormat + book.JSONText(b)) }
+
+// posting is a message that its receiver has not confirmed. The book stores it as JSON.
+type posting struct {
+	book.Queued
+	// Keep is fixed at the first try, so that a letter's id always stands for the same contents.
+	Keep    *keepNotice `json:"keep,omitzero"`
+	Code    fault.Code  `json:"code,omitzero"`
+	Problem string      `json:"problem,omitzero"` // of the last try, unless it was a passing one
+}
+
+func (p posting) reason() string {
+	if p.Since.IsZero() {
+		return ""
+	}
+	return cmp.Or(p.Problem, "the receiver has not fetched it yet")
+}
+
+// reach runs the first call to a party's mailbox.
+func (s *Service) reach(ctx context.Context, party ledger.PartyID, call func(context.Context) error) error {
+	if until, paused := s.mailPaused.Load(party); paused && time.Now().Before(until.(time.Time)) {
+		return context.DeadlineExceeded
+	}
+	limited, cancel := context.WithTimeout(ctx, mailTimeout)
+	defer cancel()
+	err := call(limited)
+	if err != nil && limited.Err() != nil && ctx.Err() == nil {
+		s.mailPaused.Store(party, time.Now().Add(mailPause))
+	}
+	return err
+}
+
+// Post sends the messages that their receivers have not confirmed. A failure is noted with its message, and
+// the next call retries.
+func (s *Service) Post(ctx context.Context) {
+	if s.core.Mail == nil || s.core.DryRun {
+		return
+	}
+	s.posting.Lock()
+	defer s.posting.Unlock()
+	queued, _ := s.core.Book.Notes(book.Unposted)
+	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
+	names := slices.Sorted(maps.Keys(queued))
+	_ = meter.Each(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
+		s.postOne(ctx, names[i], queued[names[i]])
+		return nil
+	})
+	if len(names) > 0 {
+		s.core.Step("posted")
+	}
+}
+
+func (s *Service) postOne(ctx context.Context, name, text string) {
+	replace := func(next string) (err error) {
+		if next != text {
+			err = s.core.Book.ReplaceNote(book.Unposted, name, text, next)
+			text = next
+		}
+		return err
+	}
+	var p posting
+	if json.Unmarshal([]byte(text), &p) != nil || s.core.Now().Sub(p.Since) > postedFor {
+		_ = replace("")
+		return
+	}
+	id, isKeep := strings.CutSuffix(name, keepSuffix)
+	offers, err := s.core.Book.OffersOf(id)
+	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
+		return
+	}
+	var letters []mail.Letter
+	if isKeep {
+		if p.Keep == nil {
+			if p.Keep, err = s.nextKeepNotice(offers); err != nil || replace(book.JSONText(p)) != nil {
+				return
+			}
+		}
+		letters = []mail.Letter{{
+			To: offers[0].Event.Party, ID: mail.IDOf(name + p.Nonce), Trade: offers[0].Event.ID, Body: letterBody{Keep: p.Keep}.encode(),
+		}}
+	} else if slices.ContainsFunc(offers, s.needsManifest) {
+		letters, err = s.lettersOf(id, letterBytes)
+	}
+	confirmed := false
+	if err == nil {
+		confirmed, err = s.sendLetters(ctx, letters)
+	}
+	switch code := fault.CodeOf(err); {
+	case confirmed:
+		_ = replace("")
+	case err == nil:
+		p.Code, p.Problem = "", ""
+		_ = replace(book.JSONText(p))
+	case code != "":
+		p.Code, p.Problem = code, err.Error()
+		_ = replace(book.JSONText(p))
+	}
+}
+
+func (s *Service) needsManifest(o *book.Offer) bool {
+	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < s.core.Now().UnixMilli()
+	return o.Received != (ledger.ItemID{}) || o.Outcome == "" && !lapsed
+}
+
+func (s *Service) sendLetters(ctx context.Context, letters []mail.Letter) (confirmed bool, err error) {
+	confirmed = true
+	for _, l := range letters {
+		var state mail.State
+		err = s.reach(ctx, l.To, func(ctx context.Context) (err error) {
+			state, err = s.core.Mail.Status(ctx, l)
+			return err
+		})
+		if err == nil && state != mail.Confirmed {
+			state, err = s.core.Mail.Send(ctx, l)
+		}
+		if err != nil {
+			return false, err
+		}
+		confirmed = confirmed && state == mail.Confirmed
+	}
+	return confirmed, nil
+}
+
+// nextKeepNotice lists what the business keeps of a memo, with a serial above that of its last notice.
+func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
+	var last int64
+	id := offers[0].Shipment
+	_, lastErr := s.core.Book.DecodeNote(book.KeepSerial, id, &last)
+	keeping, err := s.core.Book.Notes(book.Keeping)
+	if err := cmp.Or(lastErr, err); err != nil {
+		return nil, err
+	}
+	notice := &keepNotice{Shipment: id, Serial: max(last+1, s.core.Now().UnixMilli())}
+	for _, o := range offers {
+		if keeping[o.Event.ID.String()] != "" {
+			notice.Offers = append(notice.Offers, o.Event.ID)
+		}
+	}
+	return notice, s.core.Book.SetNote(book.KeepSerial, id, book.JSONText(notice.Serial))
+}
+
+func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
+
+// lettersOf returns a shipment's manifest as a letter of its own, so that files cannot hold up the prices, and
+// then its files in letters of about bytesMax. Each has the manifest as its body.
+func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
+	m, err := s.manifestOf(id)
+	if m == nil || m.From != s.core.Book.Party {
+		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment"))
+	}
+	kept, err := s.core.Book.Files()
+	sizes := map[string]int{}
+	for _, f := range kept {
+		sizes[f.SHA256] = f.Bytes
+	}
+	first := mail.Letter{To: m.To, ID: mail.IDOf(id), Trade: m.Lines[0].Offer, Body: letterBody{Manifest: m}.encode()}
+	letters, filled := []mail.Letter{first}, 0
+	add := func(name string, size int, read func() ([]byte, error)) {
+		if len(letters) == 1 || filled+size > bytesMax || len(letters[len(letters)-1].Files) == mail.FilesMax {
+			letters, filled = append(letters, first), 0
+		}
+		last := &letters[len(letters)-1]
+		last.Files, last.ID = append(last.Files, mail.File{Name: name, Read: read}), mail.IDOf(string(last.ID[:])+name)
+		filled += size
+	}
+	for _, l := range m.Lines {
+		for _, f := range l.Files {
+			if size := sizes[f.SHA256]; size > 0 { // else it was added for an earlier line, or deleted
+				delete(sizes, f.SHA256)
+				add(f.SHA256, size, func() ([]byte, error) {
+					file, err := s.core.Book.File(f.SHA256)
+					return file.Data, err
+				})
+			}
+		}
+		if l.Photo {
+			add(photoName(l.Offer), photoBytes, func() ([]byte, error) {
+				data, _, err := s.core.Book.Picture(l.Item)
+				return data, err
+			})
+		}
+	}
+	return letters, err
+}
+
+// ExportShipment writes the manifest and files of a sent shipment as one file that only its receiver can open.
+func (s *Service) ExportShipment(ctx context.Context, w io.Writer, id string) error {
+	letters, err := s.lettersOf(id, 1<<31-1)
+	if err != nil {
+		return err
+	}
+	if len(letters) > 2 {
+		return fault.New(mail.TooLarge, "", "this shipment has too many documents for one file")
+	}
+	return s.core.Mail.Seal(ctx, w, letters[len(letters)-1])
+}
+
+// ImportShipment takes in a file that ExportShipment wrote, and returns its shipment. It syncs first.
+func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64) (*Shipment, error) {
+	if err := s.core.SyncLedger(ctx); err != nil {
+		return nil, err
+	}
+	message, err := s.core.Mail.Open(ctx, r, size)
+	if err != nil {
+		return nil, err
+	}
+	id, err := s.takeIn(message)
+	if err == nil {
+		err = s.afterMail(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	_ = s.reach(ctx, s.core.Book.Party, func(ctx context.Context) error { return s.core.Mail.Confirm(ctx, message.From, message.ID) })
+	return s.Shipment(id)
+}
+
+// syncShipments fetches and posts mail, and finishes what waited for the other side. Trouble with mail fails no sync.
+func (s *Service) syncShipments(ctx context.Context) error {
+	if s.core.Book.Absent() || s.core.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
+		return nil
+	}
+	s.mailing.Lock()
+	defer s.mailing.Unlock()
+	if err := cmp.Or(s.fetchMail(ctx), s.FillAccepted(), s.KeepAgain(ctx)); err != nil && !book.IsFull(err) {
+		return err
+	}
+	s.Post(ctx)
+	if signed, _ := s.finishKept(ctx); signed { // what it cannot finish stays in the inbox
+		return s.core.SyncLedger(ctx)
+	}
+	return nil
+}
+
+func (s *Service) fetchMail(ctx context.Context) error {
+	var waiting []mail.Listed
+	err := s.reach(ctx, s.core.Book.Party, func(ctx context.Context) (err error) {
+		waiting, err = s.core.Mail.List(ctx)
+		return err
+	})
+	if err != nil || len(waiting) == 0 {
+		return nil
+	}
+	if err := s.core.SyncLedger(ctx); err != nil { // a letter is posted after its offers are recorded
+		return err
+	}
+	for _, listed := range waiting {
+		message, err := s.core.Mail.Fetch(ctx, listed)
+		if err == nil {
+			_, err = s.takeIn(message)
+		}
+		s.core.Step("fetched")
+		switch code := fault.CodeOf(err); {
+		case s.core.DryRun: // the letter stays in the mailbox
+		case err == nil:
+			_ = s.core.Mail.Confirm(ctx, listed.From, listed.ID) // else it comes again, and changes nothing
+		case errors.Is(err, errNoSuchOffers): // withdrawn before the business saw them
+			_ = s.core.Mail.Discard(ctx, listed.From, listed.ID)
+		case slices.Contains(refusedMail, code):
+			s.noteRefusal(listed.From, err)
+			_ = s.core.Mail.Discard(ctx, listed.From, listed.ID)
+		}
+	}
+	return s.afterMail(ctx)
+}
+
+// afterMail reads again the goods whose description has come, and fills the book.
+func (s *Service) afterMail(ctx context.Context) error {
+	return cmp.Or(s.core.SyncLedger(ctx), s.FillAccepted())
+}
+
+var refusedMail = []fault.Code{
+	ManifestAltered, ManifestReplayed, ManifestTooLarge, ManifestStranger, mail.Altered, mail.Stranger, mail.TooLarge, mail.WrongReceiver,
+	mail.ReadOnly,
+}
+
+// refusal is the last letter of a sender that was refused. The book stores it as JSON.
+type refusal struct {
+	At    time.Time `json:"at"`
+	Cause string    `json:"cause"`
+}
+
+func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
+	var last refusal
+	text := shortText(cause.Error(), textBytesMax)
+	if _, err := s.core.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil ||
+		last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
+		_ = s.core.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.core.Now(), text}))
+	}
+}
+
+func (s *Service) mailNotices() (notices []string, err error) {
+	n := s.core.Namer()
+	refused, refusedErr := s.core.Book.Notes(book.RefusedMail)
+	for subject, text := range refused {
+		var r refusal
+		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
+			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
+		}
+	}
+	queued, err := s.core.Book.Notes(book.Unposted)
+	for name, text := range queued {
+		var p posting
+		id, isKeep := strings.CutSuffix(name, keepSuffix)
+		if json.Unmarshal([]byte(text), &p) != nil || p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
+			continue // without mailboxes, trade goes on quietly
+		}
+		switch sh, err := s.Shipment(id); {
+		case err != nil:
+		case !isKeep:
+			notices = append(notices,
+				fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))
+		case len(sh.In(LineKept)) > 0:
+			notices = append(notices, fmt.Sprintf("%s could not be told what you keep: %s. Call them.", sh.PartnerName, p.Problem))
+		}
+	}
+	return notices, cmp.Or(refusedErr, err)
+}
+
+// Exchange is the part of a sync that concerns shipments.
+func (s *Service) Exchange(ctx context.Context) error {
+	if err := s.syncShipments(ctx); err != nil || s.core.Book.Absent() {
+		return err
+	}
+	if err := s.completeLines(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,260 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// NothingToWithdraw is the code of an attempt to withdraw a shipment to a non-member. It has the value "shipment".
+const NothingToWithdraw fault.Code = "nothing-to-withdraw"
+
+// NonMember is a business that is not on the ledger, which gets its country and a salted hash of its name.
+type NonMember struct {
+	Name    string `json:"name"`
+	Address string `json:"address,omitempty"`
+	Country string `json:"country"` // in a request, empty for the sender's own
+}
+
+// planOutgoing plans a shipment to a non-member, as one group of releases.
+func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPrices bool) (*ShipmentPlan, error) {
+	if r.Kind == MemoSaleShipment {
+		r.Kind = SaleShipment
+	}
+	purpose := book.Purpose(r.Kind)
+	switch {
+	case retail.Reasons[purpose] == 0:
+		return nil, fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service, return or scrap", r.Kind)
+	case r.Kind == MemoShipment && r.Until.IsZero():
+		return nil, fault.New(fault.Missing, "until", "a memo needs the day on which the goods are due back")
+	case len(r.Documents) > 0:
+		return nil, fault.New(fault.Invalid, "with", "no documents travel to a non-member; send them yourself")
+	}
+	number, reused, err := s.shipmentNumber(r.Kind, r.Number)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := s.outgoingLines(ctx, r.Lines, askingPrices && isPriced(shipmentModes[r.Kind]))
+	if err != nil {
+		return nil, err
+	}
+	to := retail.Sale{
+		Purpose: purpose, Customer: r.NonMember.Name, Address: r.NonMember.Address, Country: r.NonMember.Country,
+		Invoice: number, Due: r.Until,
+	}
+	if err := s.retail.ReleaseTogether(ctx, to, lines); err != nil {
+		return nil, err
+	}
+	p := &ShipmentPlan{
+		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: reused,
+		notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}},
+	}
+	if len(reused) == 0 {
+		p.newNumber = number
+	}
+	for i, line := range lines {
+		line.Plan.Warnings = slices.DeleteFunc(line.Plan.Warnings, func(w dealer.Warning) bool {
+			return w.Code == dealer.Irreversible || w.Code == retail.AllPiecesGo || w.Code == dealer.BuyerIsMember && i > 0
+		})
+		if err := p.add(line.Plan); err != nil {
+			return nil, err
+		}
+		l := outgoingLine(*line.Plan.Change().Outgoing, line.Plan.Line)
+		l.Item = line.Plan.Item
+		l.State = LineOpen
+		p.Lines = append(p.Lines, l)
+	}
+	p.Total = totalOfLines(p.Lines)
+	if r.Kind != ScrapShipment && r.Kind != ServiceShipment {
+		p.warnOfPrices(p.Lines, custodyv1.Mode_MODE_SALE)
+	}
+	p.say("Record", "Recorded", p.Title()+" in "+telling.Country(p.NonMember.Country)+": "+s.linesText(p.Lines))
+	return p, nil
+}
+
+func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, askingPrices bool) ([]retail.OutgoingLine, error) {
+	var items []ledger.ItemID
+	for _, r := range requests {
+		items = append(items, r.Item)
+	}
+	plans, err := s.core.PlansFromCopy(ctx, items)
+	if err := cmp.Or(err, s.retail.CheckNotSold(items...)); err != nil {
+		return nil, err
+	}
+	var lines []retail.OutgoingLine
+	events := len(plans)
+	for i, r := range requests {
+		p := plans[i]
+		if retail.IsWhole(r.Part, p.Line.View.GetMatter()) {
+			r.Part = nil
+		} else {
+			events++
+		}
+		weighed, err := s.completePortion(ctx, p, "part", r.Part)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
+		}
+		if askingPrices {
+			r.Price = cmp.Or(r.Price, askingPriceOf(p.Line, weighed))
+		}
+		lines = append(lines, retail.OutgoingLine{Plan: p, Part: r.Part, Price: r.Price})
+	}
+	if events > dealer.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines, counting each part of a lot twice: expected at most %d in one shipment",
+			events, dealer.PlansMax)
+	}
+	return lines, nil
+}
+
+// reenter adds to p the return of lines that a non-member has.
+func (s *Service) reenter(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
+	plans, err := s.core.PlansFromCopy(ctx, itemsOf(lines))
+	for _, line := range plans {
+		line.Say("Take", "Took", "back into your stock")
+		line.SetBody(&custodyv1.Reenter{Item: line.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED})
+		s.core.WarnOfConcerns(line, line.Line)
+		err = cmp.Or(err, p.add(line))
+	}
+	return err
+}
+
+func outgoingHead(o book.Outgoing) *Shipment {
+	return &Shipment{
+		Number: o.Number, Kind: ShipmentKind(o.Purpose), At: o.At, Until: o.Until, Credit: o.Purpose == book.ForReturn,
+		PartnerName: cmp.Or(o.To, "a non-member"), NonMember: &NonMember{o.To, o.Address, o.Country}, HasManifest: true,
+	}
+}
+
+// outgoingLine returns a line as it was sent, with today's concerns. goods is nil if the book has no copy yet.
+func outgoingLine(o book.Outgoing, goods *dealer.Line) *ShipmentLine {
+	l := &ShipmentLine{
+		Item: o.Item, Received: o.Item, Offer: o.Event, Label: o.Stock, SenderStock: o.Stock, Rate: o.Rate, Price: o.Price,
+		State: LineHeld, Concerns: []telling.Concern{}, released: o.Entry,
+	}
+	if goods != nil {
+		l.describe(goods, nil)
+		l.Label = cmp.Or(o.Stock, goods.Label)
+		l.HasPhoto = goods.HasPicture
+	}
+	l.Name = o.Name
+	l.Goods = o.Goods
+	l.Report = o.Report
+	if !l.Shown.Has(summary.TreatmentFound) {
+		l.Treatments = o.Treatments
+	}
+	switch forGood := wire.IsSale(retail.Reasons[o.Purpose]); {
+	case o.End == book.NeverLeft:
+		l.State = LineWithdrawn
+	case o.End == book.CameBack:
+		l.State = LineReturned
+		l.Returned = forGood
+	case forGood:
+		l.State = LineSent
+	case o.End == book.SoldToHolder:
+		l.State = LineSold
+	}
+	return l
+}
+
+func (s *Service) readOutgoing(id string) (*Shipment, error) {
+	lines, err := s.core.Book.OutgoingLines(id)
+	if err != nil || len(lines) == 0 {
+		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, id))
+	}
+	var items []ledger.ItemID
+	for _, o := range lines {
+		items = append(items, o.Item)
+	}
+	goods := s.core.ReadableLines(items)
+	if err := s.core.Describe(slices.Collect(maps.Values(goods))...); err != nil {
+		return nil, err
+	}
+	sh := outgoingHead(lines[0])
+	sh.ID = id
+	for _, o := range lines {
+		sh.Lines = append(sh.Lines, outgoingLine(o, goods[o.Item]))
+	}
+	sh.Total = totalOfLines(sh.Lines)
+	partial, err := s.core.Book.Note(book.PartialShipment, id)
+	sh.Partial = partial != ""
+	return sh, err
+}
+
+// ErrPartial refuses a paper that would pass a part of an invoice or memo off as the whole.
+var ErrPartial = fault.New(dealer.CarriedOver, "", "only some of its lines moved here with your stock; "+
+	"print or declare the whole in your old records, or declare the items by their stock numbers")
+
+// withOutgoing merges the shipments to non-members into a list, the latest first. A limit of 0 is none.
+func (s *Service) withOutgoing(all []*Shipment, limit int) ([]*Shipment, error) {
+	heads, err := s.core.Book.OutgoingHeads()
+	if len(heads) == 0 || err != nil {
+		return all, err
+	}
+	if limit <= 0 {
+		limit = len(all) + len(heads)
+	}
+	for _, head := range slices.Backward(heads[max(len(heads)-limit, 0):]) {
+		sh, err := s.readOutgoing(head.Shipment)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, sh)
+	}
+	slices.SortStableFunc(all, func(a, b *Shipment) int { return b.At.Compare(a.At) })
+	return all[:min(limit, len(all))], nil
+}
+
+func outgoingNumbers(heads []book.Outgoing) (numbers []book.ShipmentNumber) {
+	for _, o := range heads {
+		if o.Number != "" {
+			numbers = append(numbers, book.ShipmentNumber{Shipment: o.Shipment, Number: o.Number, Own: true})
+		}
+	}
+	return numbers
+}
+
+// outgoingNumbered is Numbered for the shipments to non-members.
+func (s *Service) outgoingNumbered(number string) (found []*Shipment, _ error) {
+	heads, err := s.core.Book.OutgoingHeads()
+	for _, head := range heads {
+		if words.Lower(head.Number) != words.Lower(number) {
+			continue
+		}
+		sh, err := s.readOutgoing(head.Shipment)
+		if err != nil {
+			return nil, err
+		}
+		if sh.Stands() && sh.IsInvoice() {
+			found = append(found, sh)
+		}
+	}
+	return found, err
+}
+
+func outgoingInvoice(sh *Shipment) *Invoice {
+	inv := &Invoice{
+		Number: sh.Number, At: sh.At, Memo: sh.Kind == MemoShipment, HasManifest: true,
+		PartnerName: sh.NonMember.Name, NonMember: sh.NonMember,
+	}
+	for i, l := range sh.Lines {
+		if l.void() || l.State == LineReturned {
+			inv.Dropped = append(inv.Dropped, i+1)
+		} else {
+			inv.Lines = append(inv.Lines, InvoiceLine{Position: i + 1, Stock: l.SenderStock, Name: l.Name, Item: l.Item, Entry: l.released})
+		}
+	}
+	return inv
+}

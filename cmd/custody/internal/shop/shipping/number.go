@@ -1,0 +1,181 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+var firstNumbers = map[ShipmentKind]string{
+	SaleShipment: "INV-0000", MemoSaleShipment: "INV-0000", MemoShipment: "MEMO-0000", ServiceShipment: "JOB-0000", ReturnShipment: "RET-0000",
+	ScrapShipment: "SCRAP-0000",
+}
+
+// refreshNumbers takes in what the other computers have sent, however recently the book was synced.
+func (s *Service) refreshNumbers(ctx context.Context) {
+	if syncer := s.core.BookSyncer(); syncer != nil {
+		syncer.RefreshNow(ctx)
+	}
+}
+
+// sentNumbers returns the numbers of all shipments that the business has sent or is sending, oldest first.
+func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
+	numbers, numbersErr := s.core.Book.ShipmentNumbers()
+	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
+	heads, headsErr := s.core.Book.OutgoingHeads()
+	numbers = append(outgoingNumbers(heads), numbers...)
+	requests, err := s.core.PendingRequests()
+	for _, r := range requests {
+		numbers = append(numbers, outgoingNumbers(r.Outgoing)...)
+		for _, encoded := range r.Enclosures {
+			m, err := pendingManifest(encoded)
+			if err != nil {
+				return nil, err
+			}
+			numbers = append(numbers, book.ShipmentNumber{Shipment: m.Shipment, Number: m.Number, Own: true})
+		}
+	}
+	return numbers, cmp.Or(numbersErr, headsErr, err)
+}
+
+// NextShipmentNumber continues the business's series for a kind of shipment. It never returns a number that was sent.
+func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
+	start := firstNumbers[kind]
+	if start == "" {
+		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
+	}
+	numbers, numbersErr := s.sentNumbers()
+	series, err := s.core.Book.Notes(book.NumberSeries)
+	old, oldErr := s.core.Book.ArchivedNumbers()
+	if err := cmp.Or(numbersErr, oldErr, err); err != nil {
+		return "", err
+	}
+	var used, invoices []string
+	taken := map[string]bool{}
+	for _, number := range old.Shipments {
+		if taken[words.Lower(number)] = true; series[number] == start {
+			used = append(used, number)
+		}
+	}
+	for _, number := range old.Invoices {
+		if taken[words.Lower(number)] = true; series[number] == "" && start == firstNumbers[SaleShipment] {
+			invoices = append(invoices, number)
+		}
+	}
+	archived := maps.Clone(taken) // their copies would disturb the order
+	for _, n := range numbers {
+		if taken[words.Lower(n.Number)] = true; series[n.Number] == start && !archived[words.Lower(n.Number)] {
+			used = append(used, n.Number)
+		}
+	}
+	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
+		sales, salesErr := s.core.Book.Trades(book.Sales)
+		sales, err = s.retail.WithWaitingSales(sales)
+		if err := cmp.Or(salesErr, err); err != nil {
+			return "", err
+		}
+		for _, sale := range sales {
+			if sale.Invoice != "" && series[sale.Invoice] == "" && !archived[words.Lower(sale.Invoice)] {
+				taken[words.Lower(sale.Invoice)], invoices = true, append(invoices, sale.Invoice)
+			}
+		}
+	}
+	next := continueSeries(append(slices.Compact(invoices), used...), nil, start, len(taken)+1)
+	return next[slices.IndexFunc(next, func(number string) bool { return !taken[words.Lower(number)] })], nil
+}
+
+// shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
+func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []dealer.Warning, err error) {
+	if number = words.OneLine(typed); number == "" {
+		number, err = s.NextShipmentNumber(kind)
+		return number, nil, err
+	}
+	if len(number) > numberBytesMax {
+		return "", nil, fault.New(fault.Invalid, "number",
+			"%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
+	}
+	old, err := s.core.Book.ArchivedNumbers()
+	if err != nil {
+		return "", nil, err
+	}
+	if slices.ContainsFunc(slices.Concat(old.Shipments, old.Invoices), func(n string) bool { return words.Lower(n) == words.Lower(number) }) {
+		reused = []dealer.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records."}}
+	}
+	numbers, err := s.sentNumbers()
+	for _, n := range numbers {
+		if words.Lower(n.Number) != words.Lower(number) {
+			continue
+		}
+		what := "a shipment that the ledger does not show"
+		switch sh, err := s.Shipment(n.Shipment); {
+		case err == nil && !sh.withdrawn():
+			return "", nil, fault.New(fault.Invalid, "number", "%q is the number of your %s; choose another one", number, sh.Title())
+		case err == nil:
+			what = "your " + sh.Title() + ", which you withdrew"
+		case fault.CodeOf(err) != UnknownShipment:
+			return "", nil, err
+		}
+		reused = []dealer.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
+	}
+	return number, reused, err
+}
+
+func (sh *Shipment) withdrawn() bool { return len(sh.In(LineWithdrawn)) == len(sh.Lines) }
+
+// checkStillUnused refuses a number that another shipment has taken since it was chosen. It accepts "".
+func (s *Service) checkStillUnused(number string) error {
+	if number == "" {
+		return nil
+	}
+	numbers, err := s.sentNumbers()
+	if slices.ContainsFunc(numbers, func(n book.ShipmentNumber) bool { return words.Lower(n.Number) == words.Lower(number) }) {
+		return fault.New(NumberUsed, "number",
+			"nothing was sent, because another shipment has just got the number %s; send it with the next one", number)
+	}
+	return err
+}
+
+// clashShown is how long the inbox names a number that was used twice.
+const clashShown = 14 * 24 * time.Hour
+
+// numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
+func (s *Service) numberNotices() (notices []string, err error) {
+	numbers, numbersErr := s.sentNumbers()
+	series, err := s.core.Book.Notes(book.NumberSeries)
+	byNumber := map[string][]string{}
+	for _, n := range numbers {
+		if series[n.Number] != "" { // single offers may share an invoice
+			byNumber[words.Lower(n.Number)] = append(byNumber[words.Lower(n.Number)], n.Shipment)
+		}
+	}
+	for _, ids := range byNumber {
+		if len(ids) < 2 {
+			continue
+		}
+		var titles []string
+		recent := false
+		allAgain := true // the lines of a lost shipment may be recorded again in several steps
+		for _, id := range ids {
+			if sh, err := s.Shipment(id); err == nil && !sh.withdrawn() {
+				titles = append(titles, fmt.Sprintf("%s (%.8s)", sh.Title(), id))
+				m, _ := s.manifestOf(id)
+				allAgain = allAgain && m != nil && len(m.Lines) > 0 && m.Lines[0].First != ledger.EventID{}
+				recent = recent || s.core.Now().Sub(sh.At) < clashShown
+			}
+		}
+		if slices.Sort(titles); len(titles) > 1 && recent && !allAgain {
+			notices = append(notices, "One number was used twice: "+words.Some(titles, 5, "and")+
+				". Withdraw one and send it again, or tell its receiver if it was accepted.")
+		}
+	}
+	return notices, cmp.Or(numbersErr, err)
+}

@@ -1,0 +1,210 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// answerWithin is how long a receiver has for an answer, unless a term ends sooner.
+const answerWithin = 14 * 24 * time.Hour
+
+// Sending is an offer to another member. To may be zero for a return and for a sale of memo
+// goods, and ExpiresAt for the usual time.
+type Sending struct {
+	client.OfferTerms
+	Price   money.Price
+	Invoice string // of a sale; for the book
+}
+
+// Check returns an error unless the offer has a due date exactly where its mode takes one. PlanOffer calls it too.
+func (o Sending) Check() error {
+	switch o.Mode {
+	case custodyv1.Mode_MODE_MEMO, custodyv1.Mode_MODE_SERVICE, custodyv1.Mode_MODE_LOAN:
+		if o.Until.IsZero() {
+			return fault.New(fault.Missing, "until",
+				"a %s needs the last day on which the receiver may keep the goods; add it", words.Of(o.Mode))
+		}
+	case custodyv1.Mode_MODE_CARRIER:
+	default:
+		if !o.Until.IsZero() {
+			return fault.New(fault.Invalid, "until", "a due date is for memo, service, loan and carrier only; leave it out")
+		}
+	}
+	return nil
+}
+
+// PlanOffer plans a sale, memo, return or other offer.
+func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*dealer.Plan, error) {
+	if err := o.Check(); err != nil {
+		return nil, err
+	}
+	p, err := s.core.StartPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(s.retail.CheckNotSold(t.Item), s.warnIfMixed(p), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
+		return nil, err
+	}
+	if o.Mode != custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
+		if err := s.core.CheckTrade(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	if p.Fetched() != nil {
+		if _, err := s.listContents(ctx, []*dealer.Plan{p}, nil); err != nil {
+			return nil, err
+		}
+		photo, _, _ := s.core.Book.Picture(t.Item) // the goods can go without it
+		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
+	}
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
+		return p, nil
+	}
+	revealed, err := s.firstOfferWarnings(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	p.Warnings = append(p.Warnings, revealed...)
+	return s.core.FindDuplicates(ctx, p)
+}
+
+// offer makes p an offer. It asks a node only to explain an obstacle.
+func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o Sending) (err error) {
+	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
+		if s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone); p.Obstacle != nil {
+			return p.Obstacle
+		}
+		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
+	}
+	if o.Part, err = s.completePortion(ctx, p, "part", o.Part); err != nil {
+		return err
+	}
+	if o.ExpiresAt.IsZero() {
+		o.ExpiresAt = n.At.Add(answerWithin)
+		if term := o.Until.Sub(n.At); term > 0 && term <= answerWithin {
+			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
+		}
+	}
+	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
+	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
+		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
+	}
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line),
+		words.After("for ", words.OneLine(dealer.Signs(s.core).Price(o.Price))))
+	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
+	p.Due = o.ExpiresAt
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, o.Price.String())
+	p.SetBody(offerOf(p.Ref(), o.OfferTerms))
+	if o.Part != nil {
+		p.Change().Label.Price = unitPrice(p.Line)
+		if rate := p.Change().Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
+			p.Note("Your asking price becomes " + dealer.Signs(s.core).Price(rate) + ".")
+		}
+	}
+	if wire.MovesTitle(o.Mode) {
+		p.WarnIfRate("price", o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), p.Line.Micrograms)))
+		p.Change().Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
+	} else if o.Invoice != "" {
+		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
+	}
+	p.Obstacle = cmp.Or(checkTerm(n, o, p.Line), CheckPart(p.Line, o.Part))
+	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone)
+	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
+		s.core.Expect(ctx, p, ledger.NotOwner, dealer.InRepair)
+	}
+	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
+		if o.To == s.core.Book.Party {
+			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
+			p.Obstacle = dealer.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, dealer.NotOnMemo, what)
+		}
+		if o.Price.IsZero() {
+			p.Text += " Your book has no price for this sale."
+		}
+	}
+	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}
+	p.Attach(listed)
+	_, listed.Total = retail.LinePrice(o.Price, o.Part, &p.Line.Row)
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
+		s.core.Expect(ctx, p, ledger.OwnGoods, dealer.InStock, dealer.Out)
+	} else {
+		listed.Name, listed.Photo = shortText(dealer.PaperName(s.core, &p.Line.Row), textBytesMax), p.Line.HasPicture
+	}
+	listed.Stock = shortText(p.Line.Stock, numberBytesMax)
+	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Line.State == dealer.InStock {
+		return s.adviseCredit(p)
+	}
+	return nil
+}
+
+func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer {
+	offer := &custodyv1.Offer{
+		Item: item, To: terms.To[:], Mode: terms.Mode, GoodsLeft: terms.GoodsLeft, Part: terms.Part, MayMemoOn: terms.MayMemoOn,
+		ExpiresAtMs: uint64(max(terms.ExpiresAt.UnixMilli(), 0)), UntilMs: uint64(max(terms.Until.UnixMilli(), 0)),
+	}
+	if terms.Agent != (ledger.PartyID{}) {
+		offer.Agent = terms.Agent[:]
+	}
+	return offer
+}
+
+// checkTerm tells apart what the ledger refuses under one reason.
+func checkTerm(n dealer.Namer, o Sending, l *dealer.Line) error {
+	refusal := func(what string, field string, code fault.Code) error {
+		return &dealer.Refusal{
+			Refused: &client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, Fault: fault.New(code, field, "%s", what),
+		}
+	}
+	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
+	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
+		return refusal("Only memo goods may be given on.", "may-memo-on", dealer.NotAMemo)
+	case o.Until.IsZero():
+	case o.Until.Before(n.At):
+		return refusal(ends+", which is in the past.", "until", dealer.DueTooEarly)
+	case o.Until.Sub(n.At) > ledger.MemoTermMax:
+		return refusal(ends+", more than five years from now.", "until", dealer.DueTooLate)
+	case o.Until.Before(o.ExpiresAt):
+		return refusal(ends+", before the time for an answer is over.", "expires", dealer.AnswerTooLate)
+	case l.State == dealer.Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
+		return refusal(ends+", but you have them "+l.Status+".", "until", dealer.DueTooLate)
+	}
+	return nil
+}
+
+// OtherSide gives the receiver where a mode leaves no choice.
+func OtherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
+	switch mode {
+	case custodyv1.Mode_MODE_RETURN:
+		if view.GetTitle().GetManagingOwner().GetOutside() != nil { // a customer's piece goes back to the shop
+			return wire.PartyID(wire.LastTerm(view).GetFrom())
+		}
+		return wire.PartyID(view.GetTitle().GetManagingOwner().GetParty())
+	case custodyv1.Mode_MODE_MEMO_TO_SALE:
+		return wire.PartyID(view.GetCustody().GetParty())
+	}
+	return ledger.PartyID{}
+}
+
+// unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
+// For any other price it returns none.
+func unitPrice(l *dealer.Line) money.Price {
+	switch m := l.View.GetMatter(); {
+	case l.Micrograms > 0:
+		return l.Price.Rate(money.PerCarat, l.Micrograms)
+	case m.GetCount() > 1 && (wire.IsAlike(m) || m.Micrograms == 0):
+		return l.Price.Rate(money.Each, uint64(m.Count))
+	default:
+		return l.Price.Rate(money.PerGram, m.GetMicrograms())
+	}
+}

@@ -1,0 +1,162 @@
+package shipping
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Receipt is what the shop says of goods that it receives.
+type Receipt struct {
+	dealer.Label
+	restocks   ledger.ItemID      // the product that the goods are a further delivery of
+	Part       *custodyv1.Portion // what arrived, if not all
+	Cost       money.Price        // of a purchase; for the book
+	Invoice    string             // of a purchase; for the book
+	Disclosure []byte             // the sender's file that opens a sealed description; nil if there is none
+	// Screen changes the screening. Screened skips it, for a caller that has used ScreenIncoming.
+	Screen   screening.ScreenOptions
+	Screened bool
+}
+
+// PlanReceipt plans the acceptance of an offer.
+func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (*dealer.Plan, error) {
+	if r.Disclosure != nil {
+		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
+			return nil, err
+		}
+	}
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkNumber(p, &r); err != nil {
+		return nil, err
+	}
+	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
+		return nil, err
+	}
+	if err := s.core.CheckTrade(ctx, p); err != nil {
+		return nil, err
+	}
+	if err := s.accept(s.core.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
+		return nil, err
+	}
+	lost, err := s.LostAnswers()
+	if err != nil {
+		return nil, err
+	}
+	lost.renewedBy(offer.EventId).replaceWith(p)
+	if !r.Screened && p.Obstacle == nil {
+		s.screening.ScreenReceipt(ctx, p, r.Screen)
+	}
+	return s.core.FindDuplicates(ctx, p)
+}
+
+// accept makes p the acceptance of an offer.
+func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+	part := cmp.Or(r.Part, offer.Part)
+	if offer.Part != nil {
+		p.Separates = "received"
+	} else if part != nil {
+		p.Separates = "missing"
+	}
+	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
+	if route := p.Line.ShortRoute(); route != "" {
+		p.Question = "Route: " + route + ". " + p.Question
+	}
+	if treated := p.Line.Treatments; treated != "" {
+		p.Question = "Treatments: " + treated + ". " + p.Question
+		p.Text += " Treatments: " + treated + "."
+	}
+	p.SetBody(&custodyv1.Accept{Item: p.Ref(), Offer: offer.EventId, From: from[:], Received: part})
+	*p.Change() = dealer.Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part, Restocks: r.restocks}
+	if offer.Part != nil {
+		if err := s.passGrades(p); err != nil {
+			return err
+		}
+	}
+	if wire.MovesTitle(offer.Mode) {
+		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Line.Row))
+		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
+		p.WarnIfRate("cost", cost)
+		p.Change().Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
+	} else if !r.Cost.IsZero() || r.Invoice != "" {
+		return fault.New(fault.Invalid, "cost", "cost and invoice are kept for purchases only; leave them out")
+	}
+	return nil
+}
+
+// PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.
+func (s *Service) PlanDecline(ctx context.Context, t dealer.Target, reason custodyv1.DeclineReason) (*dealer.Plan, error) {
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
+	if err != nil {
+		return nil, err
+	}
+	reason = cmp.Or(reason, custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED)
+	p.Say("Decline", "Declined", "from", s.core.PartyName(wire.PartyID(offer.From))+":", vocabulary.Word(reason))
+	p.SetBody(&custodyv1.Decline{Item: p.Ref(), Offer: offer.EventId, Reason: reason})
+	return p, nil
+}
+
+// PlanWithdrawal plans taking the shop's own offer back.
+func (s *Service) PlanWithdrawal(ctx context.Context, t dealer.Target) (*dealer.Plan, error) {
+	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
+	if err != nil {
+		return nil, err
+	}
+	p.Say("Withdraw the offer of", "Withdrew the offer of", "to", s.core.PartyName(wire.PartyID(offer.To)))
+	p.SetBody(&custodyv1.Withdraw{Item: p.Ref(), Offer: offer.EventId})
+	return p, nil
+}
+
+// answer finds the offer that is meant: the named one, else one with the shop on the right side,
+// else any, for which the ledger then says why not.
+func (s *Service) answer(
+	ctx context.Context, t dealer.Target, side func(*custodyv1.OpenOffer) []byte,
+) (p *dealer.Plan, offer *custodyv1.OpenOffer, err error) {
+	if p, err = s.core.StartPlan(ctx, t); err != nil {
+		return nil, nil, err
+	}
+	named := t.Offer != ledger.EventID{}
+	for _, open := range p.Line.View.GetOpenOffers() {
+		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.core.IsMe(side(open))) {
+			offer = open
+		}
+	}
+	if offer == nil && named && t.Prev != (ledger.EventID{}) {
+		offer = &custodyv1.OpenOffer{EventId: t.Offer[:]}
+	}
+	if offer == nil {
+		return nil, nil, s.core.Explain(ctx, t.Item, &client.Refused{
+			Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item),
+		})
+	}
+	return p, offer, nil
+}
+
+// passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
+func (s *Service) passGrades(p *dealer.Plan) error {
+	discreet, err := s.core.IsDiscreet(p.Item)
+	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
+		p.Change().Sealed = grades
+	} else {
+		p.Change().Grades = grades
+	}
+	return err
+}

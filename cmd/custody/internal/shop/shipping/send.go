@@ -1,0 +1,304 @@
+package shipping
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of warnings about a shipment.
+const (
+	NoPrice         fault.Code = "no-price"
+	MixedCurrencies fault.Code = "mixed-currencies"
+	NoManifest      fault.Code = "no-manifest"
+	NumberUsed      fault.Code = "number-used"
+	PriceChanged    fault.Code = "price-changed"
+)
+
+// ShipmentRequest sends goods to one business.
+type ShipmentRequest struct {
+	Kind   ShipmentKind
+	To     ledger.PartyID // may be zero for a return, and for a sale of memo goods
+	Number string         // empty for the next one
+	Until  time.Time      // of a memo or service
+	Lines  []LineRequest
+	// Documents ticks or unticks files by their hash. Of the others, only laboratory reports go.
+	Documents map[string]bool
+	// NonMember, if set, is the receiver in place of To.
+	NonMember *NonMember
+}
+
+// LineRequest is one line to send.
+type LineRequest struct {
+	Item ledger.ItemID
+	Part *custodyv1.Portion // as stocklist.PortionOrCount returns it; nil for all
+	// Price is a total, per carat or each. For a sale or memo, empty means the asking price.
+	Price money.Price
+
+	reverses book.Reversal // set in a return for credit
+}
+
+// ShipmentPlan is a checked action on a shipment, not signed yet.
+type ShipmentPlan struct {
+	// Shipment is what will be sent, or what is answered or settled.
+	*Shipment
+	Question, Text string
+	Warnings       []dealer.Warning
+	Concerns       []dealer.ItemConcern // of the goods that are sent, accepted or sold
+
+	plans []*dealer.Plan
+	notes []book.Note // written with the events, or alone
+	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
+	// newNumber is the number of the shipment that the plan sends, if no other had it then.
+	newNumber     string
+	completesSale bool // it accepts a title that a sale to a customer may wait for
+	service       *Service
+}
+
+// Codes returns the codes of the warnings.
+func (p *ShipmentPlan) Codes() (codes []fault.Code) {
+	for _, w := range p.Warnings {
+		codes = append(codes, w.Code)
+	}
+	return codes
+}
+
+// add takes in the plan of one line, unless the ledger would refuse it.
+func (p *ShipmentPlan) add(line *dealer.Plan) error {
+	p.plans = append(p.plans, line)
+	p.Warnings = dealer.WithWarnings(p.Warnings, line.Warnings)
+	p.Concerns = append(p.Concerns, line.Concerns...)
+	return line.Obstacle
+}
+
+func (p *ShipmentPlan) say(verb, past, rest string) {
+	p.Question, p.Text = verb+" "+rest+"?", past+" "+rest+"."
+}
+
+// OfShipment returns the batch of an action on a shipment, or the planner's error.
+func OfShipment(p *ShipmentPlan, err error) (*dealer.Batch, error) {
+	if err != nil {
+		return nil, err
+	}
+	return &dealer.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &dealer.Action{
+		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes, Sale: p.paid.Event,
+		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
+		Store:   p.storePayments,
+		Finish:  p.finish,
+	}}, nil
+}
+
+// PlanOf returns the plan of a batch that OfShipment made.
+func PlanOf(b *dealer.Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
+
+func (p *ShipmentPlan) storePayments(t *book.Tx) {
+	for _, payment := range p.paid.Payments {
+		t.AddPayment(p.paid.Event, payment)
+	}
+}
+
+func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
+	if p.newNumber != "" {
+		p.service.core.BackUp(ctx) // so that the other computers do not choose it
+	}
+	if p.completesSale {
+		sold, _ = p.service.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
+	}
+	return sold
+}
+
+var shipmentModes = map[ShipmentKind]custodyv1.Mode{
+	SaleShipment: custodyv1.Mode_MODE_SALE, MemoShipment: custodyv1.Mode_MODE_MEMO, ServiceShipment: custodyv1.Mode_MODE_SERVICE,
+	ReturnShipment: custodyv1.Mode_MODE_RETURN, MemoSaleShipment: custodyv1.Mode_MODE_MEMO_TO_SALE,
+}
+
+// PlanShipment plans sending goods, all or none. It syncs first.
+func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*ShipmentPlan, error) {
+	if len(r.Lines) == 0 || len(r.Lines) > dealer.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), dealer.PlansMax)
+	}
+	s.refreshNumbers(ctx)
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	return s.planShipment(ctx, r, true)
+}
+
+func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPrices bool) (*ShipmentPlan, error) {
+	if r.NonMember != nil {
+		return s.planOutgoing(ctx, r, askingPrices)
+	}
+	if r.Kind == ScrapShipment {
+		return nil, fault.New(fault.Invalid, "kind", "scrap is for a refiner that is not a member; a member gets it as a sale")
+	}
+	terms := Sending{OfferTerms: client.OfferTerms{To: r.To, Mode: shipmentModes[r.Kind], Until: r.Until}}
+	if terms.Mode == 0 {
+		return nil, fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", r.Kind)
+	}
+	series, isCredit := r.Kind, r.Lines[0].reverses != book.Reversal{}
+	if isCredit {
+		series = ReturnShipment
+	}
+	number, reused, err := s.shipmentNumber(series, r.Number)
+	if err := cmp.Or(terms.Check(), err); err != nil {
+		return nil, err
+	}
+	items := make([]ledger.ItemID, len(r.Lines))
+	for i, l := range r.Lines {
+		items[i] = l.Item
+	}
+	plans, err := s.core.PlansFromCopy(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	n := s.core.Namer()
+	sh := &Shipment{Number: number, Kind: r.Kind, At: n.At, Until: r.Until, HasManifest: true, Credit: isCredit}
+	p := &ShipmentPlan{
+		service: s, Shipment: sh, notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[series]}},
+	}
+	if p.Warnings = reused; len(reused) == 0 {
+		p.newNumber = number
+	}
+	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Line.View))
+	if wire.MovesTitle(terms.Mode) {
+		terms.Invoice = number
+	}
+	if err := cmp.Or(s.retail.CheckNotSold(items...), s.warnIfMixed(plans...)); err != nil {
+		return nil, err
+	}
+	for i, line := range plans {
+		l, err := s.planLine(ctx, n, line, r.Lines[i], terms, askingPrices)
+		if err != nil {
+			return nil, err
+		}
+		listingOf(line).number = number
+		listingOf(line).Reverses = r.Lines[i].reverses
+		line.SetPrivate(numberField(terms.Mode), number)
+		if err := p.add(line); err != nil {
+			return nil, err
+		}
+		sh.Lines = append(sh.Lines, l)
+	}
+	files, err := s.listContents(ctx, plans, r.Documents)
+	if err := cmp.Or(err, s.listDescriptions(ctx, plans)); err != nil {
+		return nil, err
+	}
+	for i, l := range sh.Lines {
+		l.Files = files[i]
+	}
+	sh.Partner, sh.PartnerName, sh.AnswerBy, sh.Total = terms.To, n.PartyName(terms.To), plans[0].Due, totalOfLines(sh.Lines)
+	p.warnOfPrices(sh.Lines, terms.Mode)
+	p.say("Send", "Sent", sh.Title()+": "+s.linesText(sh.Lines))
+	revealed, err := s.firstOfferWarnings(ctx, plans[0])
+	p.Warnings = append(p.Warnings, revealed...)
+	return p, err
+}
+
+func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
+	if wire.MovesTitle(mode) {
+		return fieldInvoice
+	}
+	return fieldMemoNumber
+}
+
+func (s *Service) linesText(lines []*ShipmentLine) string {
+	return words.Join(", ", telling.Count(len(lines), "line"),
+		dealer.Signs(s.core).Totals(totalOfLines(lines)), money.NotInTotal(sumOfLines(lines)))
+}
+
+func labelsOf(lines []*ShipmentLine) string {
+	labels := make([]string, len(lines))
+	for i, l := range lines {
+		labels[i] = l.Label
+	}
+	return words.Some(labels, 8, "and")
+}
+
+func isPriced(mode custodyv1.Mode) bool {
+	return wire.MovesTitle(mode) || mode == custodyv1.Mode_MODE_MEMO
+}
+
+func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
+	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
+	if len(unpriced) > 0 && isPriced(mode) {
+		p.Warnings = append(p.Warnings, dealer.Warning{
+			Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + ".",
+		})
+	}
+	if total := totalOfLines(lines); len(total) > 1 {
+		p.Warnings = append(p.Warnings, dealer.Warning{
+			Code: MixedCurrencies, Routine: true,
+			Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
+		})
+	}
+}
+
+func (s *Service) planLine(
+	ctx context.Context, n dealer.Namer, p *dealer.Plan, r LineRequest, o Sending, askingPrice bool,
+) (l *ShipmentLine, err error) {
+	if retail.IsWhole(r.Part, p.Line.View.GetMatter()) {
+		r.Part = nil
+	}
+	if o.Part, err = s.completePortion(ctx, p, "part", r.Part); err != nil {
+		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
+	}
+	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
+	l.describe(p.Line, o.Part)
+	if o.Part != nil {
+		l.Part = format.PortionOf(o.Part, p.Line.View.GetMatter())
+	}
+	l.Rate, l.Price = retail.LinePrice(r.Price, o.Part, &p.Line.Row)
+	if !r.Price.IsZero() && l.Price.IsZero() {
+		return nil, fault.New(fault.Invalid, "price",
+			"%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
+	}
+	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
+		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Line, o.Part), o.Part, &p.Line.Row)
+	}
+	o.Price = l.Price
+	if err := s.offer(ctx, n, p, o); err != nil {
+		return nil, err
+	}
+	listingOf(p).Rate = l.Rate
+	if p.Obstacle == nil && p.Line.State == dealer.Sent {
+		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
+	}
+	if o.Mode == custodyv1.Mode_MODE_RETURN {
+		return l, nil
+	}
+	return l, s.core.WarnFromCopy(ctx, p)
+}
+
+// askingPriceOf returns the asking price of goods, unless it does not fit what goes; warnOfPrices then says so.
+func askingPriceOf(l *dealer.Line, part *custodyv1.Portion) money.Price {
+	asking, _ := money.Parse(l.Price.String()) // free text may be readable
+	if rate, total := retail.LinePrice(asking, part, &l.Row); total.IsZero() || rate.IsZero() && part != nil {
+		return money.Price{}
+	}
+	return asking
+}
+
+func (s *Service) warnIfMixed(plans ...*dealer.Plan) error {
+	deliveries, err := delivery.Load(s.core)
+	for i := 0; i < len(plans) && err == nil; i++ {
+		err = deliveries.WarnIfMixed(plans[i], plans[i].Line)
+	}
+	return err
+}

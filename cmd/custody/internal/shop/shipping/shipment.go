@@ -1,0 +1,585 @@
+package shipping
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// UnknownShipment is the code of a number or id that no shipment has.
+const UnknownShipment fault.Code = "unknown-shipment"
+
+// ShipmentKind says what a shipment does with the goods.
+type ShipmentKind string
+
+// The kinds. Other offers have the word of their mode, such as "loan".
+const (
+	SaleShipment    ShipmentKind = "sale"
+	MemoShipment    ShipmentKind = "memo"
+	ServiceShipment ShipmentKind = "service"
+	ReturnShipment  ShipmentKind = "return"
+	ScrapShipment   ShipmentKind = "scrap" // only to a non-member
+	// MemoSaleShipment passes the title of goods that the receiver has on memo.
+	MemoSaleShipment ShipmentKind = "memo-to-sale"
+)
+
+// LineState is where a line of a shipment stands.
+type LineState string
+
+// The states. An accepted line of a memo, service or loan has one of the last six.
+const (
+	LineOpen      LineState = "open" // not answered yet
+	LineSent      LineState = "sent" // for good, to a non-member
+	LineAccepted  LineState = "accepted"
+	LineDeclined  LineState = "declined"
+	LineWithdrawn LineState = "withdrawn"
+	LineEnded     LineState = "ended" // it lapsed, or ended in a way that this business cannot see
+
+	LineHeld      LineState = "held"      // the receiver has it
+	LineKept      LineState = "kept"      // the holder buys it, and waits for the title
+	LineInvoiced  LineState = "invoiced"  // the owner has offered the title
+	LineSold      LineState = "sold"      // to the holder
+	LineReturning LineState = "returning" // sent back, and not accepted yet
+	LineReturned  LineState = "returned"
+)
+
+var lineStates = []LineState{
+	LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning, LineAccepted, LineSent, LineSold, LineReturned,
+	LineDeclined, LineWithdrawn, LineEnded,
+}
+
+// Shipment is an invoice, memo or return: a group of offers on the ledger, with its private manifest.
+type Shipment struct {
+	ID       string         `json:"id"` // the same for sender and receiver; empty in a plan
+	Number   string         `json:"number,omitempty"`
+	Kind     ShipmentKind   `json:"kind"`
+	Incoming bool           `json:"incoming"`
+	Partner  ledger.PartyID `json:"partner"`
+	// PartnerName is from the address book, else the sender's own word, else the party's id.
+	PartnerName   string    `json:"partner_name"`
+	NameIsOwnWord bool      `json:"name_is_own_word,omitempty"`
+	At            time.Time `json:"at"`
+	AnswerBy      time.Time `json:"answer_by"`
+	Until         time.Time `json:"until,omitzero"` // when the goods are due back
+	// NonMember is set if the receiver is not on the ledger. Partner is then zero, and a line's Offer is its release.
+	NonMember *NonMember `json:"non_member,omitempty"`
+	// Partial marks the copy of a shipment whose other lines stayed in the records from before a move.
+	Partial bool `json:"partial,omitempty"`
+	// Credit marks a sale that returns bought goods for credit.
+	Credit bool `json:"credit,omitempty"`
+	// HasManifest is false while no prices, names or files have come.
+	HasManifest bool `json:"has_manifest"`
+	// Undelivered says why the receiver has not confirmed the manifest of a sent shipment.
+	Undelivered string          `json:"undelivered,omitempty"`
+	Lines       []*ShipmentLine `json:"lines"`
+	// Total has a sum for each currency. It leaves out lines that were declined or withdrawn, or have ended.
+	Total []string `json:"total"`
+
+	sender book.Business
+}
+
+// ShipmentLine is one item, or a part of one.
+type ShipmentLine struct {
+	Item  ledger.ItemID  `json:"item"` // as offered; requests name a line by this or by Received
+	Offer ledger.EventID `json:"offer,omitzero"`
+	// Received is what the receiver got: Item, or the new item that a part became. It is zero until then.
+	Received    ledger.ItemID `json:"received,omitzero"`
+	Label       string        `json:"label"` // what this business calls it
+	SenderStock string        `json:"sender_stock,omitempty"`
+	Name        string        `json:"name,omitempty"`
+	Goods       string        `json:"goods"` // what goes, as it was when sent: 118 round diamonds 2.37 ct
+	Report      string        `json:"report,omitempty"`
+	Treatments  string        `json:"treatments,omitempty"`
+	Part        string        `json:"part,omitempty"` // not empty if only a part goes; Goods says how much
+	Rate        money.Price   `json:"rate,omitzero"`  // the price per carat or each, if it was given so
+	Price       money.Price   `json:"price,omitzero"` // of the whole line
+	State       LineState     `json:"state"`
+	Short       bool          `json:"short,omitempty"` // less arrived than was sent
+	// Credited describes the accepted returns for credit. Returned means that they cover the whole line.
+	Credited string `json:"credited,omitempty"`
+	Returned bool   `json:"returned,omitempty"`
+	// Divisible reports whether a part of the goods can be sent.
+	Divisible bool `json:"-"`
+	// SaleWaits marks memo goods that were sold to a customer, and wait for the title.
+	SaleWaits bool `json:"sale_waits,omitempty"`
+	// HasPhoto reports whether the book has a picture of Item.
+	HasPhoto bool              `json:"has_photo,omitempty"`
+	Files    []ShipmentFile    `json:"files,omitempty"`
+	Alerts   []string          `json:"alerts,omitempty"` // Concerns as text
+	Concerns []telling.Concern `json:"concerns"`
+	Route    summary.Route     `json:"route"`
+	// Shown are the stops and warnings among Concerns, private ones included.
+	Shown summary.Concerns `json:"-"`
+	// Service.Incoming sets the next four, for open lines.
+	Origin    []string `json:"origin,omitempty"`    // of each material, with who says so
+	Screening string   `json:"screening,omitempty"` // the verdict, if the business has rules or lists
+	Caveat    string   `json:"caveat,omitempty"`    // about incomplete lists
+	NextStock string   `json:"next_stock,omitempty"`
+
+	reverses ledger.EventID // the sale that a line of a return for credit reverses
+	offer    *book.Offer    // nil for a non-member
+	released uint64         // the entry, for a non-member
+	next     *book.Offer    // the open return or title offer of accepted goods
+}
+
+// ShipmentFile is a document of a line. Book.File returns its content.
+type ShipmentFile struct {
+	SHA256 string `json:"sha256"`
+	Name   string `json:"name"`
+	// Kind is what the ledger has this hash as, such as "grading-report". It is empty if the ledger shows none.
+	Kind string `json:"kind,omitempty"`
+	// Included reports whether it goes with a planned shipment, or is in the book for a recorded one.
+	Included bool `json:"included"`
+}
+
+// Title names the shipment in a sentence: "invoice 2027-014 from North Gems".
+func (sh *Shipment) Title() string {
+	noun, way := string(sh.Kind), "to"
+	switch sh.Kind {
+	case SaleShipment, MemoSaleShipment:
+		if noun = "sale"; sh.Number != "" {
+			noun = "invoice"
+		}
+	case ServiceShipment:
+		noun = "service order"
+	}
+	if sh.Credit {
+		noun = "return for credit"
+	}
+	if sh.Incoming {
+		way = "from"
+	}
+	if sh.Partial {
+		noun = "part of " + noun
+	}
+	return words.Join(" ", noun, sh.Number, way, sh.PartnerName)
+}
+
+// Handle returns what to type for the shipment: its number, else the start of its id.
+func (sh *Shipment) Handle() string { return cmp.Or(sh.Number, sh.ID[:min(len(sh.ID), 8)]) }
+
+// In returns the lines that are in one of the states.
+func (sh *Shipment) In(states ...LineState) []*ShipmentLine {
+	return slices.DeleteFunc(slices.Clone(sh.Lines), func(l *ShipmentLine) bool { return !slices.Contains(states, l.State) })
+}
+
+// Status counts the lines by state: "5 sold, 20 returned".
+func (sh *Shipment) Status() string {
+	var counts []string
+	for _, state := range lineStates {
+		if count := len(sh.In(state)); count > 0 {
+			counts = append(counts, fmt.Sprint(count, " ", state))
+		}
+	}
+	if sh.Partial {
+		counts = append(counts, "other lines in your old records")
+	}
+	return strings.Join(counts, ", ")
+}
+
+// Settled reports whether nothing is left to do for either side.
+func (sh *Shipment) Settled() bool {
+	return len(sh.In(LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning)) == 0
+}
+
+func (l *ShipmentLine) void() bool {
+	return l.State == LineDeclined || l.State == LineWithdrawn || l.State == LineEnded
+}
+
+// now returns the item that the line's goods are.
+func (l *ShipmentLine) now() ledger.ItemID { return cmp.Or(l.Received, l.Item) }
+
+func totalOfLines(lines []*ShipmentLine) []string { return sumOfLines(lines).Texts() }
+
+// NotInTotal says how many prices Total leaves out, or returns "".
+func (sh *Shipment) NotInTotal() string { return money.NotInTotal(sumOfLines(sh.Lines)) }
+
+func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
+	for _, l := range lines {
+		if !l.void() {
+			total.Add(l.Price)
+		}
+	}
+	return total
+}
+
+// Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.
+// It asks no node, so the caller syncs first.
+func (s *Service) Shipments(limit int) ([]*Shipment, error) {
+	ids, err := s.core.Book.ShipmentIDs()
+	if err != nil {
+		return nil, err
+	}
+	if limit > 0 {
+		ids = ids[:min(limit, len(ids))]
+	}
+	r, err := s.shipmentReader()
+	all := make([]*Shipment, len(ids))
+	for i := 0; i < len(ids) && err == nil; i++ {
+		all[i], err = r.read(ids[i])
+	}
+	if err != nil {
+		return nil, err
+	}
+	return r.withOutgoing(all, limit)
+}
+
+// Shipment returns the shipment of an id. It asks no node.
+func (s *Service) Shipment(id string) (*Shipment, error) {
+	r, err := s.shipmentReader()
+	if err != nil {
+		return nil, err
+	}
+	return r.read(id)
+}
+
+// FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
+// several it takes the only one that prefer accepts. prefer may be nil.
+func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
+	numbers, numbersErr := s.core.Book.ShipmentNumbers()
+	heads, headsErr := s.core.Book.OutgoingHeads()
+	ids, err := s.core.Book.ShipmentIDs()
+	if err := cmp.Or(numbersErr, headsErr, err); err != nil {
+		return nil, err
+	}
+	numbers = append(numbers, outgoingNumbers(heads)...)
+	for _, head := range heads {
+		ids = append(ids, head.Shipment)
+	}
+	named := map[string]bool{}
+	for _, n := range numbers {
+		named[n.Shipment] = words.Lower(n.Number) == words.Lower(text)
+	}
+	var found, preferred []*Shipment
+	var choices []string
+	for _, id := range ids {
+		if !named[id] && (len(text) < 8 || !strings.HasPrefix(id, strings.ToLower(text))) {
+			continue
+		}
+		sh, err := s.Shipment(id)
+		if err != nil {
+			return nil, err
+		}
+		if found = append(found, sh); prefer != nil && prefer(sh) {
+			preferred = append(preferred, sh)
+		}
+		choices = append(choices, fmt.Sprintf("%.8s (%s)", id, sh.Title()))
+	}
+	switch {
+	case len(preferred) == 1:
+		return preferred[0], nil
+	case len(found) == 1:
+		return found[0], nil
+	case len(found) == 0:
+		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, text)
+	}
+	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s",
+		text, len(found), words.Some(choices, 5, "or"))
+}
+
+// shipmentReader holds what all shipments need of the book.
+type shipmentReader struct {
+	*Service
+	names          dealer.Namer
+	keeping, kinds map[string]string
+	sales          retail.WaitingSales
+	credits        book.Credits
+	files          map[string]bool
+}
+
+func (s *Service) shipmentReader() (*shipmentReader, error) {
+	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
+	var errs [4]error
+	r.keeping, errs[0] = s.core.Book.Notes(book.Keeping)
+	r.sales, errs[1] = s.retail.WaitingSales()
+	r.kinds, errs[2] = s.core.Book.Notes(book.DocumentKind)
+	r.credits, errs[3] = s.core.Book.Credits()
+	files, err := s.core.Book.Files()
+	for _, f := range files {
+		r.files[f.SHA256] = true
+	}
+	return r, cmp.Or(cmp.Or(errs[:]...), err)
+}
+
+func (r *shipmentReader) read(id string) (*Shipment, error) {
+	offers, err := r.core.Book.OffersOf(id)
+	if err != nil {
+		return nil, err
+	}
+	if len(offers) == 0 {
+		return r.readOutgoing(id)
+	}
+	m, err := r.manifestOf(id)
+	if err != nil {
+		return nil, err
+	}
+	sh := r.head(r.names, offers[0], m)
+	var items []ledger.ItemID
+	for _, o := range offers {
+		items = append(items, wire.ItemID(o.Item.Item), o.Received)
+	}
+	rows, err := r.core.Book.RowsByID(items)
+	if err != nil {
+		return nil, err
+	}
+	listed := m.byOffer()
+	for _, o := range offers {
+		sh.Lines = append(sh.Lines, r.lineOfOffer(o, listed[o.Event.ID], rows))
+	}
+	if lends(offers[0].Mode) {
+		if err := r.followLent(sh, items, rows); err != nil {
+			return nil, err
+		}
+	}
+	sh.Total = totalOfLines(sh.Lines)
+	if !sh.Incoming {
+		var p posting
+		_, err = r.core.Book.DecodeNote(book.Unposted, id, &p)
+		sh.Undelivered = p.reason()
+	}
+	return sh, err
+}
+
+func lends(mode custodyv1.Mode) bool {
+	return !wire.MovesTitle(mode) && mode != custodyv1.Mode_MODE_RETURN
+}
+
+// head returns a shipment without lines. m may be nil.
+func (s *Service) head(n dealer.Namer, o *book.Offer, m *manifest) *Shipment {
+	sh := &Shipment{
+		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.core.IsMe(o.To), Partner: wire.PartyID(o.To),
+		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
+	}
+	if sh.Incoming {
+		sh.Partner = o.Event.Party
+	}
+	if o.UntilMs != 0 {
+		sh.Until = time.UnixMilli(int64(o.UntilMs))
+	}
+	sh.PartnerName = n.PartyName(sh.Partner)
+	if m != nil {
+		sh.Number, sh.sender = m.Number, m.Sender
+		sh.Credit = slices.ContainsFunc(m.Lines, manifestLine.isCredit)
+	}
+	if sh.Incoming && n.Known[sh.Partner] == "" && sh.sender.Name != "" {
+		sh.PartnerName, sh.NameIsOwnWord = sh.sender.Name, true
+	}
+	return sh
+}
+
+func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows map[ledger.ItemID]*book.Row) *ShipmentLine {
+	l := &ShipmentLine{
+		Item: wire.ItemID(o.Item.Item), Offer: o.Event.ID, Received: o.Received, offer: o, Concerns: []telling.Concern{},
+		SenderStock: listed.Stock, Name: listed.Name, Rate: listed.Rate, Price: listed.Total,
+		State: r.stateOf(r.names, o, rows), Short: o.Outcome == book.AcceptedShort, reverses: listed.Reverses.Offer,
+	}
+	trade := r.credits.Apply(book.Trade{Event: l.Offer, Price: l.Price})
+	l.Credited = retail.CreditText(trade)
+	l.Returned = !trade.TakenBack.IsZero()
+	l.Label = fmt.Sprintf("%.*s", dealer.ShortDigits, l.Item)
+	if o.Part != nil {
+		l.Part = format.Portion(o.Part)
+	}
+	offered := rows[l.Item]
+	row := cmp.Or(offered, rows[l.Received])
+	if received := rows[l.Received]; received != nil && (r.core.IsMe(o.To) || received.Stock != "") {
+		row = received
+	}
+	if row != nil {
+		if o.Part != nil {
+			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
+		}
+		line := r.names.Line(row)
+		_ = r.core.Describe(line) // what was sent still has its treatments
+		l.describe(line, o.Part)
+		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
+	}
+	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
+		l.Goods = sent.Goods
+		l.Report = sent.Report
+		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.core.IsCurrent(row) {
+			l.Treatments = sent.Treatments
+		}
+	}
+	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
+		l.Name = listed.Name
+	}
+	var cached map[ledger.ItemID]*dealer.ItemSummary
+	if len(listed.Files) > 0 {
+		cached, _ = r.core.Summaries(l.now()) // without it, the files are shown as not checked
+	}
+	for _, f := range listed.Files {
+		kind := kindOf(f.SHA256, r.kinds[f.SHA256], l.now(), cached[l.now()])
+		l.Files = append(l.Files, ShipmentFile{SHA256: f.SHA256, Name: f.Name, Kind: kind, Included: r.files[f.SHA256]})
+	}
+	return l
+}
+
+func (l *ShipmentLine) describe(line *dealer.Line, part *custodyv1.Portion) {
+	row := &line.Row
+	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), retail.GoodsText(row, part), row.Report
+	l.Treatments = line.Treatments
+	l.Route = line.Route
+	l.Divisible = line.View.GetMatter() != nil && isDivisible(line.View.Matter)
+	l.Shown = line.Shown()
+	l.Concerns = telling.Concerns(line.Concerns)
+	l.Alerts = format.Alerts(line.News())
+}
+
+// stateOf returns the state of an offer by itself.
+func (s *Service) stateOf(n dealer.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+	switch o.Outcome {
+	case book.Accepted, book.AcceptedShort:
+		return LineAccepted
+	case book.Declined:
+		return LineDeclined
+	case book.Withdrawn:
+		return LineWithdrawn
+	}
+	row := rows[wire.ItemID(o.Item.Item)]
+	listed := func(open *custodyv1.OpenOffer) bool { return bytes.Equal(open.EventId, o.Event.ID[:]) }
+	copyIsOlder := row != nil && !s.core.IsMe(o.To) && row.View.LastIndex < o.Entry
+	lapsed := !o.GoodsLeft && int64(o.ExpiresAtMs) < n.At.UnixMilli()
+	if !lapsed && row != nil && (copyIsOlder || slices.ContainsFunc(row.View.OpenOffers, listed)) {
+		return LineOpen
+	}
+	// A node hides a withdrawal from a receiver that has no other right to see the item.
+	if s.core.IsMe(o.To) && !o.Missed.IsZero() && (o.GoodsLeft || o.Missed.UnixMilli() < int64(o.ExpiresAtMs)) {
+		return LineWithdrawn
+	}
+	return LineEnded
+}
+
+// followLent finds out what became of lent goods, by the later offers of them.
+func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows map[ledger.ItemID]*book.Row) error {
+	offers, err := r.core.Book.OffersOn(items...)
+	if err != nil {
+		return err
+	}
+	later := map[ledger.ItemID][]*book.Offer{}
+	for _, o := range offers {
+		later[wire.ItemID(o.Item.Item)] = append(later[wire.ItemID(o.Item.Item)], o)
+	}
+	var told keepNotice
+	if _, err := r.core.Book.DecodeNote(book.KeptByHolder, sh.ID, &told); err != nil {
+		return err
+	}
+	for _, l := range sh.In(LineAccepted) {
+		l.State = LineHeld
+		l.SaleWaits = slices.ContainsFunc(r.sales, func(sale retail.WaitingSale) bool {
+			return sale.Memo() != nil && sale.Memo().Event.ID == l.Offer
+		})
+		if r.keeping[l.Offer.String()] != "" || slices.Contains(told.Offers, l.Offer) {
+			l.State = LineKept
+		}
+		r.follow(l, later[l.Received], rows)
+		if row := rows[l.Received]; l.State == LineHeld && row != nil && row.Place == book.Gone {
+			l.State = LineAccepted // it was worked into something else, or reclaimed
+		}
+	}
+	return nil
+}
+
+func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) {
+	holder := wire.PartyID(l.offer.To)
+	for _, o := range offers {
+		returns := o.Mode == custodyv1.Mode_MODE_RETURN && o.Event.Party == holder
+		sells := o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE && wire.PartyID(o.To) == holder
+		if o.Entry <= l.offer.Entry || o.Part != nil || !returns && !sells {
+			continue
+		}
+		switch state := r.stateOf(r.names, o, rows); {
+		case state == LineAccepted && returns:
+			l.State, l.next = LineReturned, nil
+			return
+		case state == LineAccepted:
+			l.State, l.next = LineSold, nil
+			return
+		case state == LineOpen && returns:
+			l.State, l.next = LineReturning, o
+		case state == LineOpen:
+			l.State, l.next = LineInvoiced, o
+		}
+	}
+}
+
+// KeepShipped copies an offer to or by the business, the answer to one, or the kind of a document.
+func (s *Service) KeepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
+	switch body := event.Body.(type) {
+	case *custodyv1.Offer:
+		if event.Party == s.core.Book.Party || s.core.IsMe(body.To) {
+			t.AddOffer(event, body, entry, atMs)
+		}
+	case *custodyv1.Accept:
+		outcome, item := book.Accepted, wire.ItemID(body.Item.GetItem())
+		id := ledger.EventID(body.Offer)
+		if offers[id] == nil { // the history of a part begins with its acceptance
+			offers[id] = t.Offer(id)
+		}
+		part := offers[id].GetPart()
+		if part != nil {
+			item = ledger.NewItemID(event.ID, 0)
+		}
+		if got := body.Received; got != nil && (part == nil || got.Micrograms != part.Micrograms || got.Count < part.Count) {
+			outcome = book.AcceptedShort
+		}
+		t.AnswerOffer(id, outcome, atMs, item)
+	case *custodyv1.Attest:
+		keepDocumentKind(t, body)
+	case *custodyv1.Decline:
+		t.AnswerOffer(ledger.EventID(body.Offer), book.Declined, atMs, ledger.ItemID{})
+	case *custodyv1.Withdraw:
+		t.AnswerOffer(ledger.EventID(body.Offer), book.Withdrawn, atMs, ledger.ItemID{})
+	}
+}
+
+// ShipmentItems returns the goods of a shipment that the business can prove by their entries, and the labels of
+// those that it cannot: the goods of others, and parts that a buyer has taken out of a parcel.
+func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []string, err error) {
+	sh, err := s.Shipment(id)
+	if err != nil {
+		return nil, nil, err
+	}
+	var all []ledger.ItemID
+	for _, l := range sh.Lines {
+		all = append(all, l.now())
+	}
+	rows, err := s.core.Book.RowsByID(all)
+	for _, l := range sh.Lines {
+		row, sale := rows[l.now()], l.State == LineSent || l.offer != nil && wire.MovesTitle(l.offer.Mode)
+		switch {
+		case l.void(), l.Returned:
+		case row != nil && sh.Incoming && sale && l.State == LineOpen && row.View.GetPortion() && len(row.View.OpenOffers) == 1:
+			items = append(items, l.now()) // its summary is of the offered part
+		case row == nil, l.Part != "" && l.State == LineOpen: // the record would be of the whole parcel
+			leftOut = append(leftOut, l.Label)
+		case s.core.Owns(row.View), l.State == LineSold, sale && (sh.Incoming || l.Part == ""):
+			items = append(items, l.now())
+		default:
+			leftOut = append(leftOut, l.Label)
+		}
+	}
+	if len(items) == 0 && err == nil {
+		err = fault.New(dealer.NothingToDeclare, "",
+			"%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer; choose a destination to declare them all",
+			telling.Capital(sh.Title()))
+	}
+	return items, leftOut, err
+}

@@ -1,0 +1,144 @@
+package shipping
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// numbered splits a number of a series, such as AL-0104, into its prefix and its counter.
+var numbered = lazyregexp.New(`^(.*?)(\d{1,15})$`)
+
+// seriesSample is how many of the latest numbers decide which series is in use.
+const seriesSample = 50
+
+// numberer proposes stock numbers for goods from one partner. It reserves nothing.
+type numberer struct {
+	core *dealer.Service
+	used []string
+	// stones has the numbers of loose stones, which form series. Those of jewelry and metal stand for products.
+	stones map[custodyv1.Material][]string
+	// bought has the shop's number for each of the partner's.
+	bought map[string]string
+	// ahead has the next numbers of each series, and given those that are taken.
+	ahead map[custodyv1.Material][]string
+	given map[string]bool
+}
+
+func (s *Service) newNumberer(partner ledger.PartyID) (*numberer, error) {
+	n := &numberer{
+		core: s.core, stones: map[custodyv1.Material][]string{}, bought: map[string]string{},
+		ahead: map[custodyv1.Material][]string{}, given: map[string]bool{},
+	}
+	materials := map[ledger.ItemID]custodyv1.Material{}
+	goodsErr := s.core.Book.Goods(book.In(book.Shelf, book.Busy, book.Gone), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
+		materials[id] = g.Material
+	})
+	theirs, notesErr := s.core.Book.Notes(book.SupplierStock)
+	purchases, purchasesErr := s.core.Book.Trades(book.Purchases)
+	theirNumber := map[ledger.ItemID]string{}
+	for _, t := range purchases {
+		if t.Partner == partner {
+			theirNumber[t.Item] = theirs[t.Item.String()]
+		}
+	}
+	err := s.core.Book.Items(func(i book.Item) error {
+		if i.Stock == "" {
+			return nil
+		}
+		n.used = append(n.used, i.Stock)
+		if m := materials[i.ID]; telling.IsStone(m) {
+			n.stones[m] = append(n.stones[m], i.Stock)
+		} else if number := theirNumber[i.ID]; number != "" && !book.IsNumberOf(i.Stock, n.bought[number]) {
+			n.bought[number] = i.Stock
+		}
+		return nil
+	})
+	return n, cmp.Or(goodsErr, notesErr, purchasesErr, err)
+}
+
+// reordered returns the number and product of pieces that the partner has sold before under the same number.
+func (n *numberer) reordered(theirs string, goods *custodyv1.ItemRegister) (number string, product ledger.ItemID, err error) {
+	if goods.GetForm() != custodyv1.Form_FORM_PIECE {
+		return "", product, nil
+	}
+	if product, err = delivery.ProductNumbered(n.core, n.bought[theirs]); product != (ledger.ItemID{}) {
+		number = n.bought[theirs]
+	}
+	return number, product, err
+}
+
+// next returns an unused number from the series of such stones, or else from the general one.
+func (n *numberer) next(m custodyv1.Material) string {
+	const batch = 256
+	for {
+		if len(n.ahead[m]) == 0 {
+			n.ahead[m] = continueSeries(n.stones[m], n.used, "S-0000", batch)
+		}
+		number := n.ahead[m][0]
+		n.ahead[m] = n.ahead[m][1:]
+		if !n.given[number] {
+			n.given[number] = true
+			n.used = append(n.used, number)
+			return number
+		}
+	}
+}
+
+// checkNumber refuses a stock number that is in use, unless a purchase can be a further delivery of it.
+func (s *Service) checkNumber(p *dealer.Plan, r *Receipt) (err error) {
+	label := r.Label
+	if p.Line.IsPurchase && format.IsJewelryOrMetal(p.Line.Goods) && p.Line.Stock != r.Stock {
+		if r.restocks, err = delivery.ProductNumbered(s.core, r.Stock); err != nil {
+			return err
+		}
+	}
+	if r.restocks != (ledger.ItemID{}) {
+		w := delivery.Warning(r.Stock)
+		w.Routine = s.core.CheckLabel(p.Item, label) == nil // the number of sold goods is free
+		p.Warn(w)
+		label.Stock = ""
+	}
+	return s.core.CheckLabel(p.Item, label)
+}
+
+// continueSeries returns the count numbers after the highest of the series that the end of alike has most often,
+// or else after start. Numbers of parts, such as C-1.2, form no series.
+func continueSeries(alike, used []string, start string, count int) []string {
+	last := numbered.FindStringSubmatch(start)
+	votes, most := map[string]int{}, 0
+	for _, number := range alike[max(0, len(alike)-seriesSample):] {
+		if m := numbered.FindStringSubmatch(number); m != nil && !strings.HasSuffix(m[1], ".") {
+			if votes[m[1]]++; votes[m[1]] >= most {
+				last, most = m, votes[m[1]]
+			}
+		}
+	}
+	var highest uint64
+	for _, number := range slices.Concat(alike, used) {
+		if m := numbered.FindStringSubmatch(number); m != nil && strings.EqualFold(m[1], last[1]) {
+			counter, _ := strconv.ParseUint(m[2], 10, 64)
+			highest = max(highest, counter)
+		}
+	}
+	width := 0
+	if last[2][0] == '0' {
+		width = len(last[2])
+	}
+	next := make([]string, count)
+	for i := range next {
+		next[i] = fmt.Sprintf("%s%0*d", last[1], width, highest+1+uint64(i))
+	}
+	return next
+}

@@ -1,0 +1,34 @@
+package shipping
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// CanWithdraw reports whether the business sent the shipment, and some lines have no answer yet.
+func (sh *Shipment) CanWithdraw() bool { return !sh.Incoming && len(sh.In(LineOpen)) > 0 }
+
+// PlanShipmentWithdrawal plans taking back all lines of a sent shipment that have no answer yet. It syncs first.
+func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*ShipmentPlan, error) {
+	sh, err := s.syncedShipment(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if sh.NonMember != nil {
+		return nil, fault.New(NothingToWithdraw, "", "%s needed no answer, so it is recorded already", sh.Title()).With("shipment", sh.ID[:8])
+	}
+	if !sh.CanWithdraw() {
+		return nil, fault.New(fault.Invalid, "", "%s has no line that you can withdraw: %s", sh.Title(), sh.Status())
+	}
+	open := sh.In(LineOpen)
+	plans, err := s.core.PlansFromCopy(ctx, itemsOf(open))
+	for i, line := range plans {
+		line.Say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
+		line.SetBody(&custodyv1.Withdraw{Item: line.Ref(), Offer: open[i].Offer[:]})
+	}
+	p := &ShipmentPlan{service: s, Shipment: sh, plans: plans}
+	p.say("Withdraw", "Withdrew", sh.Title()+": "+s.linesText(open))
+	return p, err
+}

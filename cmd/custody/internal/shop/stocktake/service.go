@@ -1,0 +1,18 @@
+// Package stocktake compares scanned tags with the stock. It signs nothing.
+package stocktake
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+)
+
+// Service counts the stock.
+type Service struct {
+	core   *dealer.Service
+	retail *retail.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service, retail *retail.Service) *Service {
+	return &Service{core: core, retail: retail}
+}

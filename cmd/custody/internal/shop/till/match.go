@@ -1,0 +1,491 @@
+package till
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// importedOrder is the note of an orderRecord, by its id. It is written together with the sale or return.
+const importedOrder book.Kind = "imported order"
+
+// singlesMax is the largest quantity that is sold piece by piece. The ledger takes back only whole items, so that is
+// what lets a customer return one of three.
+const singlesMax = 20
+
+// orderRecord says that pieces of an order's line were imported.
+type orderRecord struct {
+	Kind   orderfile.Kind `json:"kind"`
+	Order  string         `json:"order"`
+	SKU    string         `json:"sku"`
+	Day    string         `json:"day"`
+	Before uint32         `json:"before"` // pieces of the line before these
+	Count  uint32         `json:"count"`
+	Of     string         `json:"of,omitzero"`    // the order whose sale a return undoes
+	Round  int            `json:"round,omitzero"` // how often it was undone
+
+	item ledger.ItemID
+}
+
+// id is the same on every computer. It is also the id of the request.
+func (r orderRecord) id() string {
+	return fmt.Sprintf("order-%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s %d", r.Kind, orderKey(r.Order), r.SKU, r.Day, r.Before))) +
+		strings.Repeat("+", r.Round)
+}
+
+func (r orderRecord) note() book.Note {
+	return book.Note{Kind: importedOrder, Subject: r.id(), Value: book.JSONText(r)}
+}
+
+var formattedNumber = lazyregexp.New(`^(\d+|\d{1,3}(?:[ ,.]\d{3})+)(?:[.,]00?)?$`)
+
+// orderKey is the same for #1001 and 1001, and for 01001, 1,001 and 1001.0 as spreadsheets save them.
+func orderKey(order string) string {
+	if m := formattedNumber.FindStringSubmatch(order); m != nil {
+		order = strings.NewReplacer(" ", "", ",", "", ".", "").Replace(m[1])
+	}
+	if key := strings.TrimLeft(order, "#0"); key != "" {
+		return strings.ToUpper(key)
+	}
+	return order
+}
+
+// orderLot is an item in stock that a SKU stands for.
+type orderLot struct {
+	item    ledger.ItemID // zero until the step that makes it is recorded
+	stock   string
+	count   uint32
+	several bool // it had more than one piece
+}
+
+// orderSale is a sale of a SKU, imported or by hand.
+type orderSale struct {
+	item                 ledger.ItemID
+	stock                string
+	order, customer, day string
+	count                uint32
+	imported, planned    bool
+	back                 string // the day on which it came back
+	backByHand           bool
+	event                ledger.EventID
+	payments             []book.Payment
+}
+
+// skuState is what the book has on one SKU, with the lines so far applied.
+type skuState struct {
+	lots    []*orderLot
+	sales   []*orderSale
+	records []orderRecord
+	known   bool
+	absent  string // why nothing can be sold, or a number that was perhaps meant
+}
+
+// orderMatcher decides on lines in the order in which they happened.
+type orderMatcher struct {
+	*Service
+	records    map[string][]orderRecord // by SKU
+	trades     map[ledger.ItemID][]book.Trade
+	soldAs     map[string][]ledger.ItemID // by stock number, and by that of the pieces that it is a part of
+	returned   map[string]bool            // orders of which a piece came back
+	skus       map[string]*skuState
+	notes      []book.Note
+	deliveries *delivery.Index
+	// installments are those of earlier files.
+	installments map[orderSKU][]installment
+	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
+	listed, ahead map[orderSKU]uint32
+}
+
+type orderSKU struct{ order, sku string }
+
+var partSuffix = lazyregexp.New(`\.\d+$`)
+
+func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
+	m := &orderMatcher{
+		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
+		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
+	}
+	notes, err := s.core.Book.Notes(importedOrder)
+	if err != nil {
+		return nil, err
+	}
+	for _, value := range notes {
+		var r orderRecord
+		if err := json.Unmarshal([]byte(value), &r); err != nil {
+			return nil, fmt.Errorf("an imported order in the private book: %w", err)
+		}
+		if value != undoneRecord {
+			m.records[r.SKU] = append(m.records[r.SKU], r)
+		}
+	}
+	installments, err := book.JSONNotes[installment](s.core.Book, seenInstallment)
+	if err != nil {
+		return nil, err
+	}
+	m.installments = map[orderSKU][]installment{}
+	for _, i := range installments {
+		key := orderSKU{i.Order, i.SKU}
+		m.installments[key] = append(m.installments[key], i)
+	}
+	file.KeepNumbers(func(order, sku string) bool {
+		key := orderKey(order)
+		return slices.ContainsFunc(m.records[sku], func(r orderRecord) bool { return orderKey(r.Order) == key })
+	})
+	m.listed = map[orderSKU]uint32{}
+	for _, l := range file.Lines {
+		if l.Kind == orderfile.Sale {
+			m.listed[orderSKU{orderKey(l.Order), l.SKU}] += l.Quantity
+		}
+	}
+	m.ahead = maps.Clone(m.listed)
+	trades, err := s.core.Book.Trades(book.CustomerSales)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range trades {
+		m.trades[t.Item] = append(m.trades[t.Item], t)
+		m.returned[orderKey(t.Invoice)] = m.returned[orderKey(t.Invoice)] || !t.TakenBack.IsZero()
+	}
+	voided, err := s.core.Book.VoidedSales()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range voided { // a piece that was taken out of its lot still has the lot's SKU
+		m.trades[t.Item] = append([]book.Trade{}, m.trades[t.Item]...)
+	}
+	splits, err := s.core.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	if m.deliveries, err = delivery.Load(s.core); err != nil {
+		return nil, err
+	}
+	return m, s.core.Book.Items(func(i book.Item) error {
+		if m.trades[i.ID] == nil {
+			return nil
+		}
+		m.soldAs[i.Stock] = append(m.soldAs[i.Stock], i.ID)
+		isPart := len(splits.Of(i.ID)) > 0 || m.deliveries.IsRestocked(i.ID)
+		if whole := partSuffix.ReplaceAllString(i.Stock, ""); whole != i.Stock && isPart {
+			m.soldAs[whole] = append(m.soldAs[whole], i.ID)
+		}
+		return nil
+	})
+}
+
+func (m *orderMatcher) state(sku string) (*skuState, error) {
+	if st := m.skus[sku]; st != nil {
+		return st, nil
+	}
+	st := &skuState{records: m.records[sku], known: len(m.records[sku]) > 0}
+	m.skus[sku] = st
+	sold := slices.Clone(m.soldAs[sku])
+	for i, r := range st.records {
+		_, encoded, err := m.core.Book.Results(r.id())
+		if err != nil {
+			return nil, err
+		}
+		var results []*dealer.Result
+		if json.Unmarshal(encoded, &results) == nil && len(results) > 0 { // a reversal has none
+			st.records[i].item = results[0].Item
+			sold = append(sold, results[0].Item)
+		}
+	}
+	selection := book.WithStock(sku)
+	if len(sold) > 0 {
+		selection = selection.Or(book.WithID(sold...))
+	}
+	lines, err := m.core.Lines(selection)
+	slices.SortFunc(lines, dealer.ByNumber)
+	if slices.ContainsFunc(lines, func(l *dealer.Line) bool { return m.deliveries.IsRestocked(l.ID) }) {
+		slices.SortFunc(lines, m.deliveries.SaleOrder)
+	}
+	for _, l := range lines {
+		if l.Stock != sku && !slices.Contains(sold, l.ID) {
+			if !st.known {
+				st.absent = "your stock has " + l.Stock + ", but a SKU must match exactly"
+			}
+			continue
+		}
+		if !st.known {
+			st.known, st.absent = true, ""
+		}
+		st.add(sku, l, m.trades[l.ID])
+	}
+	return st, err
+}
+
+// add takes in an item that has the SKU as its number, or was sold under it.
+func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade) {
+	matter := l.View.GetMatter()
+	count, pieces := uint32(1), matter.GetForm() == custodyv1.Form_FORM_PIECE
+	if pieces {
+		count = max(matter.GetCount(), 1)
+	}
+	for _, t := range trades {
+		recorded := func(kind orderfile.Kind) bool {
+			return slices.ContainsFunc(st.records, func(r orderRecord) bool {
+				order := map[orderfile.Kind]string{orderfile.Sale: orderKey(r.Order), orderfile.Return: r.Of}[kind]
+				return r.Kind == kind && r.item == l.ID && order == orderKey(t.Invoice)
+			})
+		}
+		sale := &orderSale{
+			item: l.ID, stock: l.Stock, order: orderKey(t.Invoice), customer: retail.NameKey(t.Name),
+			day: format.ISODay(t.At), count: count,
+			imported: recorded(orderfile.Sale), event: t.Event, payments: t.Payments,
+		}
+		if !t.TakenBack.IsZero() {
+			sale.back, sale.backByHand = format.ISODay(t.TakenBack), !recorded(orderfile.Return)
+		}
+		st.sales = append(st.sales, sale)
+	}
+	switch {
+	case l.Stock != sku && (!pieces || partSuffix.ReplaceAllString(l.Stock, "") != sku): // it has a new number
+	case l.State == dealer.Gone:
+	case l.State != dealer.InStock:
+		st.absent = "it is " + l.Status
+	case !pieces && (matter.GetCount() > 1 || matter.GetForm() == custodyv1.Form_FORM_BULK):
+		st.absent = "it is a parcel, and the file does not say what was taken out"
+	default:
+		st.lots = append(st.lots, &orderLot{item: l.ID, stock: l.Stock, count: count, several: count > 1})
+	}
+}
+
+// imported counts the pieces of a line that earlier imports recorded, and returns another day that has its order.
+func (st *skuState) imported(kind orderfile.Kind, l *OrderLine) (count uint32, otherDay string) {
+	for _, r := range st.records {
+		switch {
+		case r.Kind != kind || orderKey(r.Order) != orderKey(l.Order):
+		case r.Day == l.Day:
+			count += r.Count
+		case r.Of != orderKey(l.Order): // one receipt may have returns on several days
+			otherDay = max(otherDay, r.Day)
+		}
+	}
+	return count, otherDay
+}
+
+func piecesOf(sales []*orderSale, keep func(*orderSale) bool) (kept []*orderSale, count uint32) {
+	for _, sale := range sales {
+		if keep(sale) {
+			kept, count = append(kept, sale), count+sale.count
+		}
+	}
+	return kept, count
+}
+
+// match sets a line's outcome and steps.
+func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
+	switch l.from.Kind {
+	case orderfile.Ignored:
+		l.set(OrderSkipped, "%s", l.from.Reason)
+		return m.checkLeftOut(l)
+	case orderfile.Unclear:
+		l.set(OrderUnclear, "%s", l.from.Reason)
+		return m.checkLeftOut(l)
+	}
+	st, err := m.state(l.SKU)
+	switch {
+	case err != nil:
+		return err
+	case l.from.Kind == orderfile.Reversed:
+		m.matchReversal(st, l)
+	case !st.known:
+		l.set(OrderUnknownSKU, "%s", st.absent)
+	case l.from.Kind == orderfile.Return:
+		m.matchReturn(st, l)
+	default:
+		m.ahead[orderSKU{orderKey(l.Order), l.SKU}] -= l.Quantity
+		st.matchSale(l)
+		if err := m.matchPayments(st, l); err != nil {
+			return err
+		}
+	}
+	if err := m.try(ctx, l); err != nil {
+		return err
+	}
+	for _, step := range l.steps {
+		if step.record.Kind == orderfile.Return {
+			step.sale.back, st.lots = l.Day, append(st.lots, step.lot)
+		} else {
+			step.lot.count, st.sales = step.lot.count-step.record.Count, append(st.sales, step.sale)
+		}
+	}
+	if l.from.PartlyRefunded && !m.returned[orderKey(l.Order)] &&
+		slices.Contains([]OrderOutcome{OrderToSell, OrderToPay, OrderDone}, l.Outcome) {
+		l.Check = words.Join("; ", l.Check,
+			"a part of the order was refunded, and the file does not say which; if this piece came back, take it back yourself")
+	}
+	return nil
+}
+
+// try plans a line's first step on each item for the preview, unless the item depends on an earlier line.
+func (m *orderMatcher) try(ctx context.Context, l *OrderLine) error {
+	tried := map[ledger.ItemID]bool{{}: true}
+	for _, step := range l.steps {
+		item := step.lot.item
+		if step.record.Kind == orderfile.Return {
+			item = step.sale.item
+		}
+		if tried[item] {
+			continue
+		}
+		tried[item] = true
+		if _, err := l.preview(ctx, m.Service, step); err != nil && concernsOneLine(err) {
+			l.refuse(m.Service, err)
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (st *skuState) matchSale(l *OrderLine) {
+	order := orderKey(l.Order)
+	done, otherDay := st.imported(orderfile.Sale, l)
+	_, byHand := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && !s.imported && !s.planned })
+	reversed, _ := st.imported(orderfile.Reversed, l)
+	_, out := piecesOf(st.sales, func(s *orderSale) bool { return s.order == order && s.day == l.Day && s.back == "" })
+	mayBeThis := func(s *orderSale) bool {
+		customer := retail.NameKey(l.from.Customer)
+		return !s.imported && !s.planned && s.day == l.Day && s.order != order && (s.order == "" || s.back != "") &&
+			(customer == "" || s.customer == "" || s.customer == customer)
+	}
+	var inStock uint32
+	for _, lot := range st.lots {
+		inStock += lot.count
+	}
+	switch have := done + byHand; {
+	case done > l.Quantity && out > l.Quantity:
+		l.set(OrderDone, "")
+		l.Check = fmt.Sprintf("an earlier file had %d of it; if a piece came back, take it back yourself", done)
+	case have >= l.Quantity && reversed > 0 && out == 0 && l.from.Completed:
+		l.set(OrderDone, "another export had it taken back")
+		l.Check = "if this export is the newer one, record the sale yourself"
+	case have >= l.Quantity:
+		l.set(OrderDone, "")
+	case reversed > 0:
+		l.set(OrderSkipped, "another export had it as cancelled or refunded")
+		if l.from.Completed {
+			l.Check = "if this export is the newer one, record the sale yourself"
+		}
+	case otherDay != "" && done == 0:
+		l.set(OrderUnclear, "this order and SKU were imported with the date %s; if this is another sale, record it yourself", otherDay)
+	case slices.ContainsFunc(st.sales, mayBeThis):
+		l.set(OrderUnclear, "a sale of it was entered by hand for that day, and may be this one; if it is another, record it yourself")
+	case inStock == 0 && st.absent != "":
+		l.set(OrderUnclear, "%s", st.absent)
+	case inStock == 0:
+		l.set(OrderUnclear, "it is no longer in your stock")
+	case inStock < l.Quantity-have:
+		l.set(OrderUnclear, "your stock has only %d", inStock)
+	default:
+		l.Outcome, l.steps = OrderToSell, st.saleSteps(l, have)
+		if have > 0 {
+			l.Reason = fmt.Sprintf("%d more than recorded", l.Quantity-have)
+		}
+	}
+}
+
+// saleSteps sells the pieces of a line after the first ones. Returned pieces go last.
+func (st *skuState) saleSteps(l *OrderLine, before uint32) (steps []orderStep) {
+	for _, lot := range st.lots {
+		for left := lot.count; left > 0 && before < l.Quantity; {
+			count := uint32(1)
+			if l.Quantity > singlesMax {
+				count = min(left, l.Quantity-before)
+			}
+			sale := &orderSale{stock: lot.stock, order: orderKey(l.Order),
+				customer: retail.NameKey(l.from.Customer), day: l.Day, count: count, planned: true}
+			record := orderRecord{Kind: orderfile.Sale, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: count}
+			steps = append(steps, orderStep{record, lot, sale})
+			left, before = left-count, before+count
+		}
+	}
+	return steps
+}
+
+// matchReturn finds the sale of a returned piece by its receipt, else by its customer, else as the only one.
+func (m *orderMatcher) matchReturn(st *skuState, l *OrderLine) {
+	done, otherDay := st.imported(orderfile.Return, l)
+	sales, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.order == orderKey(l.Order) })
+	if customer := retail.NameKey(l.from.Customer); sales == nil {
+		earlier, _ := piecesOf(st.sales, func(s *orderSale) bool { return s.day <= l.Day && m.ahead[orderSKU{s.order, l.SKU}] == 0 })
+		if sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer != "" && s.customer == customer }); sales == nil {
+			sales, _ = piecesOf(earlier, func(s *orderSale) bool { return customer == "" || s.customer == "" })
+		}
+	}
+	_, byHand := piecesOf(sales, func(s *orderSale) bool { return s.backByHand && s.back >= l.Day })
+	open, _ := piecesOf(sales, func(s *orderSale) bool { return s.back == "" })
+	another := func(s *orderSale) bool { return s.order != open[0].order || s.order == "" && s != open[0] }
+	switch {
+	case done >= l.Quantity:
+		l.set(OrderDone, "")
+	case done+byHand >= l.Quantity:
+		l.set(OrderDone, "it was taken back by hand")
+	case otherDay != "" && done == 0:
+		l.set(OrderUnclear, "this refund was imported with the date %s; if it is another one, take the piece back yourself", otherDay)
+	case open == nil:
+		l.set(OrderUnclear, "it is refunded, but your book has no sale of it that fits")
+	case slices.ContainsFunc(open, another):
+		l.set(OrderUnclear, "it is refunded, but was sold more than once, and the file does not say which sale is meant; take the piece back yourself")
+	default:
+		l.takeBack(open, done+byHand, l.Quantity)
+	}
+}
+
+// matchReversal takes back the sales of an order's own line, if there are any.
+func (m *orderMatcher) matchReversal(st *skuState, l *OrderLine) {
+	reversed, _ := st.imported(orderfile.Reversed, l)
+	kept := m.listed[orderSKU{orderKey(l.Order), l.SKU}] // on another row of the order
+	if reversed == 0 && kept == 0 {
+		m.notes = append(m.notes, orderRecord{Kind: orderfile.Reversed, Order: l.Order, SKU: l.SKU, Day: l.Day, Count: l.Quantity}.note())
+	}
+	sales, sold := piecesOf(st.sales, func(s *orderSale) bool {
+		return s.order == orderKey(l.Order) && !s.planned && (s.day == l.Day || !s.imported && s.day > l.Day)
+	})
+	open, out := piecesOf(sales, func(s *orderSale) bool { return s.back == "" })
+	due := min(sold-min(sold, kept), l.Quantity)
+	switch {
+	case due == 0:
+		l.set(OrderSkipped, "%s, and never recorded as sold", l.from.Reason)
+	case sold-out >= due:
+		l.set(OrderDone, "")
+	default:
+		l.Reason = l.from.Reason
+		l.takeBack(open, sold-out, due)
+	}
+}
+
+// takeBack adds the steps that bring the number of returned pieces from before to total.
+func (l *OrderLine) takeBack(open []*orderSale, before, total uint32) {
+	l.Outcome = OrderToTakeBack
+	for _, sale := range open {
+		if before+sale.count <= total {
+			record := orderRecord{
+				Kind: orderfile.Return, Order: l.Order, SKU: l.SKU, Day: l.Day, Before: before, Count: sale.count, Of: sale.order,
+			}
+			l.steps = append(l.steps, orderStep{record, &orderLot{stock: sale.stock, count: sale.count, several: sale.count > 1}, sale})
+			before += sale.count
+		}
+	}
+	if before < total {
+		l.set(OrderUnclear, "the refund is not of whole sales in your book; take back yourself what came back")
+	}
+}

@@ -1,0 +1,428 @@
+package till
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// OrderOutcome is what becomes of a line of an order file.
+type OrderOutcome string
+
+// The outcomes.
+const (
+	OrderToSell     OrderOutcome = "to-sell"
+	OrderToTakeBack OrderOutcome = "to-take-back"
+	OrderSold       OrderOutcome = "sold"
+	OrderTakenBack  OrderOutcome = "taken-back"
+	OrderToPay      OrderOutcome = "payment-to-add"
+	OrderPaid       OrderOutcome = "payment-added"
+	OrderDone       OrderOutcome = "already-recorded"
+	OrderSkipped    OrderOutcome = "skipped"
+	OrderUnknownSKU OrderOutcome = "unknown-sku"
+	OrderUnclear    OrderOutcome = "needs-person"
+)
+
+// Orders is the import of a till's or web shop's export: a preview after PlanOrders, a report after CommitOrders.
+type Orders struct {
+	Source  string            `json:"source"`
+	Notes   []string          `json:"notes"`
+	Lines   []*OrderLine      `json:"lines"`
+	Columns orderfile.Columns `json:"columns"`
+
+	notes []book.Note // cancellations and installments, which another export may lack
+}
+
+// OrderLine is one SKU of one order.
+type OrderLine struct {
+	Row        int                  `json:"row"`
+	Order      string               `json:"order"`
+	Day        string               `json:"day"`
+	SKU        string               `json:"sku"`
+	Quantity   uint32               `json:"quantity"`
+	Price      string               `json:"price,omitempty"` // of the whole quantity
+	FileStatus string               `json:"status,omitempty"`
+	Country    string               `json:"country,omitempty"` // of delivery
+	Outcome    OrderOutcome         `json:"outcome"`
+	Reason     string               `json:"reason,omitempty"`
+	Check      string               `json:"check,omitempty"`   // for a person, though the line is recorded
+	Items      []string             `json:"items,omitempty"`   // that this import sold or took back
+	Concerns   []dealer.ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
+	Code       fault.Code           `json:"code,omitempty"`    // why its plan was refused
+
+	strict   bool
+	told     summary.Concerns // in Check
+	from     orderfile.Line
+	steps    []orderStep
+	payments []retail.PaymentRequest
+}
+
+// NeedsPerson reports whether somebody has to look at the line.
+func (l *OrderLine) NeedsPerson() bool {
+	return l.Outcome == OrderUnknownSKU || l.Outcome == OrderUnclear || l.Check != ""
+}
+
+// What describes the goods and their price.
+func (l *OrderLine) What() string {
+	if l.SKU == "" || l.Quantity == 0 {
+		return l.SKU
+	}
+	return words.Join(" for ", fmt.Sprintf("%d × %s", l.Quantity, l.SKU), l.Price)
+}
+
+// Details has the status and the country of delivery, if the file states them.
+func (l *OrderLine) Details() string {
+	return words.Join(", ", words.After("status ", l.FileStatus), words.After("to ", l.Country))
+}
+
+// Status words the outcome.
+func (l *OrderLine) Status() string {
+	outcome := map[OrderOutcome]string{OrderUnknownSKU: "unknown SKU", OrderUnclear: "not recorded"}[l.Outcome]
+	outcome = cmp.Or(outcome, strings.ReplaceAll(string(l.Outcome), "-", " "))
+	return words.Join("; ", words.Join(": ", outcome, l.Reason), l.Check)
+}
+
+func (l *OrderLine) set(outcome OrderOutcome, reason string, args ...any) {
+	l.Outcome, l.Reason, l.steps = outcome, fmt.Sprintf(reason, args...), nil
+}
+
+func (l *OrderLine) refuse(s *Service, err error) {
+	l.set(OrderUnclear, "%s", s.core.Named(err.Error()))
+	l.Code = fault.CodeOf(err)
+}
+
+// Strict leaves out the sales that dealer.Service.Strict refuses, now or when they are signed, and the later lines of their SKUs.
+func (o *Orders) Strict(s *Service) {
+	refused := map[string]bool{}
+	for _, l := range o.Lines {
+		l.strict = true
+		switch err := s.core.Strict(l.Concerns); {
+		case len(l.steps) == 0:
+		case err != nil:
+			refused[l.SKU] = true
+			l.refuse(s, err)
+		case refused[l.SKU]:
+			l.set(OrderUnclear, earlierLineFailed)
+		}
+	}
+}
+
+const earlierLineFailed = "an earlier line of this SKU was not recorded; import the file again"
+
+// Count returns the number of lines with one of the outcomes.
+func (o *Orders) Count(outcomes ...OrderOutcome) (count int) {
+	for _, l := range o.Lines {
+		if slices.Contains(outcomes, l.Outcome) {
+			count++
+		}
+	}
+	return count
+}
+
+// ToSign returns the number of lines that CommitOrders would sign.
+func (o *Orders) ToSign() int { return o.Count(OrderToSell, OrderToTakeBack) }
+
+// Select returns the lines that need a person, or else the others that are new.
+func (o *Orders) Select(needPerson bool) []*OrderLine {
+	return slices.DeleteFunc(slices.Clone(o.Lines), func(l *OrderLine) bool {
+		return l.NeedsPerson() != needPerson || !needPerson && l.Outcome == OrderDone
+	})
+}
+
+// Summary counts the lines by outcome, as a sentence.
+func (o *Orders) Summary() string {
+	var parts []string
+	for _, outcome := range []OrderOutcome{
+		OrderToSell, OrderToTakeBack, OrderToPay, OrderSold, OrderTakenBack, OrderPaid,
+		OrderDone, OrderSkipped, OrderUnknownSKU, OrderUnclear,
+	} {
+		if count := o.Count(outcome); count > 0 {
+			parts = append(parts, fmt.Sprint(count, " ", (&OrderLine{Outcome: outcome}).Status()))
+		}
+	}
+	return words.Join(": ", telling.Count(len(o.Lines), "line")+" from "+o.Source, strings.Join(parts, ", ")) + "."
+}
+
+// PlanOrders reads an export and works out what is new in it. It signs nothing.
+func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderfile.Options) (*Orders, error) {
+	options.Country = s.retail.OwnCountry()
+	file, err := orderfile.Read(content, options)
+	if err != nil {
+		return nil, err
+	}
+	o := &Orders{Source: file.Source, Columns: file.Columns, Lines: []*OrderLine{}}
+	o.Notes = append(file.Columns.Sentences(), file.Assumptions...)
+	if s.core.SyncBook(ctx) != nil {
+		if err := s.core.Sync(ctx); err != nil {
+			return nil, err
+		}
+		o.Notes = append(o.Notes, "Your book could not be synced, so what another of your computers imported may be missing.")
+	}
+	m, err := s.newOrderMatcher(file)
+	if err != nil {
+		return nil, err
+	}
+	for _, from := range file.Lines {
+		l := &OrderLine{Row: from.Row, Order: from.Order, Day: from.Day, SKU: from.SKU, Quantity: from.Quantity, from: from}
+		l.FileStatus = fmt.Sprintf("%.60s", from.Status)
+		l.Country = from.Country
+		if from.Currency != "" {
+			l.Price = money.New(from.Cents, from.Currency).String()
+		}
+		m.rememberInstallments(l)
+		if err := m.match(ctx, l); err != nil {
+			return nil, err
+		}
+		if l.Outcome == OrderSkipped {
+			l.checkSkippedPayments()
+		}
+		o.Lines = append(o.Lines, l)
+	}
+	o.notes = m.notes
+	return o, m.checkVanished(o.Lines)
+}
+
+// CommitOrders signs what PlanOrders found, piece by piece, and updates the outcomes. A refusal holds back only the
+// lines of its SKU. After an error, importing the file again goes on with the rest.
+func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
+	if s.core.DryRun {
+		return nil
+	}
+	ctx, action := s.core.BeginAction(ctx, book.OrdersAction, o.Source)
+	if err := s.logNotes(action, o.notes); err != nil {
+		return err
+	}
+	defer s.core.BackUp(ctx)
+	if o.ToSign() > 0 {
+		if _, err := s.core.Signer(); err != nil {
+			return err
+		}
+	}
+	failed := map[string]bool{}
+	progress := meter.Begin(ctx, "Recording sales and refunds", o.ToSign())
+	defer progress.End()
+	for _, l := range o.Lines {
+		if len(l.steps) > 0 && failed[l.SKU] {
+			l.set(OrderUnclear, earlierLineFailed)
+		}
+		if l.Outcome == OrderToPay {
+			if err := l.commitPayments(ctx, s, action); err != nil {
+				return err
+			}
+		}
+		var reminder string
+		for _, step := range l.steps {
+			result, err := s.commitOrderStep(ctx, l, step)
+			if err != nil && !concernsOneLine(err) {
+				return err
+			}
+			if err != nil {
+				failed[l.SKU] = true
+				l.refuse(s, err)
+				break
+			}
+			l.Items = append(l.Items, result.Item.String())
+			for _, text := range result.Notes {
+				if strings.Contains(text, retail.Form8300) {
+					reminder = text
+				}
+			}
+		}
+		l.Check = words.Join("; ", l.Check, reminder)
+		if len(l.steps) > 0 {
+			progress.Add(1)
+			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
+		}
+	}
+	return nil
+}
+
+func concernsOneLine(err error) bool {
+	stops := errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrUnreachable) || errors.Is(err, client.ErrTampered)
+	return !stops && (errors.Is(err, client.ErrRefused) || fault.CodeOf(err) != "")
+}
+
+// orderStep is one sale or return. Its lot and sale may be those that an earlier step makes.
+type orderStep struct {
+	record orderRecord
+	lot    *orderLot
+	sale   *orderSale
+}
+
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (_ *dealer.Result, err error) {
+	if step.record, err = s.nextRound(step.record); err != nil {
+		return nil, err
+	}
+	done, err := s.core.Execute(ctx, l.operation(ctx, s, step))
+	if err == nil {
+		err = s.core.SyncLedger(ctx) // the next part's number depends on it
+	}
+	if err != nil {
+		return nil, err
+	}
+	item := done.Results[0].Item
+	if step.record.Kind == orderfile.Return {
+		step.lot.item = item
+		return done.Results[0], nil
+	}
+	step.sale.item = item
+	if item != step.lot.item { // the rest is a new item
+		lot, lotErr := s.core.Book.Rows(book.WithID(step.lot.item))
+		rest, err := s.core.CurrentRows(lot)
+		step.lot.item = ledger.ItemID{}
+		if len(rest) == 1 {
+			step.lot.item = rest[0].ID
+		}
+		err = cmp.Or(lotErr, err)
+		return done.Results[0], err
+	}
+	return done.Results[0], nil
+}
+
+// operation returns that of one step. It has a request id, because another import may have run since the preview.
+func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) dealer.Operation {
+	id := step.record.id()
+	return dealer.Operation{
+		Key: dealer.RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
+		Plan:   func() (*dealer.Batch, error) { return dealer.One(l.plan(ctx, s, step)) },
+		Decide: l.decide,
+	}
+}
+
+// preview returns the plan of a step, or the reason for which Execute would not sign it.
+func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*dealer.Plan, error) {
+	op := l.operation(ctx, s, step)
+	b, err := op.Plan()
+	if err != nil {
+		return nil, err
+	}
+	return b.Plans[0], op.Approve(s.core, b)
+}
+
+func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *dealer.Plan, err error) {
+	if step.record.Kind == orderfile.Return {
+		p, err = s.retail.PlanTakeBack(ctx, dealer.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
+		if err == nil {
+			p.Concerns = nil // Strict refuses only sales; the warnings stay
+		}
+	} else {
+		p, err = s.planOrderSale(ctx, l.from, step)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if p.Concerns != nil {
+		l.Concerns = append(p.Line.ItemConcerns(),
+			slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
+	}
+	p.NoteUntilUndone(step.record.note(), undoneRecord)
+	return p, nil
+}
+
+// decide fails where a sale at the counter would ask a question.
+func (l *OrderLine) decide(b *dealer.Batch) error {
+	for _, w := range b.Warnings {
+		if !w.Routine && w.Code != dealer.PaymentMismatch { // payments include tax
+			return w.Err()
+		}
+	}
+	if err := blocked(b.Plans[0]); err != nil {
+		return err
+	}
+	for _, w := range b.Warnings {
+		if w.Code == delivery.Mixed && !strings.Contains(l.Check, w.Message) {
+			l.Check = words.Join("; ", l.Check, w.Message)
+		}
+		if w.Concern != nil && len(l.told.With(*w.Concern)) > len(l.told) {
+			l.told = l.told.With(*w.Concern)
+			l.Check = words.Join("; ", l.Check, w.Message)
+		}
+	}
+	return nil
+}
+
+// causes are the concerns behind the ledger's refusals.
+var causes = map[ledger.Reason]summary.Code{
+	ledger.ItemStolen: summary.Stolen, ledger.ItemLost: summary.Lost, ledger.ItemHeld: summary.Held,
+	ledger.ItemDisputed: summary.DisputeOpen,
+}
+
+// blocked returns the refusal to expect for a sale or return.
+func blocked(p *dealer.Plan) error {
+	reason := dealer.Blocked(p.Line.View, p.Use())
+	cause, ok := causes[reason]
+	if !ok {
+		return nil
+	}
+	text := telling.Clause(summary.Concern{Code: cause})
+	if p.Line.IsReported() {
+		text += "; if it has turned up, report it found and import the file again"
+	}
+	return dealer.NewRefusal(&client.Refused{Reason: reason, Message: text}, dealer.ItemBlocked, p.Line.Title()+" is "+text)
+}
+
+func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*dealer.Plan, error) {
+	sale := retail.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country, Number: from.SKU}
+	var err error
+	if sale.Day, err = retail.ParseDay(from.Day); err != nil {
+		return nil, fault.At("date", err)
+	}
+	if step.lot.several {
+		sale.Count = step.record.Count
+	}
+	if from.Currency != "" {
+		part := func(cents uint64) uint64 {
+			before, all := uint64(step.record.Before), uint64(from.Quantity)
+			return money.Prorate(cents, before+uint64(step.record.Count), all) - money.Prorate(cents, before, all)
+		}
+		sale.Price = money.New(part(from.Cents), from.Currency)
+		for _, p := range from.Payments {
+			at, err := retail.ParseDay(p.Day)
+			if err != nil || p.Day > format.ISODay(s.core.Now()) {
+				return nil, fault.New(fault.Invalid, "date", "a payment is dated %s: expected today or an earlier day", p.Day)
+			}
+			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
+		}
+	}
+	p, err := s.retail.PlanSale(ctx, dealer.Target{Item: step.lot.item}, sale)
+	if err != nil || p.Fetched() == nil {
+		return p, err
+	}
+	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
+	sales, err := s.core.Book.TradesOf(p.Item, book.CustomerSales)
+	for _, e := range p.Fetched().History {
+		release, _ := e.Event.Body.(*custodyv1.Release)
+		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
+			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
+		})
+		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) &&
+			e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
+			if _, voided, _ := s.core.Book.Sale(e.Event.ID); voided {
+				continue
+			}
+			return nil, fault.New(dealer.SoldBefore, "",
+				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
+		}
+	}
+	return p, err
+}

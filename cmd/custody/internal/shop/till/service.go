@@ -1,0 +1,18 @@
+// Package till records the sales, refunds and payments in the export of a till or web shop.
+package till
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+)
+
+// Service imports orders.
+type Service struct {
+	core   *dealer.Service
+	retail *retail.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service, retail *retail.Service) *Service {
+	return &Service{core: core, retail: retail}
+}

@@ -1,0 +1,217 @@
+package undo
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// RecentMax is the usual length of the list of actions.
+const RecentMax = 30
+
+// BenchWork names the way back from the tasks that are no actions.
+const BenchWork = "Other bench work is put right with more bench work: replace the stone or size the piece again, " +
+	"or make a piece of the parts that were taken apart. A cut or a melt is final; its metal stays in your stock."
+
+// Action is an action as lists show it.
+type Action struct {
+	book.Action
+	Text   string `json:"text"`
+	Items  int    `json:"items"`
+	Undone bool   `json:"undone"`
+	// Partly means that an undo was interrupted, or left lines.
+	Partly bool `json:"partly_undone,omitzero"`
+
+	steps  []book.Step
+	logged bool // otherwise it is derived from what the book has now
+}
+
+// Day returns the day of the action, or "" if the book lacks it.
+func (a *Action) Day() string { return format.ISODay(a.At) }
+
+// Recent returns the latest actions of all the business's computers, the latest first. It asks no node.
+func (s *Service) Recent(limit int) ([]*Action, error) { return s.logged("", limit) }
+
+func (s *Service) logged(kind book.ActionKind, limit int) ([]*Action, error) {
+	heads, err := s.core.Book.Actions(kind, limit)
+	all := []*Action{}
+	for _, head := range heads {
+		a, err := s.load(head)
+		if err != nil {
+			return nil, err
+		}
+		if a.Items > 0 || a.Kind == book.OrdersAction || slices.ContainsFunc(a.steps, isWorthShowing) {
+			all = append(all, a)
+		}
+	}
+	return all, err
+}
+
+func isWorthShowing(step book.Step) bool { return step.Verb != book.Edited || restored(step) != "" }
+
+func (s *Service) load(head book.Action) (*Action, error) {
+	steps, stepsErr := s.core.Book.Steps(head.ID)
+	mark, err := s.core.Book.Note(book.Undone, head.ID)
+	a := &Action{Action: head, Undone: mark != "", steps: steps, logged: true}
+	begun, begunErr := s.core.Book.Note(book.Undone, a.begunMark())
+	err = cmp.Or(stepsErr, err, begunErr, s.describe(a))
+	a.Partly = begun != "" && !a.Undone
+	return a, err
+}
+
+func (a *Action) begunMark() string { return a.ID + " begun" }
+
+var kindNames = map[book.ActionKind]string{
+	book.ImportAction: "Import", book.AnswerAction: "Supplier's answer", book.SaleAction: "Sale",
+	book.OrdersAction: "Order file", book.EditAction: "Supplier and invoice", book.AssemblyAction: "Assembly",
+	book.ReleaseAction: "Sent to a non-member",
+}
+
+// describe sets the action's text and number of items.
+func (s *Service) describe(a *Action) error {
+	const namedMax = 3
+	seen := map[ledger.ItemID]bool{{}: true}
+	var labels []string
+	for _, step := range a.steps {
+		if seen[step.Item] || step.Verb == book.Parted {
+			continue
+		}
+		seen[step.Item] = true
+		if a.Items++; a.Items <= namedMax {
+			labels = append(labels, s.label(step))
+		}
+	}
+	if a.Items > namedMax {
+		labels = append(labels, fmt.Sprint(a.Items-namedMax, " more"))
+	}
+	title := a.Title
+	if a.Kind == book.SaleAction && len(a.steps) == 1 {
+		sale, voided, err := s.core.Book.Sale(a.steps[0].Event)
+		if err != nil {
+			return err
+		}
+		title = words.OneLine(words.Join(", ", sale.Name, dealer.Signs(s.core).Price(sale.Price)))
+		a.Undone = voided
+	}
+	if a.Kind == book.ReleaseAction || a.Kind == book.SaleAction && len(a.steps) > 1 { // it can be undone as a shipment too
+		a.Undone = a.Undone || !slices.ContainsFunc(a.steps, func(step book.Step) bool {
+			_, voided, _ := s.core.Book.Sale(step.Event)
+			return !voided
+		})
+	}
+	a.Text = cmp.Or(kindNames[a.Kind], string(a.Kind))
+	if title != "" {
+		a.Text += " (" + title + ")"
+	}
+	a.Text = words.Join(": ", a.Text, telling.List(labels, "and"))
+	return nil
+}
+
+// label returns the stock number of a step's item, or else its short id.
+func (s *Service) label(step book.Step) string {
+	private, _ := s.core.Book.PrivateOf(step.Item) // the id will do
+	if step.Verb == book.Assembled && len(step.Edits) > 0 {
+		private.Stock = cmp.Or(private.Stock, step.Edits[0].Now)
+	}
+	if private.Stock != "" || step.Item == (ledger.ItemID{}) {
+		return words.OneLine(private.Stock)
+	}
+	return s.core.ShortID(step.Item)
+}
+
+// Has reports whether the log has an action.
+func (s *Service) Has(id string) bool {
+	_, found, _ := s.core.Book.Action(id)
+	return found
+}
+
+// find returns the action with an id. The event id of any sale to a customer stands for that sale alone.
+func (s *Service) find(id string) (*Action, error) {
+	id = strings.ToLower(strings.TrimSpace(id))
+	if event, err := ledger.ParseEventID(id); err == nil {
+		return s.saleAction(event)
+	}
+	if head, found, err := s.core.Book.Action(id); err != nil {
+		return nil, err
+	} else if found {
+		return s.load(head)
+	}
+	if a, err := s.shipmentAction(id); a != nil || err != nil {
+		return a, err
+	}
+	answers, err := s.Answers()
+	if at := slices.IndexFunc(answers, func(a *Action) bool { return a.ID == id }); at >= 0 {
+		return answers[at], err
+	}
+	return nil, cmp.Or[error](err, fault.New(UnknownAction, "", "your book has no action %.40q; choose one from the list of actions", id))
+}
+
+// shipmentAction returns the shipment to a non-member with a number or the start of an id, or nil.
+func (s *Service) shipmentAction(name string) (*Action, error) {
+	heads, err := s.core.Book.OutgoingHeads()
+	heads = slices.DeleteFunc(heads, func(o book.Outgoing) bool {
+		return name == "" || !strings.EqualFold(o.Number, name) && (len(name) < 8 || !strings.HasPrefix(o.Shipment, name))
+	})
+	if len(heads) == 0 || err != nil {
+		return nil, err
+	}
+	if len(heads) > 1 {
+		return nil, fault.New(fault.Invalid, "", "%.40q fits %d shipments; give the id from the list of shipments", name, len(heads))
+	}
+	head := heads[0]
+	verb := book.Released
+	if head.Purpose == book.ForSale || head.Purpose == book.ForScrap {
+		verb = book.Sold
+	}
+	a := &Action{Action: book.Action{ID: head.Shipment, Kind: book.ReleaseAction, At: head.At, Title: words.Join(", ", head.Number, head.To)}}
+	lines, err := s.core.Book.OutgoingLines(head.Shipment)
+	for _, o := range lines {
+		a.steps = append(a.steps, book.Step{Verb: verb, Item: o.Item, Event: o.Event, Entry: o.Entry})
+	}
+	return a, cmp.Or(err, s.describe(a))
+}
+
+func (s *Service) saleAction(event ledger.EventID) (*Action, error) {
+	sale, _, err := s.core.Book.Sale(event)
+	if sale.Event != event || sale.Entry == 0 {
+		return nil, cmp.Or[error](err, fault.New(retail.NoSale, "", "your book has no such sale to a customer"))
+	}
+	a := &Action{
+		Action: book.Action{ID: event.String(), Kind: book.SaleAction, At: sale.At},
+		steps:  []book.Step{{Verb: book.Sold, Item: sale.Item, Event: event, Entry: sale.Entry}},
+	}
+	return a, s.describe(a)
+}
+
+// LastSale returns the id under which an item's last sale is undone. That sale may be voided already, so that a repeat
+// never reaches an earlier one.
+func (s *Service) LastSale(item ledger.ItemID) (string, error) {
+	sales, salesErr := s.core.Book.TradesOf(item, book.Sales)
+	voided, err := s.core.Book.VoidedSales()
+	var last book.Trade
+	for _, sale := range slices.Concat(sales, voided) {
+		if sale.Item == item && sale.Entry > last.Entry {
+			last = sale
+		}
+	}
+	switch err := cmp.Or(salesErr, err); {
+	case err != nil:
+		return "", err
+	case last.Entry == 0:
+		return "", fault.New(retail.NoSale, "", "your book has no recorded sale of %s; a piece out of a lot has a number "+
+			"of its own, which your sales show", s.core.ItemName(item))
+	case last.WithMember():
+		return "", fault.New(WithMember, "", "a member has bought %s; ask them to return it for credit", s.core.ItemName(item))
+	}
+	return last.Event.String(), nil
+}

@@ -1,0 +1,164 @@
+package undo
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Answers returns all suppliers' answers, the latest first. Those that earlier releases filed follow those of the log.
+// It asks no node.
+func (s *Service) Answers() ([]*Action, error) {
+	all, err := s.logged(book.AnswerAction, -1)
+	if err != nil {
+		return nil, err
+	}
+	u := &unlogged{Service: s, byID: map[string]*Action{}, events: map[ledger.EventID]bool{}, notes: map[book.Edit]bool{}}
+	for _, a := range all {
+		for _, step := range a.steps {
+			u.events[step.Event] = true
+			for _, e := range step.Edits {
+				e.Was = ""
+				u.notes[e] = u.notes[e] || !a.Undone
+			}
+		}
+	}
+	err = cmp.Or(u.addFilings(), u.addObjections())
+	for _, a := range slices.Backward(u.found) {
+		err = cmp.Or(err, s.describe(a))
+		all = append(all, a)
+	}
+	return all, err
+}
+
+// unlogged derives the answers that the log lacks.
+type unlogged struct {
+	*Service
+	events map[ledger.EventID]bool // that an action has
+	notes  map[book.Edit]bool      // likewise
+	found  []*Action
+	byID   map[string]*Action
+}
+
+// add adds a step to the answer with a title and a file. The id is the same on every computer.
+func (u *unlogged) add(title, file string, step book.Step, undone bool) {
+	id := fmt.Sprintf("%.5x", sha256.Sum256([]byte(title+file)))
+	if u.byID[id] == nil {
+		u.byID[id] = &Action{Action: book.Action{ID: id, Kind: book.AnswerAction, Title: words.OneLine(title)}, Undone: true}
+		u.found = append(u.found, u.byID[id])
+	}
+	a := u.byID[id]
+	a.steps = append(a.steps, step)
+	a.Undone = a.Undone && undone
+}
+
+func (u *unlogged) addNote(title, file string, item ledger.ItemID, slot book.Slot, value string) {
+	if e := (book.Edit{Slot: slot, Now: value}); !u.notes[e] {
+		u.notes[e] = true
+		u.add(title, file, book.Step{Verb: book.Edited, Item: item, Edits: []book.Edit{e}}, false)
+	}
+}
+
+// addFilings makes one answer of the declarations that have the same supplier, file and origin.
+func (u *unlogged) addFilings() error {
+	filings, filingsErr := u.core.Book.FiledAnswers()
+	texts, textsErr := u.core.Book.Notes(book.StandingAnswer)
+	standing, err := book.JSONNotes[supplier.StandingAnswer](u.core.Book, book.StandingAnswer)
+	for _, f := range filings {
+		if u.events[f.Event] {
+			continue
+		}
+		d := f.Attest
+		origin := inquiry.Origin{Kind: d.OriginKind, Countries: d.Countries, Producer: d.Producer, Refiner: d.Refiner}
+		title := words.Join(", ", f.Supplier, origin.Of(""))
+		file := fmt.Sprintf("%x", d.DocumentSha256)
+		u.add(title, file, book.Step{Verb: book.Filed, Item: wire.ItemID(d.Item), Event: f.Event, Entry: f.Entry}, f.Withdrawn)
+		for subject, a := range standing {
+			if a.File == file && a.Supplier == f.Supplier && a.Origin.Kind == d.OriginKind && slices.Equal(a.Origin.Countries, d.Countries) {
+				u.addNote(title, file, ledger.ItemID{}, book.Slot{Kind: book.StandingAnswer, Subject: subject}, texts[subject])
+			}
+		}
+	}
+	return cmp.Or(filingsErr, textsErr, err)
+}
+
+// addObjections makes an answer of each item's statements that were never recorded. The book does not say which came
+// together, and clearing a slip must not clear a true one.
+func (u *unlogged) addObjections() error {
+	notes, err := u.core.Book.Notes(book.SupplierSaid)
+	for _, subject := range slices.Sorted(maps.Keys(notes)) {
+		said := notes[subject]
+		id, _, _ := strings.Cut(subject, " ")
+		if item, err := ledger.ParseItemID(id); err == nil && (said == book.SaidGrown || said == book.SaidContrary) {
+			u.addNote("not recorded, "+said, id, item, book.Slot{Kind: book.SupplierSaid, Subject: subject}, said)
+		}
+	}
+	return err
+}
+
+// withdrawAnswer plans the withdrawal of a supplier's declaration.
+func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
+	if r.withdrawn[l.step.Event] || slices.ContainsFunc(p.Fetched().History, func(e client.Entry) bool {
+		withdrawal, _ := e.Event.Body.(*custodyv1.AttestWithdraw)
+		return bytes.Equal(withdrawal.GetAttestation(), l.step.Event[:])
+	}) {
+		return nil
+	}
+	withMember := fault.New(WithMember, "", "another member owns some of these goods; tell them, then withdraw the document itself")
+	if owner := p.Line.View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) {
+		return withMember
+	}
+	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
+		l.Caveat = "The goods were split or worked on since, so buyers get a warning" +
+			dealer.ReaderOf(r.core).Choose(" until the associations dismiss it.", ".")
+	}
+	for _, item := range r.heirs[l.Item] {
+		sales, err := r.core.Book.TradesOf(item, book.Sales)
+		if err != nil {
+			return err
+		}
+		for _, sale := range sales {
+			switch {
+			case sale.Entry < l.step.Entry:
+			case sale.WithMember():
+				return withMember
+			default:
+				l.Caveat = "It was sold with this answer, so its record shows a warning. Tell the customer."
+			}
+		}
+	}
+	p.Say("Withdraw the supplier declaration about", "Withdrew the supplier declaration about")
+	p.SetBody(&custodyv1.AttestWithdraw{
+		Item: l.Item[:], Attestation: l.step.Event[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
+	})
+	l.will("withdraw the answer as a mistake; screening and the item's details keep its countries", p)
+	return nil
+}
+
+// loadAnswers reads what withdrawAnswer needs of the book.
+func (r *planner) loadAnswers(items []ledger.ItemID) (err error) {
+	if r.heirs, err = r.core.HeirsOf(items); err != nil {
+		return err
+	}
+	filings, err := r.core.Book.FiledAnswers()
+	r.withdrawn = map[ledger.EventID]bool{}
+	for _, f := range filings {
+		r.withdrawn[f.Event] = f.Withdrawn
+	}
+	return err
+}

@@ -1,0 +1,230 @@
+package undo
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// planner works out what is left of an action, from the ledger and the book as they are now.
+type planner struct {
+	*Service
+	action    *Action
+	copies    map[ledger.ItemID]*dealer.Line // with the concerns of the last sync
+	marks     map[string]string
+	heirs     map[ledger.ItemID][]ledger.ItemID
+	withdrawn map[ledger.EventID]bool
+}
+
+// Plan returns what undoing an action would do. It signs nothing.
+func (s *Service) Plan(ctx context.Context, id string) (*Reversal, error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	a, err := s.find(id)
+	if err != nil {
+		return nil, err
+	}
+	return s.plan(ctx, a)
+}
+
+func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
+	r := &planner{Service: s, action: a}
+	changed, err := s.core.Book.ChangedSince(a.steps)
+	if err := cmp.Or(err, r.loadBook(ctx)); err != nil {
+		return nil, err
+	}
+	lines := make([]*Line, len(a.steps))
+	err = meter.Each(ctx, "Checking what can be undone", len(lines), func(ctx context.Context, i int) error {
+		step := a.steps[i]
+		lines[i] = &Line{
+			Item: step.Item, Stock: s.label(step), Was: step.Verb, Event: step.Event, Outcome: UndoneBefore,
+			step: step, mark: a.ID + " " + step.Key(),
+		}
+		return lines[i].stay(dealer.ReaderOf(r.core), r.planLine(ctx, lines[i], changed[i]))
+	})
+	if err == nil {
+		lines, err = r.planPutBacks(ctx, lines)
+	}
+	if err != nil {
+		return nil, err
+	}
+	reversal := &Reversal{Action: a, Lines: []*Line{}}
+	registered := map[ledger.ItemID]bool{}
+	for _, l := range lines {
+		registered[l.Item] = registered[l.Item] || l.Was == book.Registered
+	}
+	var plans []*dealer.Plan
+	for _, l := range lines {
+		switch {
+		case l.Was == book.Edited && registered[l.Item]: // the purchase goes or stays with the goods
+		case l.Item == ledger.ItemID{} && !isWorthShowing(l.step):
+			reversal.bookkeeping = append(reversal.bookkeeping, l)
+		default:
+			reversal.Lines = append(reversal.Lines, l)
+		}
+		if l.plan != nil {
+			plans = append(plans, l.plan)
+		}
+		reversal.VoidsSales = reversal.VoidsSales || isRelease(l.step) && l.Outcome == ToUndo && l.Text != restoreBook
+	}
+	return reversal, dealer.Operation{}.Approve(s.core, &dealer.Batch{Plans: plans})
+}
+
+func (r *planner) loadBook(ctx context.Context) (err error) {
+	if r.marks, err = r.core.Book.Notes(book.Undone); err != nil {
+		return err
+	}
+	var items []ledger.ItemID
+	for _, step := range r.action.steps {
+		items = append(items, step.Item)
+	}
+	switch r.action.Kind {
+	case book.AnswerAction:
+		return r.loadAnswers(items)
+	case book.ImportAction, book.AssemblyAction:
+		rows, rowsErr := r.core.Book.RowsByID(items)
+		plans, err := r.core.PlansFromCopy(ctx, slices.Collect(maps.Keys(rows)))
+		r.copies = map[ledger.ItemID]*dealer.Line{}
+		for _, p := range plans {
+			r.copies[p.Item] = p.Line
+		}
+		return cmp.Or(rowsErr, err)
+	}
+	return nil
+}
+
+const restoreBook = "restore your book"
+
+// planLine leaves a line as it is if nothing is left to do.
+func (r *planner) planLine(ctx context.Context, l *Line, changed bool) (err error) {
+	if r.marks[l.mark] != "" {
+		return nil
+	}
+	switch l.Was {
+	case book.Edited:
+		return r.restoreValues(l, changed)
+	case book.Parted: // see planPutBacks
+	case book.Paid:
+		err = r.removePayment(l)
+	case book.TookBack:
+		err = r.forgetReturn(l)
+	case book.Corrected:
+		err = r.correctBack(ctx, l)
+	case book.Registered, book.Filed, book.Sold, book.Released, book.Assembled:
+		err = r.planEvent(ctx, l)
+	default:
+		err = fault.New(NoReversal, "", "a newer version of this program did this; update the program")
+	}
+	if l.Outcome == UndoneBefore && len(l.step.Edits) > 0 {
+		l.will(restoreBook, nil)
+	}
+	return err
+}
+
+// planEvent plans the reversal of a step that the ledger has.
+func (r *planner) planEvent(ctx context.Context, l *Line) error {
+	p, err := r.core.StartPlan(ctx, dealer.Target{Item: l.Item})
+	switch {
+	case l.Was == book.Registered && r.copies[l.Item] == nil && wire.RefusedFor(err, client.ReasonNotFound):
+		return nil // an import logs a row before it sends it
+	case err != nil:
+		return err
+	case l.Was == book.Registered:
+		err = r.voidRegistration(l, p)
+	case l.Was == book.Filed:
+		err = r.withdrawAnswer(l, p)
+	case isRelease(l.step):
+		err = r.voidSale(ctx, l, p)
+	default:
+		err = r.takeApart(ctx, l, p)
+	}
+	if err != nil || l.plan == nil {
+		return err
+	}
+	if reason := dealer.Blocked(p.Line.View, l.plan.Use()); reason != "" {
+		return r.core.Explain(ctx, l.Item, &client.Refused{Reason: reason})
+	}
+	return l.plan.Obstacle
+}
+
+// checkEnd returns an error unless the record of goods may end: they are the business's alone, and have no concern.
+func (r *planner) checkEnd(l *dealer.Line) error {
+	copied := r.copies[l.ID]
+	switch {
+	case len(l.View.GetTitle().GetShares()) > 1:
+		return fault.New(WithMember, "", "another member owns a share of it; agree on the correction with them")
+	case copied == nil || copied.Entry != l.Entry:
+		return fault.New(dealer.GoodsNotChecked, "", "the goods have just changed; try again")
+	}
+	err := r.registry.CheckVoid(copied)
+	if fault.CodeOf(err) == dealer.GoodsInDoubt {
+		if len(l.View.GetMatter().GetChildren()) > 0 {
+			return fmt.Errorf("%w. Take the piece apart instead, which keeps its history", err)
+		}
+		return fmt.Errorf("%w. Settle that first, or correct the item, which keeps its history", err)
+	}
+	return err
+}
+
+func (r *planner) voidRegistration(l *Line, p *dealer.Plan) error {
+	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+		return nil
+	}
+	if p.Line.State != dealer.InStock || slices.ContainsFunc(p.Fetched().History, dealer.EndsVoiding) {
+		return fault.New(UsedSince, "", "it was sent, sold, weighed or worked on since, so its record stays; correct the item instead")
+	}
+	purchases, err := r.core.Book.TradesOf(l.Item, book.Purchases)
+	if err := cmp.Or(err, r.checkEnd(p.Line)); err != nil {
+		return err
+	}
+	for _, purchase := range purchases {
+		p.Change().Notes = append(p.Change().Notes, purchase.VoidNotes()...)
+	}
+	p.Say("Take back the registration of", "Took back the registration of")
+	p.SetBody(&custodyv1.ItemVoid{Item: p.Ref(), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
+	l.will("cancel the registration", p)
+	return nil
+}
+
+func (r *planner) restoreValues(l *Line, changed bool) error {
+	switch {
+	case len(l.step.Edits) == 0:
+		return fault.New(NoReversal, "", "its earlier values were erased with a name; enter the right ones")
+	case changed && l.Item == ledger.ItemID{}: // a later action has replaced it
+		return nil
+	case changed:
+		return fault.New(EditedSince, "", "it was edited again since; undo that first, or enter the right values (before: %s)",
+			restored(l.step))
+	}
+	for _, e := range l.step.Edits {
+		if e.Slot == book.StockSlot(l.Item) {
+			if err := r.core.CheckLabel(l.Item, dealer.Label{Stock: e.Was}); err != nil {
+				return err
+			}
+		}
+	}
+	l.will(words.Join(": ", restoreBook, restored(l.step)), nil)
+	return nil
+}
+
+// restored describes the values that a step replaced.
+func restored(step book.Step) string {
+	var values []string
+	for _, e := range step.Edits {
+		values = append(values, e.Restored())
+	}
+	return words.Join(", ", values...)
+}

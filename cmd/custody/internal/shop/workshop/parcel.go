@@ -1,0 +1,269 @@
+package workshop
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ParseTake reads how much to take out of a parcel: a count such as 12, a weight such as 5g, or both, as in 0.24ct/12.
+func ParseTake(text string) (*custodyv1.Portion, error) {
+	if count, err := ParseCount(text); err == nil && count > 0 {
+		return &custodyv1.Portion{Count: count}, nil
+	}
+	part, err := stocklist.Portion(text)
+	if err != nil {
+		return nil, fmt.Errorf("%.40q: expected a number of stones, a weight or both, such as 12, 5g or 0.24ct/12", text)
+	}
+	return part, nil
+}
+
+// PlanTake plans taking a part out of a parcel, some metal or several equal pieces. The ledger makes two new items.
+// In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
+// The label is for the part; by default its number is the parcel's with .1, .2 and so on.
+func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
+	p, err := s.PlanSplit(ctx, item, part, label)
+	if err != nil {
+		return nil, err
+	}
+	return p, s.core.CheckGoods(ctx, p)
+}
+
+// PlanSplit is PlanTake without the check of the goods, for a split that precedes another event.
+func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
+	if err := s.core.CheckLabel(ledger.ItemID{}, label); err != nil {
+		return nil, err
+	}
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
+	if err != nil {
+		return nil, err
+	}
+	outputs, err := parted(p.Line, part)
+	if err != nil {
+		return nil, err
+	}
+	whole, labelErr := s.labelOf(item)
+	sealed, err := s.core.Book.Note(book.Sealed, item.String())
+	if err := cmp.Or(labelErr, err); err != nil {
+		return nil, err
+	}
+	if sealed != "" { // discreet grades stay in the book
+		for _, o := range outputs {
+			o.Description = wire.SpeciesOnly(o.Description)
+		}
+	}
+	kept, taken := whole, whole
+	kept.Price = priceOfPart(whole.Price, outputs[dealer.KeptOutput], p.Line.View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[dealer.TakenOutput], p.Line.View.Matter))
+	taken.Name = cmp.Or(label.Name, whole.Name)
+	if len(label.Details) > 0 {
+		taken.Details = label.Details
+	}
+	if len(label.Picture) > 0 {
+		taken.Picture = label.Picture
+	}
+	if taken.Stock = label.Stock; taken.Stock == "" {
+		if taken.Stock, err = s.PartNumber(whole.Stock); err != nil {
+			return nil, err
+		}
+	}
+	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.Ref()}, Outputs: outputs}
+	p.SetBody(body)
+	p.SetInputs(p.Line.View)
+	p.Outputs = len(outputs)
+	*p.Change() = dealer.Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.Say("Take "+describePart(outputs[dealer.TakenOutput])+" out of", "Took "+describePart(outputs[dealer.TakenOutput])+" out of")
+	if taken.Stock != "" {
+		p.Text += " The part has the number " + taken.Stock + "."
+	}
+	p.Text += " Left: " + describePart(outputs[dealer.KeptOutput]) + "."
+	if m := p.Line.View.Matter; outputs[dealer.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
+		!wire.IsAlike(m) {
+		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
+	}
+	return p, s.core.FitRules(ctx, body)
+}
+
+func describePart(o *custodyv1.Output) string {
+	weight := ""
+	if o.Mass != nil {
+		weight = telling.TagWeight(o.Mass.Micrograms, o.Material)
+	}
+	switch {
+	case telling.IsStone(o.Material) && o.Form != custodyv1.Form_FORM_BULK:
+		return words.Join(" of ", telling.Count(int(max(o.Count, 1)), "stone"), weight)
+	case o.Count > 1 || o.Form == custodyv1.Form_FORM_PIECE:
+		return words.Join(" of ", telling.Count(int(max(o.Count, 1)), "piece"), weight)
+	}
+	return weight
+}
+
+// parted returns the rest of goods and the part that is taken out.
+func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
+	m := l.View.Matter
+	invalid := func(problem string, args ...any) ([]*custodyv1.Output, error) {
+		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
+	}
+	mass, count, basis := part.GetMicrograms(), part.GetCount(), custodyv1.MassBasis_MASS_BASIS_WEIGHED
+	switch estimated := m.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED; {
+	case m.Count <= 1 && m.Form != custodyv1.Form_FORM_BULK && m.Material != custodyv1.Material_MATERIAL_METAL:
+		return invalid("is one thing; nothing can be taken out of it")
+	case m.Count <= 1 && mass == 0:
+		return invalid("is not counted: expected a weight, such as 5g or 0.5ct")
+	case m.Count > 1 && count == 0 && !estimated:
+		return invalid("is counted: expected how many, such as 12 or 0.24ct/12")
+	case m.Count > 1 && count >= m.Count:
+		return invalid("has %d: expected fewer than that", m.Count)
+	case mass > 0 && mass >= m.Micrograms:
+		return invalid("weighs %s: expected less than that", telling.TagWeight(m.Micrograms, m.Material))
+	case m.Count <= 1:
+		count = 0
+	case count == 0:
+		count = uint32(min(max(money.Prorate(uint64(m.Count), mass, m.Micrograms), 1), uint64(m.Count-1)))
+	case mass == 0:
+		mass, basis = m.Micrograms/uint64(m.Count)*uint64(count), custodyv1.MassBasis_MASS_BASIS_CALCULATED
+	}
+	kept := outputLike(l, m.Micrograms-mass, custodyv1.MassBasis_MASS_BASIS_CALCULATED, m.Count-count)
+	taken := outputLike(l, mass, basis, cmp.Or(count, m.Count))
+	taken.Composition, kept.Composition = drawMetal(m.Composition, mass)
+	return []*custodyv1.Output{dealer.KeptOutput: kept, dealer.TakenOutput: taken}, nil
+}
+
+// outputLike returns goods like those of a line, in another quantity.
+func outputLike(l *dealer.Line, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
+	m := l.View.Matter
+	o := &custodyv1.Output{Form: m.Form}
+	if micrograms > 0 {
+		o.Mass = &custodyv1.Mass{Micrograms: micrograms, Basis: basis}
+	}
+	if count > 1 {
+		o.Count, o.CountBasis, o.EqualPieces = count, m.CountBasis, m.EqualPieces
+	} else if m.Form == custodyv1.Form_FORM_COUNTED_PARCEL {
+		o.Form = custodyv1.Form_FORM_SINGLE
+	}
+	if m.Form == custodyv1.Form_FORM_PIECE {
+		return o
+	}
+	o.Material, o.Nature, o.Stage = m.Material, m.Nature, m.Stage
+	o.Description = wire.SpeciesOnly(&custodyv1.Description{Species: m.Species})
+	if d := l.Goods.GetDescription(); telling.IsStone(m.Material) && proto.Size(d) > 0 {
+		o.Description = d
+	}
+	return o
+}
+
+// priceOfPart returns a part's share of a total price. It leaves a price per carat or per piece alone.
+func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.MatterView) money.Price {
+	switch {
+	case !price.Is(money.Total):
+		return price
+	case whole.Micrograms == 0:
+		return price.Share(uint64(max(part.Count, 1)), uint64(whole.Count))
+	}
+	return price.Share(part.Mass.GetMicrograms(), whole.Micrograms)
+}
+
+func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
+	private, err := s.core.Book.PrivateOf(item)
+	if err != nil {
+		return dealer.Label{}, err
+	}
+	l := dealer.Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
+	if private.Details != "" {
+		if err := json.Unmarshal([]byte(private.Details), &l.Details); err != nil {
+			return dealer.Label{}, err
+		}
+	}
+	l.Picture, _, err = s.core.Book.Picture(item)
+	return l, err
+}
+
+// PartNumber returns the first of C-1.1, C-1.2 and so on that no item has had.
+func (s *Service) PartNumber(stock string) (string, error) {
+	number, _, err := s.partNumberAfter(stock, 0)
+	return number, err
+}
+
+// PartNumbers is like PartNumber for several parts.
+func (s *Service) PartNumbers(stock string, count int) (numbers []string, err error) {
+	numbers = make([]string, count)
+	for i, last := 0, 0; i < count && err == nil; i++ {
+		numbers[i], last, err = s.partNumberAfter(stock, last)
+	}
+	return numbers, err
+}
+
+func (s *Service) partNumberAfter(stock string, last int) (number string, n int, err error) {
+	if stock == "" {
+		return "", 0, nil
+	}
+	for n := last + 1; ; n++ {
+		next := fmt.Sprint(stock, ".", n)
+		if rows, err := s.core.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
+			return next, n, err
+		}
+	}
+}
+
+// CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
+// It is "" if the item is all that was bought, or the book cannot tell.
+func (s *Service) CostShare(l *dealer.Line) (string, error) {
+	purchases, purchasesErr := s.core.TradesOf(l.ID, book.Purchases)
+	purchase, inheritedErr := s.core.InheritedPurchase(l.ID)
+	splits, err := s.core.Book.Splits()
+	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
+		return "", err
+	}
+	if len(purchases) > 0 {
+		purchase = &purchases[len(purchases)-1]
+	}
+	if purchase == nil || !purchase.Price.Is(money.Total) {
+		return "", nil
+	}
+	if !slices.Contains(splits.From(purchase.Item), l.ID) { // weight does not divide a cost between stones and metal
+		return "", nil
+	}
+	bought, err := s.core.Item(purchase.Item)
+	if err != nil {
+		return "", nil // the book has no copy of it
+	}
+	whole, now := bought.View.GetMatter().GetMicrograms(), l.View.GetMatter().GetMicrograms()
+	for _, split := range splits {
+		if split.From == purchase.Item && split.Entry > purchase.Entry {
+			whole += split.Sent
+		}
+	}
+	if now == 0 || now >= whole {
+		return "", nil
+	}
+	return purchase.Price.Share(now, whole).String(), nil
+}
+
+// ParseCount reads a number of pieces. Empty text is 0, which stands for all.
+func ParseCount(text string) (uint32, error) {
+	if text == "" {
+		return 0, nil
+	}
+	count, err := strconv.ParseUint(text, 10, 32)
+	if err != nil || count == 0 {
+		return 0, errors.New("expected a number of pieces, such as 1")
+	}
+	return uint32(count), nil
+}

@@ -1,0 +1,52 @@
+package workshop
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Repair takes in a piece that the business sold, or hands it back. The piece stays the customer's.
+type Repair struct{ HandBack bool }
+
+// PlanRepair plans the start or end of a repair. A set stone stands for its piece.
+func (s *Service) PlanRepair(ctx context.Context, t dealer.Target, r Repair) (*dealer.Plan, error) {
+	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a repair"); err != nil {
+		return nil, err
+	}
+	if line, _ := s.core.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 {
+		t.Item = wire.ItemID(line.View.Within)
+	}
+	p, err := s.core.StartPlan(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	p.SetBody(&custodyv1.Repair{Item: p.Ref(), HandBack: r.HandBack})
+	if r.HandBack {
+		p.Say("Hand", "Handed", "back to", s.core.CustomerOf(t.Item))
+	} else {
+		p.Say("Take in", "Took in", "for repair from", s.core.CustomerOf(t.Item))
+	}
+	switch l := p.Line; {
+	case p.Fetched() == nil:
+	case !s.core.SoldToCustomer(l.View), r.HandBack && !l.Repair:
+		p.Refuse(ledger.NotInRepair,
+			fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status))
+	case r.HandBack:
+		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out, dealer.Waiting)
+		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
+	case l.Repair:
+		s.core.Expect(ctx, p, ledger.ItemNotOutside, dealer.States...)
+	}
+	if err := s.core.CheckGoods(ctx, p); err != nil {
+		return nil, err
+	}
+	if len(p.Line.View.GetStolenNumbers()) > 0 && !r.HandBack {
+		return s.core.FindDuplicates(ctx, p)
+	}
+	return p, nil
+}

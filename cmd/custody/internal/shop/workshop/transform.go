@@ -1,0 +1,182 @@
+package workshop
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Transformation is a process that changes goods: cutting, splitting, assembling and so on.
+type Transformation struct {
+	Process custodyv1.Process
+	Items   []ledger.ItemID // for rework, the piece comes first
+	// Out describes what was made, and Add what went in without an id, in lines for stocklist.ParseGoods.
+	// An assembly needs no Out.
+	Out, Add []string
+	// Take has, for items of which only a part goes in, how much. The rest stays, as with PlanTake.
+	Take       map[ledger.ItemID]*custodyv1.Portion
+	Remove     []ledger.ItemID // rework: parts taken out of the piece
+	Filings    []Filing        // rework
+	Treatments *custodyv1.Treatments
+	Country    string // by name or code
+	// Scales says that what does not add up is a difference between scales, not a loss.
+	Scales bool
+	Label  dealer.Label // of the only output
+}
+
+// Filing is metal taken off a part of a piece.
+type Filing struct {
+	Item       ledger.ItemID
+	Micrograms uint64
+}
+
+// LabelNeedsOneItem is the code of a label for a transformation that does not make exactly one item.
+const LabelNeedsOneItem fault.Code = "label-needs-one-item"
+
+func (t Transformation) outputs() []string {
+	if t.Process == custodyv1.Process_PROCESS_ASSEMBLE && len(t.Out) == 0 {
+		return []string{"form=piece"}
+	}
+	return t.Out
+}
+
+// Check returns the errors that can be found without a node. PlanTransform calls it too.
+func (t Transformation) Check() error {
+	for _, text := range t.Out {
+		if _, err := stocklist.ParseGoods(text); err != nil {
+			return fault.At("out", err)
+		}
+	}
+	if !t.Label.Empty() && len(t.outputs()) != 1 && (t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Out) > 0) {
+		return fault.New(LabelNeedsOneItem, "", "a stock number, name or picture is for one new item")
+	}
+	_, err := stocklist.ParseBill("add", t.Add)
+	return err
+}
+
+// PlanTransform plans a transformation. The plan's Item is the first input; Result.Made returns the outputs.
+func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.Plan, error) {
+	if len(t.Items) == 0 {
+		return nil, fault.New(fault.Missing, "", "no item is named; say which goods went in")
+	}
+	if err := cmp.Or(t.Check(), s.core.CheckLabel(ledger.ItemID{}, t.Label)); err != nil {
+		return nil, err
+	}
+	if part, ok := t.onlyTakes(); ok {
+		return s.PlanTake(ctx, t.Items[0], part, t.Label)
+	}
+	p, err := s.core.StartPlan(ctx, dealer.Target{Item: t.Items[0]})
+	if err != nil {
+		return nil, err
+	}
+	splits, parts, err := s.planTakes(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	b := &transformBuilder{client: s.core.Client, parts: parts, body: &custodyv1.Transform{
+		Process: t.Process, Country: p.Country("country", t.Country), Treatments: proto.CloneOf(t.Treatments),
+	}}
+	if err := b.build(ctx, t); err != nil {
+		return nil, err
+	}
+	p.SetBody(b.body)
+	p.SetInputs(b.inputs...)
+	p.SplitFirst(splits...)
+	*p.Change() = dealer.Change{OfOutput: true, Label: t.Label}
+	p.Outputs = len(b.body.Outputs)
+	p.Lost = b.lost
+	process := words.Of(t.Process)
+	counts := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
+	p.Title = "Record work (" + process + ") on " + p.Line.Title()
+	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(b.lostShown, "; ")) + "?"
+	p.Text = process + ": " + counts + "."
+	for _, split := range splits {
+		p.Question = strings.TrimSuffix(split.Question, "?") + ". " + p.Question
+		p.Text += " " + split.Text
+	}
+	if t.Process == custodyv1.Process_PROCESS_MELT {
+		if note, err := s.noteSuppliers(&p.Change().Label, t.Items, len(t.Add)); err != nil {
+			return nil, err
+		} else if note != "" {
+			p.Note(note)
+		}
+	}
+	if err := cmp.Or(s.warnOfLostLines(ctx, p, b), s.checkRefining(ctx, p, b)); err != nil {
+		return nil, err
+	}
+	if err := s.core.FitRules(ctx, b.body); err != nil {
+		return nil, err
+	}
+	err = s.core.NeedRulesOf(ctx, b.body, dealer.UnknownValuesText)
+	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
+		err = fault.At("add", err)
+	}
+	if err != nil {
+		return p, err
+	}
+	return p, s.core.CheckInputs(ctx, p, t.Items[1:])
+}
+
+// onlyTakes returns the part if the request is a split that names one part and leaves the rest unsaid.
+func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
+	if t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Items) != 1 {
+		return nil, false
+	}
+	if len(t.Out) != 1 {
+		return t.Take[t.Items[0]], len(t.Out) == 0 && t.Take[t.Items[0]] != nil
+	}
+	goods, err := stocklist.ParseGoods(t.Out[0])
+	if err != nil || !onlyQuantity.MatchString(t.Out[0]) {
+		return nil, false
+	}
+	return &custodyv1.Portion{Micrograms: goods.Mass.GetMicrograms(), Count: goods.Count}, true
+}
+
+var onlyQuantity = lazyregexp.New(`^\s*((mass|count)=\S+\s*)+$`)
+
+// planTakes returns the splits that come before a transformation, and the parts that they take out.
+func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*dealer.Plan, map[ledger.ItemID]*custodyv1.Output, error) {
+	var splits []*dealer.Plan
+	parts := map[ledger.ItemID]*custodyv1.Output{}
+	for _, item := range t.Items {
+		if t.Take[item] == nil || parts[item] != nil {
+			continue
+		}
+		split, err := s.PlanSplit(ctx, item, t.Take[item], dealer.Label{})
+		if err != nil {
+			return nil, nil, err
+		}
+		splits = append(splits, split)
+		parts[item] = split.Body().(*custodyv1.Transform).Outputs[dealer.TakenOutput]
+	}
+	return splits, parts, nil
+}
+
+// LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
+const LinesLost fault.Code = "lines-lost"
+
+func (s *Service) warnOfLostLines(ctx context.Context, p *dealer.Plan, b *transformBuilder) error {
+	numbers, names := b.lostLines()
+	if len(numbers) == 0 {
+		return nil
+	}
+	// Released scripts, which run on older rules, did not stop here.
+	stops, err := s.core.OnVersion3(ctx)
+	p.Warn(dealer.Warning{
+		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
+		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
+	})
+	return err
+}

@@ -1,0 +1,121 @@
+// Package shoptest runs businesses on an in-process ledger, for the tests of the core and of every feature.
+// All its data is made up.
+package shoptest
+
+import (
+	"context"
+	"crypto/tls"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/api/apitest"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Market is a ledger whose node shows each party its own trade.
+type Market struct {
+	*apitest.World
+	TB     testing.TB
+	Server *apitest.Server
+}
+
+// NewMarket starts a ledger that lasts until the test ends.
+func NewMarket(tb testing.TB, edits ...func(*ledger.Genesis)) Market {
+	return NewMarketWith(tb, func(*apitest.World, *api.Config) {}, edits...)
+}
+
+// NewMarketWith is NewMarket with a change to the node's configuration.
+func NewMarketWith(tb testing.TB, edit func(*apitest.World, *api.Config), genesis ...func(*ledger.Genesis)) Market {
+	w := apitest.New(tb, genesis...)
+	return serve(tb, w, edit)
+}
+
+// WithoutSummaries returns the service with a node that signs neither summaries nor advisories.
+func (m Market) WithoutSummaries(s *Shop) *Shop {
+	m.NoAdvisories = true
+	s = m.Restart(s)
+	s.Client = serve(m.TB, m.World, func(*apitest.World, *api.Config) {}).RestartEmpty(s).Client
+	return s
+}
+
+func serve(tb testing.TB, w *apitest.World, edit func(*apitest.World, *api.Config)) Market {
+	return Market{w, tb, w.Serve(0, w.Finalizing(), func(c *api.Config) {
+		c.LocalReads, c.Finality, c.StatementSigner = false, w.Backend, apitest.StatementSigner{World: w, Nodes: []int{0, 1}}
+		edit(w, c)
+	})}
+}
+
+// Open gives a dealer's shop with a new book.
+func (m Market) Open(author *client.Author) *Shop {
+	login := m.Login(author.Party())
+	c := m.Client(func(c *client.Config) {
+		c.Login = func(context.Context) (*tls.Certificate, error) { return login, nil }
+	}, m.Server)
+	b := Must(book.Open(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()}))
+	m.TB.Cleanup(func() { b.Close() })
+	return NewShop(&dealer.Service{
+		Data: shopdata.Of(b), Book: b, Client: c, Now: m.Now,
+		Signer: func() (dealer.Signer, error) {
+			return dealer.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
+		},
+	})
+}
+
+// RestartEmpty returns the same business on another computer.
+func (m Market) RestartEmpty(s *Shop) *Shop { return m.Open(Must(s.Signer()).Author) }
+
+// Restart returns the service as another process on the same computer has it.
+func (m Market) Restart(s *Shop) *Shop {
+	b := Must(book.Open(s.Book.Path, s.Book.Owner))
+	m.TB.Cleanup(func() { b.Close() })
+	return NewShop(&dealer.Service{
+		Data: shopdata.Of(b), Book: b, Client: s.Client, Now: s.Now,
+		Signer: s.Signer, Secret: s.Secret, Mail: s.Mail,
+	})
+}
+
+// Offline returns the service with a client that reaches no node.
+func (m Market) Offline(s *Shop) *Shop {
+	s = m.Restart(s)
+	s.Client = m.Client(func(c *client.Config) {
+		c.Addresses = []string{"unix:" + s.Book.Path + ".none"}
+		c.Patience = 50 * time.Millisecond
+	})
+	return s
+}
+
+// Trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase.
+func (m Market) Trader(name string) *Shop {
+	s := m.Open(m.Dealer())
+	key := m.KeyOf(s.Book.Party)
+	s.Secret = func() []byte { return make([]byte, 32) }
+	s.Mail = mail.New(mail.Config{
+		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: m.TB.TempDir(),
+		Signer: func() (sign.PrivateKey, error) { return key, nil },
+	})
+	Must(s.Settings.SetLetterhead(book.Business{Name: name}))
+	return s.Fresh()
+}
+
+// OtherComputer opens an empty book of the same business, and syncs it.
+func (m Market) OtherComputer(s *Shop) *Shop {
+	other := m.RestartEmpty(s)
+	other.Secret, other.Mail = s.Secret, s.Mail
+	m.SyncBooks(s, other)
+	return other
+}
+
+// SyncBooks syncs the books of computers, in order.
+func (m Market) SyncBooks(all ...*Shop) {
+	for _, s := range all {
+		Must(0, s.Fresh().SyncBook(m.TB.Context()))
+	}
+}

@@ -1,0 +1,23 @@
+package shoplives
+
+import "testing"
+
+// newCase returns a computer for a fixed case that needs a whole node.
+func newCase(t *testing.T) *computer {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.found()
+	return w.shops[0].computers[0]
+}
+
+func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
+	c := newCase(t)
+	c.importList()
+	c.sell()
+	c.host.restore(false)
+	c.recordAgain()
+	if losses := must(c.Recovery.Losses()); len(losses) > 0 {
+		t.Errorf("still lost: %v", losses)
+	}
+	c.checkBooks()
+}

@@ -1,0 +1,103 @@
+package shoplives
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// badNews comes at the end of every life. The search also mixes it in; that would change the steps of the fixed seeds.
+var badNews = []action{
+	{"trade goods with a forged report", 1, func(c *computer) { c.tradeStopped(summary.DocumentForged, c.forgeReport) }},
+	{"trade goods with an upheld dispute", 1, func(c *computer) { c.tradeStopped(summary.DisputeUpheld, c.loseDispute) }},
+}
+
+func (c *computer) forgeReport(t dealer.Target) {
+	sum := sha256.Sum256(contentOf(fmt.Sprint("report ", c.next())))
+	filed := c.commit(c.Documents.PlanDocument(c.ctx, t, documents.Document{
+		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:],
+		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
+	}))
+	c.commit(c.Documents.PlanDocumentWithdrawal(c.ctx, t, documents.DocumentWithdrawal{
+		Attestation: filed.Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
+	}))
+}
+
+func (c *computer) loseDispute(t dealer.Target) {
+	opened := c.commit(c.Oversight.PlanDispute(c.ctx, t, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
+	clerk := c.host.clerk()
+	defer clerk.Close()
+	session := must(clerk.Session())
+	must(session.Client.Append(c.ctx, must(session.Sign(&custodyv1.Ruling{
+		Item: t.Item[:], Dispute: opened.Receipt.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD,
+	}))))
+}
+
+// tradeStopped splits, sets and sells goods that have a stop, which must stay before and after each sync.
+func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
+	buyer := c.partner()
+	c.outgrowSeen()
+	buyer.outgrowSeen()
+	requireStop := func(at *computer, items ...ledger.ItemID) {
+		for _, when := range []string{"before", "after"} {
+			for _, item := range items {
+				l := must(at.Item(item))
+				require(l.Concerns.Has(stop), "%s a sync, %s has lost the stop %s: %s", when, l.Label, stop, l.Standing())
+			}
+			at.look()
+		}
+	}
+	parcel := c.register(100)
+	raise(dealer.Target{Item: parcel})
+	requireStop(c.look(), parcel)
+	parts := c.commit(c.Workshop.PlanTake(c.ctx, parcel, &custodyv1.Portion{Count: 5}, c.newLabel())).Made()
+	requireStop(c, parts...)
+	ring := c.commit(c.Workshop.PlanTransform(c.ctx, workshop.Transformation{
+		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: parts[1:], Add: []string{"gold 18k 4g"}, Label: c.newLabel(),
+	})).Made()[0]
+	requireStop(c, ring)
+	c.ship(shipping.SaleShipment, buyer, ring)
+	requireStop(buyer.look(), ring)
+	buyer.acceptAll()
+	buyer.sellBy(func(terms retail.Sale) {
+		sold := buyer.commit(buyer.Retail.PlanSale(buyer.ctx, dealer.Target{Item: ring}, terms))
+		require(fault.CodeOf(buyer.Strict(sold.Concerns)) == dealer.GoodsStopped, "the sale has the concerns %v", sold.Concerns)
+	})
+	requireStop(buyer, ring)
+}
+
+// checkSummaries compares the cached summaries of the shop's own goods with those of their records.
+func (c *computer) checkSummaries() {
+	if c.Client.FinalSeen() > c.host.running.Replica().Size() { // see outgrowSeen
+		return
+	}
+	cached := map[ledger.ItemID]*dealer.Line{}
+	for _, l := range must(c.look().Stock(dealer.Query{})).Lines {
+		if l.State == dealer.InStock || l.State == dealer.Out {
+			noError(c.Describe(l))
+			cached[l.ID] = l
+		}
+	}
+	fresh, omitted, err := c.FreshSummaries(c.ctx, nil, slices.Collect(maps.Keys(cached))...)
+	for item, r := range fresh {
+		l := cached[item]
+		got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(r.Summary))
+		require(bytes.Equal(got, want), "%s: the summary of %s (%s) is\n%s\nand not\n%s", c.name, l.Label, l.Standing(), got, want)
+	}
+	require(err == nil, "%s: %v", c.name, err)
+	require(len(omitted) == 0, "%s leaves out %v", c.name, omitted)
+}

@@ -1,0 +1,38 @@
+package format
+
+import custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+// What a share link reveals, and what ends one.
+const (
+	LinkReveals = `Whoever has the link or QR code can download the record of the piece up to your sale. It has
+no prices and no customer's name, but on an open ledger it has the party id of every business
+that had the piece or its parts, and the issuer and number of filed documents (of invoices,
+only if they were published or filed before rules version 3). A dealer who knows those ids
+can tell who supplied you. Of goods that you got under confidential trade,
+a link shows earlier owners only by role and country.`
+
+	ConfidentialLinkReveals = "Whoever has the link or QR code sees the piece's summary, with owners by role and country. " +
+		"If you had the goods before trade became confidential, they also get the history, which identifies your suppliers."
+
+	LinksOfSalesRemain = "Links and QR codes of pieces already sold to customers keep working. " +
+		"All others end, such as those on stock labels."
+
+	AllLinksEnd = "All links and QR codes end for good, those on customers' certificates too."
+)
+
+// LinksEnded says which share links the body of an event ends. It returns "" for an event that ends none.
+func LinksEnded(event any) string {
+	switch body := event.(type) {
+	case *custodyv1.KeyRevoke:
+		const subject = "This affects what was printed or shared with a revoked key. "
+		if body.Reason == custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED {
+			return subject + AllLinksEnd
+		}
+		return subject + LinksOfSalesRemain
+	case *custodyv1.PartySuspend:
+		return "This affects what the business printed or shared, while no association sponsors it. " + LinksOfSalesRemain
+	case *custodyv1.PartyRecover:
+		return "This affects what the business printed or shared, once its keys are replaced. " + LinksOfSalesRemain
+	}
+	return ""
+}

@@ -1,0 +1,156 @@
+package declaration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration/released"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
+)
+
+// oneLine is frozen, since the declarant's words are facts and Go's Unicode tables grow.
+var oneLine = released.OneLine
+
+// assemble joins batches, which it takes over, with the declarant's word.
+func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration, error) {
+	if _, err := ledger.ParsePartyID(own.Party); err != nil {
+		return nil, fmt.Errorf("the declarant: %w", err)
+	}
+	items, err := distinctItems(batches)
+	if err != nil {
+		return nil, err
+	}
+	first := batches[0]
+	d := &Declaration{Format: Format, Items: items, Limits: Limits}
+	d.Overview = Overview{Fingerprint: fingerprint, Ledger: first.ledger.String(), LedgerName: first.ledgerName, Size: first.size, Declarant: own.Heading}
+	if d.Notice = selfkept.NoticeOf(d.LedgerName); d.Notice != "" {
+		d.Limits = selfKeptLimits
+	}
+	for _, text := range []*string{&d.Declarant.Name, &d.Declarant.Address, &d.Declarant.Day} {
+		*text = oneLine(*text)
+	}
+	d.Basis = proof.ByEntries
+	if first.file == nil {
+		d.Basis = proof.BySignatures
+	}
+	oldest := first.time
+	for _, b := range batches {
+		d.Size = min(d.Size, b.size)
+		oldest = min(oldest, b.time)
+	}
+	d.ProofDay = dayOf(oldest)
+	for _, item := range items {
+		item.addOwnWord(own)
+		item.addOwnWarnings(own.Corrections[item.ID])
+		if item.signed != nil {
+			if err := item.addStatements(item.WithPlaces(item.signed.Body), own.For); err != nil {
+				return nil, err
+			}
+		} else if own.For != "" {
+			return nil, errors.New("a declaration for a destination has no bundles")
+		}
+		if !item.summarized {
+			d.Unsummarized++
+		}
+	}
+	slices.SortFunc(items, byLabel)
+	d.Gaps = group(items, func(item *Item) []Cause { return item.gaps })
+	d.addConcerns()
+	d.Counts, d.Totals, d.Refiners = count(items), totals(items), refiners(items)
+	d.Suppliers = suppliers(items, own, first.rulesVersion)
+	d.Statements = statements(items)
+	if own.For != "" {
+		d.Lines = groupLines(items)
+		d.fillStatements()
+	}
+	return d, nil
+}
+
+// byLabel puts A-9 before A-10.
+func byLabel(a, b *Item) int {
+	series := func(item *Item) string { return strings.TrimRight(item.Label, "0123456789") }
+	return cmp.Or(strings.Compare(series(a), series(b)), len(a.Label)-len(b.Label), strings.Compare(a.Label, b.Label), strings.Compare(a.ID, b.ID))
+}
+
+// distinctItems leaves out what is set in another of the items, so that nothing counts twice.
+func distinctItems(batches []*Batch) (items []*Item, err error) {
+	declared := map[string]bool{}
+	for _, b := range batches {
+		if b.ledger != batches[0].ledger {
+			return nil, fmt.Errorf("the proofs are of two ledgers, %s and %s", batches[0].ledger, b.ledger)
+		}
+		for _, item := range b.items {
+			if declared[item.ID] {
+				return nil, fmt.Errorf("item %s is declared twice", item.ID)
+			}
+			declared[item.ID] = true
+			items = append(items, item)
+		}
+	}
+	items = slices.DeleteFunc(items, func(item *Item) bool {
+		return slices.ContainsFunc(item.within, func(piece string) bool { return declared[piece] })
+	})
+	if len(items) == 0 {
+		return nil, errors.New("no item is declared")
+	}
+	return items, nil
+}
+
+func (item *Item) addOwnWord(own Declarant) {
+	said := own.Items[item.ID]
+	item.Own = OwnItem{Stock: oneLine(said.Stock), Name: oneLine(said.Name), Line: said.Line, HSCode: oneLine(said.HSCode), MadeIn: oneLine(said.MadeIn)}
+	item.Label = cmp.Or(item.Own.Stock, item.ID[:8])
+	item.exportedFrom = oneLine(own.Shipment.ExportedFrom)
+	owned := slices.Contains(item.owners, own.Party)
+	if item.signed != nil {
+		owned = !own.NotOwned[item.ID]
+		item.addPurchases(own.Bought[item.ID])
+	}
+	if !owned && own.Shipment.Seller == (Trader{}) { // else the heading names both ends
+		item.addGap("other-owner", "The last recorded owner is not the declarant.")
+	}
+	for _, m := range item.Materials {
+		m.WhoSays = m.sayer(own.Party)
+		for _, chain := range m.Chains {
+			for i := range chain {
+				chain[i].Own = own.about(chain[i])
+			}
+		}
+	}
+}
+
+// about returns the declarant's word on a step. It knows the suppliers only of what it registered.
+func (own Declarant) about(s Step) OwnStep {
+	var said OwnStep
+	switch {
+	case s.registrant == own.Party:
+		p := own.Purchases[s.lot]
+		said = OwnStep{Name: p.Supplier, Invoice: p.Invoice, Day: p.Day}
+	case s.Party == own.Party:
+		said.Name = cmp.Or(own.Name, "the declarant")
+	case s.Party != "":
+		said.Name = own.Names[s.Party]
+	}
+	return OwnStep{Name: oneLine(said.Name), Invoice: oneLine(said.Invoice), Day: oneLine(said.Day)}
+}
+
+func (item *Item) addPurchases(byPart map[int][]Purchase) {
+	for _, m := range item.Materials {
+		for _, p := range byPart[m.part] {
+			for _, text := range []*string{&p.Supplier, &p.Invoice, &p.Day} {
+				*text = oneLine(*text)
+			}
+			m.Bought = append(m.Bought, p)
+		}
+		part := item.signed.Body.Parts[m.part]
+		severalLots := len(m.Bought) > 1 || len(part.Chains) != 1 || len(part.Chains[0].Pooled) > 0
+		m.mixed = severalLots && slices.ContainsFunc(item.Materials, func(other *Material) bool {
+			return other != m && other.part == m.part && other.Code == m.Code
+		})
+	}
+}

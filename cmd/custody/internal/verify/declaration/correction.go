@@ -1,0 +1,117 @@
+package declaration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// TariffMisfit is the code of the warning that the declarant's tariff code is for other goods.
+const TariffMisfit = "tariff-misfit"
+
+// Correction is the declarant's word against the recorded countries of a material. It changes no fact.
+type Correction struct {
+	Material string `json:"material"`        // as summary.MaterialOf names it
+	Recorded string `json:"recorded"`        // codes of countries, with spaces between
+	Right    string `json:"right,omitempty"` // likewise; empty if the origin is not known
+	// Unsettled means that the declarant has not yet checked the record, and only does not vouch for it.
+	Unsettled bool `json:"unsettled,omitempty"`
+}
+
+func (c Correction) concern() summary.Concern {
+	code := summary.CorrectedInBook
+	if c.Unsettled {
+		code = summary.OriginMisread
+	}
+	change := summary.Change{Of: oneLine(c.Material), Field: summary.FieldCountries, Was: oneLine(c.Recorded), Now: oneLine(c.Right)}
+	return summary.Concern{Code: code, Rank: summary.Warning, Changes: summary.Changes{change}}
+}
+
+// Disowned returns the countries of was that now lacks. Both are codes with spaces between.
+func Disowned(was, now string) []string {
+	right := strings.Fields(now)
+	return slices.DeleteFunc(strings.Fields(was), func(code string) bool { return slices.Contains(right, code) })
+}
+
+func disownedText(c summary.Change) string {
+	return inWords.Countries(strings.Join(Disowned(c.Was, c.Now), " "), "or")
+}
+
+// CorrectionText words a book's correction for a paper. who is a role, such as "seller".
+func CorrectionText(who string, c summary.Concern) string {
+	if c.Code != summary.OriginMisread {
+		return "The " + who + " corrects the record: " + telling.Correction(c) + "."
+	}
+	change := c.Changes[0]
+	return "The " + who + " does not vouch for " + disownedText(change) + " as the origin of the " + change.Of +
+		words.After(", only for ", inWords.Countries(change.Now, "or")) + "."
+}
+
+// addOwnWarnings adds the warnings that follow from the declarant's word. They are not among the concerns, which are facts.
+func (item *Item) addOwnWarnings(corrections []Correction) {
+	for _, said := range corrections {
+		c := said.concern()
+		item.disowned = append(item.disowned, c)
+		item.ownWarnings = append(item.ownWarnings, Cause{Code: string(c.Code), Rank: c.Rank, Text: CorrectionText("declarant", c)})
+		change := &c.Changes[0]
+		for _, m := range item.Materials {
+			if m.undocumented != "" && m.undocumented == change.Was && summary.MaterialOf(item.goods.Parts[m.part].Matter) == change.Of {
+				m.correction = change
+			}
+		}
+	}
+	if item.tariffMisfits() {
+		item.ownWarnings = append(item.ownWarnings, Cause{
+			Code: TariffMisfit, Rank: summary.Warning, Text: "The declarant's tariff code is for other goods than the record describes.",
+		})
+	}
+}
+
+// Corrections returns the declarant's word against the item's record, each concern with one change.
+func (item *Item) Corrections() summary.Concerns { return item.disowned }
+
+func (item *Item) correctionCauses() []Cause { return item.ownWarnings[:len(item.disowned)] }
+
+// Corrections lists the items whose recorded origin the declarant disowns.
+func (d *Declaration) Corrections() Causes { return group(d.Items, (*Item).correctionCauses) }
+
+// ApplyCorrections keeps the screening of an item from being clear if the declarant disowns its origin.
+func (item *Item) ApplyCorrections(r *screen.Result) {
+	for _, c := range item.correctionCauses() {
+		r.Verdict = max(r.Verdict, screen.Undetermined)
+		for i := range r.Components {
+			part := &r.Components[i]
+			part.Verdict = max(part.Verdict, screen.Undetermined)
+			part.Reasons = append(part.Reasons, screen.Reason{Verdict: screen.Undetermined, Texts: []string{c.Text}, BadNews: true})
+		}
+	}
+}
+
+// OriginText returns the recorded origin with the declarant's word against it.
+func (m *Material) OriginText() string {
+	if m.correction == nil {
+		return m.Text
+	}
+	return m.Text + "; the declarant does not vouch for " + disownedText(*m.correction) + ownMark
+}
+
+// OriginText is like Material.OriginText.
+func (t *Total) OriginText() string {
+	if t.Corrected == 0 {
+		return t.Text
+	}
+	return fmt.Sprintf("%s; the declarant does not vouch for this in %d of %s%s", t.Text, t.Corrected, telling.Count(t.Lines, "line"), ownMark)
+}
+
+// countryCodes leaves out the countries that the declarant disowns.
+func (m *Material) countryCodes() string {
+	if m.correction != nil && !m.Disputed {
+		return m.correction.Now
+	}
+	return m.Origin.countryCodes()
+}

@@ -1,0 +1,185 @@
+package declaration
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/report/paper"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Line is an item, or several equal ones, in a declaration for a destination.
+type Line struct {
+	Numbers   []int    `json:"numbers"` // of the invoice's lines, or else the line's own
+	Items     []string `json:"items"`   // labels
+	Name      string   `json:"name,omitempty"`
+	What      string   `json:"what"` // each item
+	HSCode    Given    `json:"hs_code,omitzero"`
+	MadeIn    Given    `json:"made_in,omitzero"`
+	Count     uint64   `json:"count,omitempty"` // absent for bulk
+	Estimated bool     `json:"count_estimated,omitempty"`
+	Mass      Mass     `json:"mass"`
+
+	matter rules.Matter // of the first item
+	first  *Item
+}
+
+// Given is a value that the record, the declarant or both give.
+type Given struct {
+	Recorded string `json:"recorded,omitempty"`
+	Own      string `json:"own_word,omitempty"`
+}
+
+// Value prefers the declarant's word.
+func (s Given) Value() string { return cmp.Or(s.Own, s.Recorded) }
+
+// Differs reports whether the declarant contradicts the record. More digits of a tariff code do not.
+func (s Given) Differs() bool { return s.Own != "" && !strings.HasPrefix(s.Own, s.Recorded) }
+
+// text marks the declarant's word, and never hides a recorded value behind it.
+func (s Given) text(format func(string) string) string {
+	switch {
+	case s.Value() == "":
+		return "Not given"
+	case s.Differs():
+		return format(s.Own) + ownMark + "; recorded: " + format(s.Recorded)
+	case s.Value() != s.Recorded:
+		return format(s.Own) + ownMark
+	}
+	return format(s.Recorded)
+}
+
+// groupLines joins equal items, and gives each item the number of its line. The items have signed summaries.
+func groupLines(items []*Item) (lines []*Line) {
+	numbered := !slices.ContainsFunc(items, func(i *Item) bool { return i.Own.Line <= 0 })
+	if numbered {
+		items = slices.SortedStableFunc(slices.Values(items), func(a, b *Item) int { return cmp.Compare(a.Own.Line, b.Own.Line) })
+	}
+	positions := map[[sha256.Size]byte]int{}
+	for _, item := range items {
+		line := newLine(item)
+		key := line.key(item)
+		if positions[key] == 0 {
+			lines = append(lines, line)
+			positions[key] = len(lines)
+		}
+		if item.line = positions[key]; numbered {
+			item.line = item.Own.Line
+		}
+		lines[positions[key]-1].add(item)
+	}
+	return lines
+}
+
+func newLine(item *Item) *Line {
+	s := item.signed.Body
+	var parts []string
+	for _, p := range s.Parts {
+		parts = append(parts, partName(s, p)+telling.NatureMark(p))
+	}
+	if s.Matter.Form == custodyv1.Form_FORM_PIECE {
+		parts = append(parts, telling.NumbersOf(s.Numbers)...)
+	}
+	return &Line{
+		Name: item.Own.Name, What: strings.Join(parts, "; "), matter: s.Matter, first: item,
+		HSCode: Given{s.HSCode, item.Own.HSCode}, MadeIn: Given{s.MadeIn, item.Own.MadeIn},
+		Estimated: s.Matter.CountBasis == custodyv1.CountBasis_COUNT_BASIS_ESTIMATED,
+	}
+}
+
+// key covers all that the document says of a line, so that it holds for each of its items.
+func (l *Line) key(item *Item) [sha256.Size]byte {
+	text := fmt.Appendln(nil, l.Name, l.What, l.HSCode, l.MadeIn, item.Mass, item.Count, item.route, item.Details(), item.gaps)
+	for _, m := range item.Materials {
+		text = fmt.Appendln(text, sourceOf(item, m), m.Mass.Micrograms, m.Owners())
+	}
+	if l.matter.Form != custodyv1.Form_FORM_PIECE && l.matter.Form != custodyv1.Form_FORM_SINGLE || item.Count > 1 {
+		text = append(text, item.ID...) // a lot has a line of its own
+	}
+	return sha256.Sum256(text)
+}
+
+func (l *Line) add(item *Item) {
+	if n := len(l.Numbers); n == 0 || l.Numbers[n-1] != item.line {
+		l.Numbers = append(l.Numbers, item.line)
+	}
+	l.Items = append(l.Items, item.Label)
+	l.Mass.add(item.Mass, l.matter.Material)
+	if l.matter.Form != custodyv1.Form_FORM_BULK {
+		l.Count += uint64(max(item.Count, 1))
+	}
+}
+
+// NumbersText returns the line's numbers as ranges.
+func (l *Line) NumbersText() string { return numberRanges(l.Numbers) }
+
+// ItemsText returns the labels as ranges.
+func (l *Line) ItemsText() string {
+	if l.first.Own.Stock == "" && len(l.Items) > 1 {
+		return words.Some(l.Items, 2, "and") + "; the workbook lists all" // they are ids
+	}
+	return labelRanges(l.Items)
+}
+
+// TariffText returns the tariff code with its dots, such as 7113.19.
+func (l *Line) TariffText() string {
+	return l.HSCode.text(func(code string) string {
+		if len(code) < 6 || strings.Trim(code, "0123456789") != "" {
+			return code
+		}
+		return words.Join(".", code[:4], code[4:6], code[6:])
+	})
+}
+
+// MadeInText returns the country of manufacture.
+func (l *Line) MadeInText() string { return l.MadeIn.text(telling.Country) }
+
+// Quantity returns the count, or "Bulk".
+func (l *Line) Quantity() string {
+	switch {
+	case l.Count == 0:
+		return "Bulk"
+	case l.Estimated:
+		return fmt.Sprint("About ", l.Count)
+	}
+	return fmt.Sprint(l.Count)
+}
+
+// Manufactured is false for rough stones, which have no country of manufacture.
+func (l *Line) Manufactured() bool { return l.matter.Stage != custodyv1.Stage_STAGE_ROUGH }
+
+// TariffMisfits reports whether the declarant's code is plainly for other goods: jewelry for loose stones, loose
+// materials for jewelry, silver for gold, or industrial stones for gems.
+func (l *Line) TariffMisfits() bool { return l.first.tariffMisfits() }
+
+func (item *Item) tariffMisfits() bool {
+	code := item.Own.HSCode
+	has := func(metals ...string) bool {
+		return slices.ContainsFunc(item.Materials, func(m *Material) bool {
+			return !m.Alloying && slices.Contains(metals, strings.TrimPrefix(m.Code, "metal/"))
+		})
+	}
+	silver, other := has("silver"), has("gold", "platinum", "palladium")
+	switch {
+	case code == "":
+		return false
+	case strings.HasPrefix(code, "711311") && other && !silver, strings.HasPrefix(code, "711319") && silver && !other:
+		return true
+	case item.goods.Matter.Form == custodyv1.Form_FORM_PIECE:
+		return code >= "7102" && code < "7112" // strung pearls and scrap have codes outside this range
+	}
+	return item.goods.Parts[0].ContradictsTariff(code)
+}
+
+// TariffWaivesStatement reports whether the line would need a statement at a destination, but for its tariff code.
+func (l *Line) TariffWaivesStatement(to Destination) bool {
+	uncoded := *l.first.goods
+	uncoded.HSCode = ""
+	return len(l.first.statements) == 0 && len(paper.KindsFor(string(to), &uncoded, "")) > 0
+}

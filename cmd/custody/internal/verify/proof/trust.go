@@ -1,0 +1,135 @@
+package proof
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// Codes of errors.
+const (
+	NoTrust       fault.Code = "no-trust"
+	NoSummary     fault.Code = "no-summary"
+	NodesOutdated fault.Code = "nodes-outdated"
+	Confidential  fault.Code = "confidential" // only associations and auditors get the entries
+	OwnersProve   fault.Code = "owners-prove" // only the owners get a proof; value "owners"
+)
+
+// Trust is what somebody verifies with: a policy file or the genesis, and perhaps
+// how the policy changed.
+type Trust struct {
+	policy  *checkpoint.Policy
+	genesis []byte             // nil with a policy file that no bundle leads from
+	changes *bundle.Report     // of a bundle, or of the members that this computer knows; else nil
+	outside *checkpoint.Policy // witnesses that the policy file demands; else nil
+	since   uint64             // ledger time at which policy came into force; 0 if not known
+	account *account.Account
+}
+
+// NewTrust reads the policy file, or the genesis if there is none.
+func NewTrust(a *account.Account, policyPath string) (Trust, error) {
+	if policyPath != "" {
+		policy, err := ReadPolicy(policyPath)
+		if err != nil {
+			return Trust{}, err
+		}
+		_, outside := policy.Split(ledger.QuorumGroup)
+		return Trust{policy: policy, outside: outside, account: a}, nil
+	}
+	if a.GenesisPath == "" {
+		return Trust{}, fault.New(NoTrust, "", "nothing to verify with")
+	}
+	file, genesis, err := a.Genesis()
+	if err != nil {
+		return Trust{}, err
+	}
+	return Trust{policy: genesis.Policy().Checkpoint(), genesis: file, changes: storedMembers(a, file), since: genesis.CreatedMs, account: a}, nil
+}
+
+// ReadPolicy reads a policy file that names a log.
+func ReadPolicy(policyPath string) (*checkpoint.Policy, error) {
+	b, err := keyfile.ReadText(policyPath, checkpoint.PolicyBytesMax)
+	if err != nil {
+		return nil, fmt.Errorf("policy: %w", err)
+	}
+	policy, err := checkpoint.ParsePolicy(b)
+	if err != nil {
+		return nil, fmt.Errorf("policy %s: %w", policyPath, err)
+	}
+	if policy.Origin() == "" {
+		return nil, fmt.Errorf("policy %s names no log, and would trust any; ask an association for its policy file", policyPath)
+	}
+	return policy, nil
+}
+
+// Extend also trusts the policies that a verified bundle leads to.
+func (t Trust) Extend(given *bundle.Report) (_ Trust, err error) {
+	if t.changes == nil || !t.changes.Governance.Revision().After(given.Governance.Revision()) {
+		t.changes = given
+	}
+	t.genesis, err = t.changes.Genesis.Encode()
+	return t, err
+}
+
+// KnownSize returns the ledger size up to which changes of members are known, or 0.
+func (t Trust) KnownSize() uint64 {
+	if t.changes == nil {
+		return 0
+	}
+	return t.changes.Checkpoint.Size
+}
+
+// Judge gives the policy that finds a note final or not.
+func (t Trust) Judge(rawNote []byte) (*checkpoint.Policy, error) {
+	note, err := checkpoint.ParseNote(rawNote)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.checkOrigin(note.Origin); err != nil {
+		return nil, err
+	}
+	if t.changes == nil {
+		return t.policy, nil
+	}
+	policy, err := t.policyOf(note)
+	return policy, cmp.Or(err, bundle.Witnessed(note, t.outside))
+}
+
+// Bundle gives what bundles are checked against.
+func (t Trust) Bundle() (bundle.Trust, error) {
+	if t.genesis != nil {
+		return bundle.TrustGenesis(t.genesis)
+	}
+	return bundle.TrustPolicy(t.policy)
+}
+
+// EvidenceTrust trusts a genesis and every later policy that a bundle proves.
+func EvidenceTrust(genesis []byte, report *bundle.Report) (*evidence.Trust, error) {
+	var later []ledger.Policy
+	for _, p := range report.Policies[1:] {
+		later = append(later, p.Policy)
+	}
+	return evidence.FromGenesis(genesis, later...)
+}
+
+// Evidence gives what evidence is checked against.
+func (t Trust) Evidence() (*evidence.Trust, error) {
+	if t.genesis == nil {
+		return evidence.FromPolicy(t.policy), nil
+	}
+	if t.changes == nil {
+		return evidence.FromGenesis(t.genesis)
+	}
+	trust, err := EvidenceTrust(t.genesis, t.changes)
+	if err == nil {
+		trust.SetAssociations(t.changes.Parties, t.changes.Keys)
+	}
+	return trust, err
+}
