@@ -20,7 +20,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -108,7 +108,7 @@ func (c *loneComputer) fails(code fault.Code, args ...string) {
 	}
 }
 
-func (c *loneComputer) backup() (status shopbackup.Status) {
+func (c *loneComputer) backup() (status backup.Status) {
 	c.t.Helper()
 	sure(0, json.Unmarshal([]byte(c.run("book", "status", "-o", "json")), &status))
 	return status
@@ -182,11 +182,11 @@ func TestAloneBackup(t *testing.T) {
 	c.write("cut", latest[:len(latest)-1])
 	c.write("other-sheet", []byte(enroll.EncodePaperKey(sure(sign.GenerateKey(rand.Reader)))))
 	c.fails(fault.Missing, "recover", sheet)
-	c.fails(shopbackup.Damaged, "recover", sheet, "--backup=cut")
-	c.fails(shopbackup.WrongSheet, "recover", "other-sheet", "--backup", file)
+	c.fails(backup.Damaged, "recover", sheet, "--backup=cut")
+	c.fails(backup.WrongSheet, "recover", "other-sheet", "--backup", file)
 	c.run("recover", sheet, "--backup=earlier", "--work-factor=4")
 	wantText(t, c.run("files", "D-102"), "invoice.txt")
-	c.fails(shopbackup.Newer, "book", "backup", drive)
+	c.fails(backup.Newer, "book", "backup", drive)
 	c.run("label", "D-103", "--name=Renamed")
 	second := c.backup()
 	if second.Newer != file || !bytes.Equal(sure(os.ReadFile(file)), latest) {

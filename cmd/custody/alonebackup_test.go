@@ -16,8 +16,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -113,10 +113,10 @@ func TestAloneOlderBook(t *testing.T) {
 	before := c.files()
 	sure(0, os.Rename(c.drive, c.drive+"-unplugged"))
 	sure(0, os.WriteFile(c.book, older, 0o600))
-	c.fails(shopbackup.BookOlder, "sell", "D-103")
-	c.warns(shopbackup.BookOlder, "pay", "D-101", "card", "10USD")
+	c.fails(backup.BookOlder, "sell", "D-103")
+	c.warns(backup.BookOlder, "pay", "D-101", "card", "10USD")
 	sure(0, os.Rename(c.drive+"-unplugged", c.drive))
-	c.fails(shopbackup.BookOlder, "book", "sync")
+	c.fails(backup.BookOlder, "book", "sync")
 	c.wantFiles(before)
 	var status struct {
 		MissingSales []string `json:"missing_sales"`
@@ -138,12 +138,12 @@ func TestAloneStaleCopy(t *testing.T) {
 	if l := stale.OtherLines; len(l) != 1 || l[0].File != status.File || !slices.Equal(l[0].NotRestored, []string{"D-102"}) {
 		t.Errorf("an older file was restored beside %+v", l)
 	}
-	c.fails(shopbackup.Newer, "book", "backup", c.drive)
-	c.fails(shopbackup.Newer, "book", "backup", filepath.Join(c.drive, "copy.custody-backup"))
+	c.fails(backup.Newer, "book", "backup", c.drive)
+	c.fails(backup.Newer, "book", "backup", filepath.Join(c.drive, "copy.custody-backup"))
 	c.wantFiles(before)
 
 	c.run("book", "status", "--dismiss")
-	var listed struct{ Lines []shopbackup.Line }
+	var listed struct{ Lines []backup.Line }
 	sure(0, json.Unmarshal([]byte(c.run("recover", loneSheet, "--list", "--backup", c.drive, "-o", "json")), &listed))
 	if l := listed.Lines; len(l) != 2 || l[0].SalesCount != 1 || l[1].SalesCount != 2 {
 		t.Errorf("the folder has the lines %+v", l)
@@ -193,7 +193,7 @@ func TestAloneRolledBackComputer(t *testing.T) {
 	c.run("sell", "D-102", "--to=Customer B")
 	before := c.files()
 	wantText(t, older.run("inbox"), c.backup().File)
-	older.fails(shopbackup.Newer, "sell", "D-102")
+	older.fails(backup.Newer, "sell", "D-102")
 	c.wantFiles(before)
 	older.run("book", "status", "--dismiss")
 	older.run("sell", "D-103")
@@ -210,8 +210,8 @@ func TestAloneDamagedFiles(t *testing.T) {
 	const pageBytes = 4096
 	for _, page := range []int{0, 1 + bytes.Index(sound[pageBytes:], []byte("Customer A"))/pageBytes} {
 		editFile(c.book, func(content []byte) { clear(content[page*pageBytes:][:pageBytes]) })
-		c.fails(shopbackup.BookDamaged, "book", "sync")
-		c.fails(shopbackup.BookDamaged, "book", "status", "--dismiss")
+		c.fails(backup.BookDamaged, "book", "sync")
+		c.fails(backup.BookDamaged, "book", "status", "--dismiss")
 		output, err := c.try("sell", "D-102")
 		if wantText(t, output, "recover --backup "+good); err == nil {
 			t.Errorf("sold with a damaged page %d", page)
@@ -251,7 +251,7 @@ func TestAloneGenerations(t *testing.T) {
 	}
 	editFile(first, flipByte)
 	c.run("book", "sync")
-	if all := sure(shopbackup.List(c.drive)); len(all) != 2 || all[0].Damaged || all[1].Damaged {
+	if all := sure(backup.List(c.drive)); len(all) != 2 || all[0].Damaged || all[1].Damaged {
 		t.Errorf("after the check of a damaged backup: %+v", all)
 	}
 
@@ -276,9 +276,9 @@ func TestAloneMissingDrive(t *testing.T) {
 	c := newBackedUpShop(t)
 	file := c.backup().File
 	sure(0, os.Rename(c.drive, c.drive+"-unmounted"))
-	c.warns(shopbackup.Failed, "sell", "D-102", "--to=Customer B")
+	c.warns(backup.Failed, "sell", "D-102", "--to=Customer B")
 	sure(0, os.Mkdir(c.drive, 0o700))
-	c.warns(shopbackup.Failed, "pay", "D-101", "card", "10USD")
+	c.warns(backup.Failed, "pay", "D-101", "card", "10USD")
 	c.wantFiles(nil)
 
 	sure(0, os.Remove(c.drive))

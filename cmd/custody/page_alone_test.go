@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
 
@@ -64,7 +64,7 @@ func TestShopAlone(t *testing.T) {
 	shop.doubleClick()
 	shop.triesTheSample()
 	shop.Click("Bring back my backup")
-	newest := sure(os.ReadFile(sure(shopbackup.List(drive))[0].Path))
+	newest := sure(os.ReadFile(sure(backup.List(drive))[0].Path))
 	sure(0, os.WriteFile(filepath.Join(drive, "cut.custody-backup"), newest[:10], 0o600))
 	shop.enter("Backup folder", drive)
 	shop.enter("Recovery key", recoveryKey)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
@@ -33,7 +33,7 @@ func (c *clickedComputer) joinsWithStock(name string) {
 	wantText(c.t, c.says("join", "--carry", "--dry-run", "-o", "json"), `"remaining": 1`, `"left_behind": []`)
 
 	a := &account.Account{Now: time.Now, Env: func(name string) string { return map[string]string{account.HomeVariable: c.home}[name] }}
-	alone, members, err := carry.Profiles(a)
+	alone, members, err := transfer.Profiles(a)
 	a.Use(sure(members, err)[0])
 	b := sure(a.Book())
 	defer b.Close()

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
 )
@@ -73,7 +73,7 @@ func TestLargeStockPage(t *testing.T) {
 	d.types("stock-take", "scan", "NG-100")
 	for _, path := range []string{
 		"", "stock", "stock?sort=price&down=1", "stock?sort=goods", "stock?sort=supplier&from=10000", "stock?supplier=Example+Makers+7",
-		"stock?q=halo+ring", "stock?q=NG-19999", "stock?q=" + tag.Code(last), "stock-take", "stock-take/result",
+		"stock?q=halo+ring", "stock?q=NG-19999", "stock?q=" + parse.TagCode(last), "stock-take", "stock-take/result",
 		"shipments", "sales", "purchases", "suppliers",
 	} {
 		measure(path, "", func() {})

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
@@ -45,7 +45,7 @@ func TestRestockByPageAndCommand(t *testing.T) {
 	wantText(t, imports("14K,5,Canada\nR-1,Ring,10K,1,\n", "--record=delivery,R-1=correction"), "deliveries 1, corrected 1")
 
 	d.open("--passphrase-file=passphrase")
-	code := tag.Code(sure(ledger.ParseItemID(peru)))
+	code := parse.TagCode(sure(ledger.ParseItemID(peru)))
 	_, stock := pageGet(d.Address + "stock?q=" + code)
 	wantText(t, stock, "tag="+code, "2 pieces · 14K gold")
 	_, saleForm := pageGet(d.Address + "do/sell?item=" + peru + "&tag=" + code)

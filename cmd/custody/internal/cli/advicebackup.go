@@ -2,8 +2,8 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 )
 
 const (
@@ -14,18 +14,18 @@ const (
 )
 
 var backupAdvice = advice{
-	shopbackup.None:     "Choose a folder on another drive with 'custody book backup FOLDER'.",
-	shopbackup.Failed:   "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses a folder again.",
-	shopbackup.TooLarge: "Choose a drive in the format exFAT, NTFS or APFS with 'custody book backup FOLDER'.",
-	shopbackup.Stale:    "Run 'custody book sync'.",
+	backup.None:     "Choose a folder on another drive with 'custody book backup FOLDER'.",
+	backup.Failed:   "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses a folder again.",
+	backup.TooLarge: "Choose a drive in the format exFAT, NTFS or APFS with 'custody book backup FOLDER'.",
+	backup.Stale:    "Run 'custody book sync'.",
 
-	shopbackup.Newer:                 recoverBackup + goOnWithout,
-	shopbackup.BookOlder:             recoverBackup + goOnWithout,
-	shopbackup.BookOlder + "/none":   recoverCopy + goOnWithout,
-	book.Missing:                     recoverBackup + goOnWithout,
-	book.Missing + "/none":           recoverCopy + goOnWithout,
-	shopbackup.BookDamaged:           recoverBackup + " To go on with an empty book instead," + moveAway,
-	shopbackup.BookDamaged + "/none": recoverCopy + " If not," + moveAway,
+	backup.Newer:                 recoverBackup + goOnWithout,
+	backup.BookOlder:             recoverBackup + goOnWithout,
+	backup.BookOlder + "/none":   recoverCopy + goOnWithout,
+	book.Missing:                 recoverBackup + goOnWithout,
+	book.Missing + "/none":       recoverCopy + goOnWithout,
+	backup.BookDamaged:           recoverBackup + " To go on with an empty book instead," + moveAway,
+	backup.BookDamaged + "/none": recoverCopy + " If not," + moveAway,
 
 	dealer.SalesMissing: "Enter each with 'custody sales --edit ITEM --to NAME --price AMOUNT'. " +
 		"If nothing else is wrong, 'custody book status --dismiss' takes this out of the inbox.",

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -27,18 +27,18 @@ var goodsAdvice = advice{
 	workshop.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 
-	dealer.NameThePart:          "'custody show $item' numbers its lines.",
-	dealer.BecomesStock:         "Use 'custody repair' for that.",
-	retail.WeightLost:           "Check the stones, then say --yes to record the loss.",
-	retail.WeightGained:         "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
-	retail.NotPolishing:         "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
-	retail.WhichMetal:           "Give its number to --lost-of.",
-	retail.LossNeedsRules:       "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
-	registry.OwnEarlierItem:     "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
-	documents.NeedsPublicIssuer: "; leave out the level, or say --publish",
-	documents.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",
-	documents.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",
-	documents.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",
+	dealer.NameThePart:       "'custody show $item' numbers its lines.",
+	dealer.BecomesStock:      "Use 'custody repair' for that.",
+	retail.WeightLost:        "Check the stones, then say --yes to record the loss.",
+	retail.WeightGained:      "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
+	retail.NotPolishing:      "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
+	retail.WhichMetal:        "Give its number to --lost-of.",
+	retail.LossNeedsRules:    "Take it back without --mass; its record then keeps the old weight. Your association can vote for rules version 3.",
+	registry.OwnEarlierItem:  "Use 'custody take-in $item', or say --yes to begin a new record all the same.",
+	origin.NeedsPublicIssuer: "; leave out the level, or say --publish",
+	origin.NoSuchFiling:      "Check the number. If you do not have the goods, ask their owner for the file that 'custody bundle' writes, and name that in place of the item.",
+	origin.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",
+	origin.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",
 
 	dealer.OthersMustSign:      ": say --draft FILE, where it waits for them",
 	dealer.UnknownDraft:        "'custody inbox' and 'custody countersign list' show the drafts. For a file of that name, check the folder.",

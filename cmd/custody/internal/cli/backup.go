@@ -8,8 +8,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -59,8 +59,8 @@ type lateWarning struct {
 // warnOfBackup leaves mere reminders to the inbox. With -o json, an error stays the only object on standard error.
 func (a *App) warnOfBackup(warnings []dealer.Warning, outcome error) {
 	warnings = slices.DeleteFunc(warnings, func(w dealer.Warning) bool {
-		reported := w.Code == fault.CodeOf(outcome) || w.Code == shopbackup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
-		return reported || w.Code == shopbackup.None || w.Code == shopbackup.Stale || w.Code == dealer.SalesMissing
+		reported := w.Code == fault.CodeOf(outcome) || w.Code == backup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
+		return reported || w.Code == backup.None || w.Code == backup.Stale || w.Code == dealer.SalesMissing
 	})
 	if a.Output != "json" {
 		for _, sentence := range Advised(warnings) {
@@ -82,7 +82,7 @@ func (a *App) explainBook(f *errorReport) {
 	if f.Code != book.BadBook && f.Code != book.Missing || a.OwnNode() == nil {
 		return
 	}
-	f.Hint = nextStep(shopbackup.BookDamaged, map[string]string{"variant": "none"})
+	f.Hint = nextStep(backup.BookDamaged, map[string]string{"variant": "none"})
 	if s, err := a.Shop(); err == nil {
 		if stop, ok := errors.AsType[*fault.Error](s.OwnBackup.Check()); ok {
 			f.Message = stop.Error()

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -27,10 +27,10 @@ const (
 )
 
 // BookSyncer returns what syncs and backs up the private book, or nil without a key or a book, or with OwnBackup.
-func (s *Service) BookSyncer() *booksync.Syncer {
+func (s *Service) BookSyncer() *backup.Syncer {
 	s.syncerOnce.Do(func() {
 		if s.Mail != nil && s.OwnBackup == nil && !s.Book.Absent() {
-			s.syncer = &booksync.Syncer{Book: s.Book, Store: booksync.NodeStore(s.Mail, s.Book), Now: s.Now}
+			s.syncer = &backup.Syncer{Book: s.Book, Store: backup.NodeStore(s.Mail, s.Book), Now: s.Now}
 		}
 	})
 	return s.syncer
@@ -78,13 +78,13 @@ func (s *Service) BackUp(ctx context.Context) {
 }
 
 // BookStatus says when the book was last synced and backed up. It asks no node.
-func (s *Service) BookStatus() (booksync.Status, error) {
+func (s *Service) BookStatus() (backup.SyncStatus, error) {
 	if syncer := s.BookSyncer(); syncer != nil {
 		status, err := syncer.Status()
 		status.OneNode = s.Mail.OneNode()
 		return status, err
 	}
-	return booksync.Status{Off: true}, nil
+	return backup.SyncStatus{Off: true}, nil
 }
 
 // bookWarnings says what is wrong with the private book.

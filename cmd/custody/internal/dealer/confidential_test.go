@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -154,7 +154,7 @@ rules:
 
 func fileReport(t *testing.T, s *Shop, item ledger.ItemID, content string) ledger.EventID {
 	hash := sha256.Sum256([]byte(content))
-	p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: item}, documents.Document{
+	p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: item}, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, SHA256: hash[:], Claims: []string{"nature"},
 		Issuer: "Example Laboratory", Number: content, File: &book.File{Name: "for Example Cutter.pdf", Data: []byte(content)},
 	}))
@@ -238,7 +238,7 @@ func TestDocumentsOnConfidentialGoods(t *testing.T) {
 	filing := fileReport(t, shop, lot.Item, "7001")
 	shop.Do(shop.Workshop.PlanTransform(ctx, RingOf(lot.Item, "R-1")))
 	ring := dealer.Target{Item: Must(shop.Fresh().ResolveItem(ctx, "R-1"))}
-	shop.Do(shop.Documents.PlanDocumentWithdrawal(ctx, ring, documents.DocumentWithdrawal{
+	shop.Do(shop.Documents.PlanDocumentWithdrawal(ctx, ring, origin.DocumentWithdrawal{
 		Attestation: filing, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
 	}))
 	WantEqual(t, "forged", Must(shop.Fresh().Item(ring.Item)).Concerns.Has(summary.DocumentForged), true)

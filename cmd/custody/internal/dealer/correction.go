@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -142,7 +141,7 @@ func (s *Service) searchImports() (map[ledger.ItemID][]stocklist.Misreading, err
 	}
 	text, _ := s.Book.Setting(book.MisreadItems)
 	_ = json.Unmarshal([]byte(text), &last) // without it, all are read
-	found, mark, err := importer.Misreadings(s.Book, last.Mark, last.Items)
+	found, mark, err := s.hooks.Misreadings(s.Book, last.Mark, last.Items)
 	if err == nil && mark != last.Mark {
 		last.Mark, last.Items = mark, slices.Collect(maps.Keys(found))
 		remember(s.Book, book.MisreadItems, book.JSONText(last))

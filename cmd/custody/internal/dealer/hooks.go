@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,6 +40,9 @@ type Hooks struct {
 	AfterSync func(context.Context) error
 	// AfterCopyWrites is the last step of CopyWrites. Its error is ignored.
 	AfterCopyWrites func(context.Context) error
+
+	// Misreadings returns the misread origins of the imported items that are among known or follow a mark, and a new mark.
+	Misreadings func(b *book.Book, mark int64, known []ledger.ItemID) (map[ledger.ItemID][]stocklist.Misreading, int64, error)
 
 	// Notices adds to Service.Unsettled, and Warnings to Service.Warnings. They ask no node.
 	Notices  func() ([]string, error)

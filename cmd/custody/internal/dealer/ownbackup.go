@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -27,7 +27,7 @@ func (s *Service) OwnBackupWarnings() []Warning {
 }
 
 // BackupWarnings words the status of a shop that backs up by itself.
-func BackupWarnings(status shopbackup.Status) []Warning {
+func BackupWarnings(status backup.Status) []Warning {
 	var w Warning
 	last := "The last backup is from " + format.ISODay(status.BackedUp)
 	switch {
@@ -37,14 +37,14 @@ func BackupWarnings(status shopbackup.Status) []Warning {
 		w = Warning{Code: status.Stop.Code, Values: status.Stop.Values,
 			Message: telling.Capital(words.OneLine(status.Problem)) + ". Until that is settled, nothing is signed or backed up."}
 	case status.Folder == "":
-		w = Warning{Code: shopbackup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer."}
+		w = Warning{Code: backup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer."}
 	case status.Problem != "":
 		w = Warning{Code: status.ProblemCode, Message: "Your backup failed: " + words.OneLine(status.Problem) + "."}
 		if !status.BackedUp.IsZero() {
 			w.Message += " " + last + "."
 		}
 	case status.Overdue:
-		w = Warning{Code: shopbackup.Stale, Message: last + ", and lacks later changes."}
+		w = Warning{Code: backup.Stale, Message: last + ", and lacks later changes."}
 	default:
 		return nil
 	}

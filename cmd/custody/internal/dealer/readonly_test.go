@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,7 +39,7 @@ func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 	wantRestored := func(refused int, note string) {
 		t.Helper()
 		b := m.Open(owner).Book
-		restored := Must(booksync.Restore(ctx, b, s.Mail))
+		restored := Must(backup.Restore(ctx, b, s.Mail))
 		if got := Must(b.Note(book.Telephone, "supplier")); restored.Refused != refused || got != note {
 			t.Errorf("restored %+v with the note %q, want %d refused and %q", restored, got, refused, note)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,7 +17,7 @@ import (
 // and takes no name or part of an id, which a stray barcode could match.
 func (s *Service) Scanned(text string) (*Line, error) {
 	text = strings.TrimSpace(text)
-	if text == "" || len(text) > tag.TextBytesMax {
+	if text == "" || len(text) > parse.ScanBytesMax {
 		return nil, fault.New(fault.Invalid, "code", "expected a tag, a label or a stock number")
 	}
 	if id, err := ledger.ParseItemID(words.Unspaced(text)); err == nil {
@@ -42,7 +42,7 @@ func (s *Service) Scanned(text string) (*Line, error) {
 
 // TypoHint returns a clause to append if a code looks like a mistyped tag, or "".
 func TypoHint(code string) string {
-	if tag.IsMistyped(code) {
+	if parse.IsMistypedTag(code) {
 		return "; if it is from a tag, a digit is wrong, so scan or type it again"
 	}
 	return ""
@@ -50,10 +50,10 @@ func TypoHint(code string) string {
 
 // scannedPrefix returns the id, or its start, that the text of a tag or share link stands for.
 func scannedPrefix(b *book.Book, text string) (string, bool) {
-	if item, ok := tag.ParseLink(text, b.Ledger); ok {
+	if item, ok := parse.ShareLink(text, b.Ledger); ok {
 		return item.String(), true
 	}
-	return tag.Parse(text)
+	return parse.Tag(text)
 }
 
 // byScan finds the goods that a tag or share link is on today.

@@ -18,12 +18,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -40,7 +38,7 @@ type Service struct {
 	DryRun bool
 
 	// Data is the front ends' access to the book.
-	shopdata.Data
+	Data
 
 	Book   *book.Book
 	Client *client.Client
@@ -52,7 +50,7 @@ type Service struct {
 	// Mail is nil without a key or a book; its methods then return mail.NoMailbox.
 	Mail *mail.Box
 	// OwnBackup is set if this computer keeps the ledger. It replaces the backup at a node.
-	OwnBackup *shopbackup.Keeper
+	OwnBackup *backup.Keeper
 	// ForPrograms writes the dates in sentences in one form for every country, as JSON has them.
 	ForPrograms bool
 	// WithSigns writes the prices in sentences as the page does; see Signs.
@@ -73,7 +71,7 @@ type Service struct {
 	written atomic.Int64 // events recorded since the last CopyWrites
 
 	syncerOnce sync.Once
-	syncer     *booksync.Syncer
+	syncer     *backup.Syncer
 
 	syncing   sync.Mutex
 	synced    uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
@@ -104,7 +102,7 @@ func Open(a *account.Account) (*Service, error) {
 			return nil, err
 		}
 	}
-	s := &Service{Data: shopdata.Of(b), Book: b, Client: c, Now: a.Now, Mail: a.Mail(c), OwnBackup: shopbackup.New(a, b, c)}
+	s := &Service{Data: DataOf(b), Book: b, Client: c, Now: a.Now, Mail: a.Mail(c), OwnBackup: backup.NewKeeper(a, b, c)}
 	s.Signer = func() (Signer, error) {
 		if s.DryRun {
 			return Signer{}, errDryRun

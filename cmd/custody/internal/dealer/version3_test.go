@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -88,13 +88,13 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	}
 	first.Jointly(Must(first.Oversight.PlanAccreditation(ctx, accreditation)), lab, second)
 
-	denial := documents.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}
-	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != documents.NoSuchFiling {
+	denial := origin.Review{Outcome: custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED}
+	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); fault.CodeOf(err) != origin.NoSuchFiling {
 		t.Errorf("a copy that the laboratory cannot read: %v", err)
 	}
 	s.Do(s.Shipping.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
 	p := Must(lab.Documents.PlanReview(ctx, ruby, denial))
-	WantWarnings(t, p, dealer.PublicWord, documents.OtherIssuer)
+	WantWarnings(t, p, dealer.PublicWord, origin.OtherIssuer)
 	lab.Do(p, nil)
 	second.Do(second.Oversight.PlanAccreditationEnd(ctx, oversight.AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
 	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
@@ -126,7 +126,7 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	check(s.Registry.PlanDetails(ctx, ruby, registry.Details{Complete: true}))
 	check(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
 	check(s.Workshop.PlanRepair(ctx, ruby, workshop.Repair{}))
-	check(s.Documents.PlanReview(ctx, ruby, documents.Review{}))
+	check(s.Documents.PlanReview(ctx, ruby, origin.Review{}))
 	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
 	check(s.Documents.PlanDocument(ctx, ruby,
 		OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))

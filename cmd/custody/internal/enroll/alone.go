@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/durable"
@@ -98,7 +97,7 @@ func findAlone(a *account.Account, folder, name string) *account.Profile {
 // BusinessName returns the name on the letterhead, if the account has a book that opens.
 func BusinessName(a *account.Account) string {
 	var own book.Business
-	shopdata.Peek(a, func(d shopdata.Data) { own, _ = d.Settings.Letterhead() })
+	dealer.Peek(a, func(d dealer.Data) { own, _ = d.Settings.Letterhead() })
 	return own.Name
 }
 

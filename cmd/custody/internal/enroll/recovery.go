@@ -12,10 +12,9 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -33,8 +32,8 @@ type Recovered struct {
 	Revoked  []string `json:"revoked"`
 	BookKept bool     `json:"book_kept"`
 	// Backup is what came back from the backup of the book. BackupProblem says why that may not be all.
-	Backup        booksync.Restored `json:"backup"`
-	BackupProblem string            `json:"backup_problem,omitempty"`
+	Backup        backup.Restored `json:"backup"`
+	BackupProblem string          `json:"backup_problem,omitempty"`
 	// NewNodes are the addresses of today's nodes that were not on the sheet.
 	NewNodes []string `json:"new_nodes,omitempty"`
 
@@ -43,10 +42,10 @@ type Recovered struct {
 	RestoredAsOf   time.Time `json:"restored_as_of,omitzero"`
 	EarlierProfile string    `json:"earlier_profile,omitempty"`
 	// RestoredFrom is that file. Generations are the shop's backups in its folder, if a folder was named.
-	RestoredFrom string                  `json:"restored_from,omitempty"`
-	Generations  []shopbackup.Generation `json:"generations,omitempty"`
+	RestoredFrom string              `json:"restored_from,omitempty"`
+	Generations  []backup.Generation `json:"generations,omitempty"`
 	// OtherLines are the lines of descent in that file's folder that the restored book does not descend from.
-	OtherLines []shopbackup.Line `json:"other_lines,omitempty"`
+	OtherLines []backup.Line `json:"other_lines,omitempty"`
 	// The restored book lacks these sales. Its own ledger has the first, and EarlierProfile the second.
 	MissingSales []string `json:"missing_sales,omitempty"`
 	EarlierSales []string `json:"earlier_sales,omitempty"`
@@ -145,18 +144,18 @@ func (r *RecoveryPlan) forgetLostAdditions(ctx context.Context) {
 }
 
 // restoreBook comes after the revocation, so that a thief can add nothing later.
-func (r *RecoveryPlan) restoreBook(ctx context.Context) (booksync.Restored, error) {
+func (r *RecoveryPlan) restoreBook(ctx context.Context) (backup.Restored, error) {
 	b, err := r.account.Book()
 	if err != nil {
-		return booksync.Restored{}, err
+		return backup.Restored{}, err
 	}
 	defer b.Close()
 	withSheet, err := r.newClient(r.client.Members(), r.key)
 	if err != nil {
-		return booksync.Restored{}, err
+		return backup.Restored{}, err
 	}
 	defer withSheet.Close()
-	return booksync.Restore(ctx, b, r.account.Mail(r.client).WithSheet(r.key, withSheet))
+	return backup.Restore(ctx, b, r.account.Mail(r.client).WithSheet(r.key, withSheet))
 }
 
 // connect logs in with the new key: today's nodes take no login of a recovery key.

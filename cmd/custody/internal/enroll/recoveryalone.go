@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -18,7 +18,7 @@ import (
 
 // checkBackup takes the ledger and the party from the request's backup.
 func (r *RecoveryPlan) checkBackup() error {
-	source, err := shopbackup.OpenSource(r.request.Backup, r.key)
+	source, err := backup.OpenSource(r.request.Backup, r.key)
 	if err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
@@ -110,7 +110,7 @@ func TestIncompleteBookIsReportedUntilSettled(t *testing.T) {
 				t.Fatal("no warning after the recovery")
 			}
 			if end == "dismissed" {
-				noError(t, booksync.DismissMissing(s.Book))
+				noError(t, backup.DismissMissing(s.Book))
 			} else {
 				noError(t, kept.SyncBook(t.Context()))
 				defer g.wantNotes(fresh, 2)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -57,8 +57,8 @@ type RecoveryPlan struct {
 	key     sign.PrivateKey // from the sheet
 	genesis []byte
 	nodes   []string
-	backup  *shopbackup.Source // of request.Backup
-	own     *account.Profile   // keeps the ledger, if there is no backup
+	backup  *backup.Source   // of request.Backup
+	own     *account.Profile // keeps the ledger, if there is no backup
 
 	// Set by Commit.
 	earlier  *account.Profile // had the shop before its backup was restored

@@ -7,19 +7,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // BackupLines returns the lines of descent in a backup folder. It needs only the sheet's key.
-func BackupLines(ctx context.Context, a *account.Account, sheet RecoverySheet, folder string) ([]shopbackup.Line, error) {
+func BackupLines(ctx context.Context, a *account.Account, sheet RecoverySheet, folder string) ([]backup.Line, error) {
 	key, err := DecodePaperKey(sheet.Key)
 	if err != nil {
 		return nil, fault.At("", sheetError(FieldRecoveryKey, sheet.Key, err)) // the line is no flag
 	}
-	source, err := shopbackup.OpenSource(folder, key)
+	source, err := backup.OpenSource(folder, key)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *shop.Service)
 	}
 	defer earlier.Close()
 	_ = earlier.SyncLedger(ctx)
-	sales, _ := shopbackup.SalesOf(earlier.Book)
+	sales, _ := backup.SalesOf(earlier.Book)
 	names, _ := sales.NotIn(restored.Book)
 	unbooked, _ := earlier.MissingSales()
 	for _, sold := range unbooked {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 )
 
 // samplePassphrase is both the passphrase of the sample's key and the name of the file that has it.
@@ -70,14 +70,14 @@ func (s *staging) fillSample(ctx context.Context) error {
 	return nil
 }
 
-func (s *staging) importSample(ctx context.Context, service *intake.Service, list string) error {
+func (s *staging) importSample(ctx context.Context, service *stockimport.Service, list string) error {
 	answers := stocklist.Answers{stocklist.KeyConfirm: "all", stocklist.KeyNature: "natural", stocklist.KeyCurrency: "USD"}
 	file, err := stocklist.Open("sample.csv", []byte(list), answers)
 	if err != nil {
 		return err
 	}
-	intake.UseAccount(ctx, file, s.Account)
-	i, err := intake.ImportRequest{File: file, Answers: answers}.Read(service)
+	stockimport.UseAccount(ctx, file, s.Account)
+	i, err := stockimport.ImportRequest{File: file, Answers: answers}.Read(service)
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,9 @@ func (s *staging) importSample(ctx context.Context, service *intake.Service, lis
 	if _, err := i.Question(); err != nil || i.Refusal() != nil {
 		return cmp.Or(err, i.Refusal())
 	}
-	if err := service.PlanImport(ctx, i, intake.ImportOptions{}); err != nil {
+	if err := service.PlanImport(ctx, i, stockimport.ImportOptions{}); err != nil {
 		return err
 	}
-	_, err = service.CommitImport(ctx, i, intake.ImportOptions{})
+	_, err = service.CommitImport(ctx, i, stockimport.ImportOptions{})
 	return err
 }

@@ -8,19 +8,18 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
@@ -38,14 +37,14 @@ type Service struct {
 	Shipping  *shipping.Service
 	Recovery  *lostentries.Service
 	Registry  *registry.Service
-	Documents *documents.Service
-	Supplier  *supplier.Service
+	Documents *origin.Documents
+	Supplier  *origin.Suppliers
 	Papers    *papers.Service
 	Oversight *oversight.Service
 	Till      *till.Service
 	Stocktake *stocktake.Service
-	Intake    *intake.Service
-	Received  *received.Service
+	Intake    *stockimport.Service
+	Received  *transfer.Service
 	Undo      *undo.Service
 }
 
@@ -67,14 +66,14 @@ func New(core *dealer.Service) *Service {
 	s.Shipping = shipping.New(core, s.Workshop, s.Retail, s.Screening)
 	s.Recovery = lostentries.New(core, s.Retail, s.Shipping)
 	s.Registry = registry.New(core)
-	s.Documents = documents.New(core)
-	s.Supplier = supplier.New(core)
+	s.Documents = origin.NewDocuments(core)
+	s.Supplier = origin.NewSuppliers(core)
 	s.Papers = papers.New(core, s.Supplier, s.Shipping, s.Screening)
 	s.Oversight = oversight.New(core, s.Retail)
 	s.Till = till.New(core, s.Retail)
 	s.Stocktake = stocktake.New(core, s.Retail)
-	s.Intake = intake.New(core, s.Registry)
-	s.Received = received.New(core, s.Supplier)
+	s.Intake = stockimport.New(core, s.Registry)
+	s.Received = transfer.New(core, s.Supplier)
 	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
 	core.Connect(dealer.Hooks{
 		CheckUnreserved: s.Retail.CheckNotSold,
@@ -88,6 +87,7 @@ func New(core *dealer.Service) *Service {
 		AfterMerge:      s.Recovery.SettleLosses,
 		AfterSync:       s.afterSync,
 		AfterCopyWrites: s.Shipping.KeepAgain,
+		Misreadings:     stockimport.Misreadings,
 		Notices:         s.Shipping.ShipmentNotices,
 		Warnings:        s.warnings,
 	})

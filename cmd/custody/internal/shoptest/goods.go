@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -90,8 +90,8 @@ func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID
 }
 
 // OriginDocument returns a made-up document about origin.
-func OriginDocument(kind custodyv1.DocumentKind, issuer, countries string) documents.Document {
-	return documents.Document{
+func OriginDocument(kind custodyv1.DocumentKind, issuer, countries string) origin.Document {
+	return origin.Document{
 		Kind: kind, SHA256: make([]byte, 32), Claims: []string{"origin"}, Issuer: issuer, Number: "no. 7/a", Countries: countries,
 	}
 }

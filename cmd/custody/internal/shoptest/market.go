@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -62,7 +61,7 @@ func (m Market) Open(author *client.Author) *Shop {
 	b := Must(book.Open(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()}))
 	m.TB.Cleanup(func() { b.Close() })
 	return NewShop(&dealer.Service{
-		Data: shopdata.Of(b), Book: b, Client: c, Now: m.Now,
+		Data: dealer.DataOf(b), Book: b, Client: c, Now: m.Now,
 		Signer: func() (dealer.Signer, error) {
 			return dealer.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
 		},
@@ -77,7 +76,7 @@ func (m Market) Restart(s *Shop) *Shop {
 	b := Must(book.Open(s.Book.Path, s.Book.Owner))
 	m.TB.Cleanup(func() { b.Close() })
 	return NewShop(&dealer.Service{
-		Data: shopdata.Of(b), Book: b, Client: s.Client, Now: s.Now,
+		Data: dealer.DataOf(b), Book: b, Client: s.Client, Now: s.Now,
 		Signer: s.Signer, Secret: s.Secret, Mail: s.Mail,
 	})
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
@@ -38,7 +38,7 @@ func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.
 	for _, result := range Must(s.Commit(ctx, "", plans...)) {
 		items = append(items, result.Item)
 	}
-	Must(0, s.Fresh().Supplier.SetBought(items, supplier.Bought{Supplier: supplierName, Invoice: "4411"}))
+	Must(0, s.Fresh().Supplier.SetBought(items, origin.Bought{Supplier: supplierName, Invoice: "4411"}))
 	return items
 }
 
@@ -64,18 +64,18 @@ func (r RequestTable) Set(row int, header, text string) RequestTable {
 }
 
 // PlanTable plans a filled-in table as the supplier's answer.
-func (s *Shop) PlanTable(r RequestTable) (*supplier.Answer, error) {
+func (s *Shop) PlanTable(r RequestTable) (*origin.Answer, error) {
 	var columns []sheet.Column
 	for _, header := range r[0] {
 		columns = append(columns, sheet.Column{Header: header})
 	}
 	var content bytes.Buffer
 	Must(0, sheet.Write(&content, sheet.Format{}, columns, r[1:]))
-	return s.Fresh().Supplier.PlanReturned(Must(supplier.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()})))
+	return s.Fresh().Supplier.PlanReturned(Must(origin.ReadReturned(book.File{Name: "answer.csv", Data: content.Bytes()})))
 }
 
 // RecordAnswer records a supplier's answer.
-func (s *Shop) RecordAnswer(a *supplier.Answer, err error) *supplier.Answer {
+func (s *Shop) RecordAnswer(a *origin.Answer, err error) *origin.Answer {
 	return Must(a, s.Supplier.CommitAnswer(context.Background(), Must(a, err), false))
 }
 

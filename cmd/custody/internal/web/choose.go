@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/association"
@@ -22,7 +22,7 @@ func (h *host) newPage(a *account.Account) (*site.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if stop := service.OwnBackup.Check(); fault.CodeOf(stop) == shopbackup.BookDamaged && !service.Storage.Absent() {
+	if stop := service.OwnBackup.Check(); fault.CodeOf(stop) == backup.BookDamaged && !service.Storage.Absent() {
 		return nil, errors.Join(stop, service.Close()) // any screen might fail, and the first page offers the backup
 	}
 	var page site.Page

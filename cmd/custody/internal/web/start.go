@@ -14,7 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -126,7 +126,7 @@ func (s *starter) begin(a *account.Account, launched bool) error {
 		return nil
 	}
 	_, err := s.enter(a)
-	if fault.CodeOf(err) == shopbackup.BookDamaged { // the first page says so
+	if fault.CodeOf(err) == backup.BookDamaged { // the first page says so
 		return nil
 	}
 	if err != nil && launched { // the page can offer a recovery

@@ -6,7 +6,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
@@ -42,7 +41,7 @@ func unfinishedJoin(a *account.Account) (*enroll.Join, error) {
 
 func hasReadLedger(a *account.Account) bool {
 	var size uint64
-	shopdata.Peek(a, func(d shopdata.Data) { size, _ = d.Storage.Synced() })
+	dealer.Peek(a, func(d dealer.Data) { size, _ = d.Storage.Synced() })
 	return size > 0
 }
 

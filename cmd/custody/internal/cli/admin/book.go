@@ -13,8 +13,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -44,7 +44,7 @@ type bookResult struct {
 	Deleted []book.Mention `json:"deleted,omitempty"`
 	Done    string         `json:"done"`
 	// OlderBackups may still have a deleted name.
-	OlderBackups []shopbackup.Generation `json:"older_backups,omitempty"`
+	OlderBackups []backup.Generation `json:"older_backups,omitempty"`
 	// OtherProfiles are the other businesses on this computer whose books have it, or cannot be read.
 	OtherProfiles []string `json:"other_profiles,omitempty"`
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -48,7 +48,7 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 }
 
 type ownBackupStatus struct {
-	shopbackup.Status
+	backup.Status
 	MissingSales []string `json:"missing_sales,omitempty"` // stock numbers, or else ids
 
 	labels   []string // of MissingSales
@@ -113,7 +113,7 @@ func syncAlone(a *cli.App, s *shop.Service, off bool) error {
 	case off:
 		return errors.New("a shop on its own sends its book nowhere, so there is nothing to switch off")
 	case s.OwnBackup.Status().Folder == "":
-		return fault.New(shopbackup.None, "", "no backup folder is chosen")
+		return fault.New(backup.None, "", "no backup folder is chosen")
 	}
 	replaced, err := s.OwnBackup.Verify(a.Context())
 	if err != nil {
@@ -164,7 +164,7 @@ func forgetInBackups(a *cli.App, result *bookResult, ask, deleteOlder bool) erro
 
 const momentLayout = "2006-01-02 15:04"
 
-func generationLines(all []shopbackup.Generation) string {
+func generationLines(all []backup.Generation) string {
 	var lines strings.Builder
 	for _, g := range all {
 		note := ""

@@ -10,7 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -18,7 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-type bookStatus booksync.Status
+type bookStatus backup.SyncStatus
 
 func (s bookStatus) Text(w io.Writer) {
 	moment := func(t time.Time) string {
@@ -114,7 +114,7 @@ For a shop on its own, this checks the book and the newest backup, and writes a 
 			if err == nil && !off {
 				err = syncBook(a, s)
 			}
-			if errors.Is(err, booksync.ErrOff) {
+			if errors.Is(err, backup.ErrOff) {
 				return fmt.Errorf("%w; say --on to switch them on", err)
 			}
 			if err != nil {

@@ -6,19 +6,19 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
 
 // carryStock is 'custody join --carry'.
 func carryStock(a *cli.App, f joinFlags) error {
-	alone, members, err := carry.Profiles(&a.Account)
+	alone, members, err := transfer.Profiles(&a.Account)
 	if err != nil {
 		return err
 	}
 	if len(alone) > 0 && len(members) == 1 && a.ProfileName == "" && (a.GenesisPath == "" || a.OwnNode() != nil) {
 		a.Use(members[0])
 	}
-	source, err := carry.Source(&a.Account, f.from)
+	source, err := transfer.Source(&a.Account, f.from)
 	if err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func carryStock(a *cli.App, f joinFlags) error {
 		return err
 	}
 	defer from.Close()
-	report, err := carry.Run(a.Context(), &a.Account, from.Core, to.Core, func(r carry.Report) error {
+	report, err := transfer.Run(a.Context(), &a.Account, from.Core, to.Core, func(r transfer.Report) error {
 		if f.yes {
 			return nil
 		}
@@ -46,7 +46,7 @@ func carryStock(a *cli.App, f joinFlags) error {
 	return a.Print(carried{report})
 }
 
-type carried struct{ carry.Report }
+type carried struct{ transfer.Report }
 
 func (r carried) Text(w io.Writer) {
 	fmt.Fprintln(w, r.Summary())

@@ -11,7 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -67,8 +67,8 @@ That replaces nothing on this computer.
 }
 
 type backupList struct {
-	Generations []shopbackup.Generation `json:"generations"`
-	Lines       []shopbackup.Line       `json:"lines,omitempty"` // only with the sheet
+	Generations []backup.Generation `json:"generations"`
+	Lines       []backup.Line       `json:"lines,omitempty"` // only with the sheet
 }
 
 func (l backupList) Text(w io.Writer) {
@@ -79,13 +79,13 @@ func (l backupList) Text(w io.Writer) {
 	for _, line := range l.Lines {
 		fmt.Fprintf(w, "  %s  %s: %s\n", line.Made.Local().Format(momentLayout), telling.Count(line.SalesCount, "sale"), commandToRestore(line))
 	}
-	if series := shopbackup.NewestOfEachSeries(l.Generations); l.Lines == nil && len(series) > 1 {
+	if series := backup.NewestOfEachSeries(l.Generations); l.Lines == nil && len(series) > 1 {
 		fmt.Fprintf(w, "Several copies of records wrote them, so the newest may lack sales that another has. The newest of each:\n%s"+
 			"Add a file with your sheet's text to count their sales. 'custody recover --backup FILE' brings one back.\n", generationLines(series))
 	}
 }
 
-func commandToRestore(line shopbackup.Line) string {
+func commandToRestore(line backup.Line) string {
 	return "custody recover --backup " + words.Quote(line.File)
 }
 
@@ -93,8 +93,8 @@ func listBackups(a *cli.App, folder string, args []string) error {
 	if folder == "" {
 		return fault.New(fault.Missing, "backup", "name the folder to list")
 	}
-	all, err := shopbackup.List(folder)
-	result := backupList{Generations: append([]shopbackup.Generation{}, all...)}
+	all, err := backup.List(folder)
+	result := backupList{Generations: append([]backup.Generation{}, all...)}
 	if err != nil || len(args) == 0 || len(all) == 0 {
 		return a.Show(result, err)
 	}

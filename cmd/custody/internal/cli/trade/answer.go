@@ -9,13 +9,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Answer is 'custody answer'.
 func Answer(a *cli.App) *cobra.Command {
-	var t supplier.TypedAnswer
+	var t origin.TypedAnswer
 	var run answerRun
 	var path string
 	var use, end bool
@@ -45,7 +45,7 @@ them only when you say --use-standing.`,
 				ended, err := s.Supplier.EndStanding(args[0], t.Material)
 				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
 			case use:
-				return run.perform(a, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanStanding(args[0]) })
+				return run.perform(a, func(s *shop.Service) (*origin.Answer, error) { return s.Supplier.PlanStanding(args[0]) })
 			}
 			t.Supplier = args[0]
 			if t.Items, err = itemsNamed(a, args[1:]); err == nil && path != "" {
@@ -54,7 +54,7 @@ them only when you say --use-standing.`,
 			if err != nil {
 				return err
 			}
-			return run.perform(a, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanTypedAnswer(t) })
+			return run.perform(a, func(s *shop.Service) (*origin.Answer, error) { return s.Supplier.PlanTypedAnswer(t) })
 		}),
 	}
 	f := cmd.Flags()

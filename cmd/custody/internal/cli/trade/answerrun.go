@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -21,7 +21,7 @@ type answerRun struct {
 	check, yes, skipErrors, rows bool
 }
 
-func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*supplier.Answer, error)) error {
+func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answer, error)) error {
 	if s, err := a.Shop(); err == nil && run.check {
 		s.DryRun = true
 	}
@@ -66,7 +66,7 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*supplier.Ans
 }
 
 type answerResult struct {
-	*supplier.Answer
+	*origin.Answer
 	Checked bool `json:"checked_only"`
 
 	shop        *shop.Service
@@ -121,7 +121,7 @@ func writeSome[T any](w io.Writer, label string, all []T, every bool) {
 }
 
 // advice names the command for the group's first material.
-func (r *answerResult) advice(g supplier.AnswerGroup) string {
+func (r *answerResult) advice(g origin.AnswerGroup) string {
 	m := g.Materials[0]
 	item := words.Quote(m.Stock)
 	if m.Part != (ledger.ItemID{}) {
@@ -133,15 +133,15 @@ func (r *answerResult) advice(g supplier.AnswerGroup) string {
 	}
 	attest := "custody attest " + target + " --kind supplier-declaration"
 	switch {
-	case g.Code == supplier.SaysOwnName:
+	case g.Code == origin.SaysOwnName:
 		return "To publish it all the same: " + attest + ", with --producer or --refiner"
-	case g.Code == supplier.SaysContrary:
+	case g.Code == origin.SaysContrary:
 		return "Ask the supplier which is right. To file this beside the record, for every later owner to see: " + attest
-	case g.Code == supplier.SaysMore:
+	case g.Code == origin.SaysMore:
 		return "The rest of the answer counts, and your book keeps its file."
-	case g.Code == supplier.SaysTooFew:
+	case g.Code == origin.SaysTooFew:
 		return "Ask the supplier for an answer that names every country of the lot."
-	case g.Code == supplier.NotCompared:
+	case g.Code == origin.NotCompared:
 		return "Run the same command again in a few minutes."
 	case g.NatureUnknown():
 		return fmt.Sprintf("If that is right, record it for each item: custody fill-in %s --line '%d nature=lab-grown'", item, m.Line)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -59,16 +59,16 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 	return cli.Everyday(cmd)
 }
 
-func gapsToAsk(s *shop.Service, supplierName string, all bool) ([]*supplier.SupplierGaps, error) {
+func gapsToAsk(s *shop.Service, supplierName string, all bool) ([]*origin.SupplierGaps, error) {
 	if !all {
 		g, err := s.Supplier.GapsOf(supplierName)
-		return []*supplier.SupplierGaps{g}, err
+		return []*origin.SupplierGaps{g}, err
 	}
 	gaps, err := s.Supplier.Gaps("")
-	return slices.DeleteFunc(gaps, func(g *supplier.SupplierGaps) bool { return g.Supplier == "" }), err
+	return slices.DeleteFunc(gaps, func(g *origin.SupplierGaps) bool { return g.Supplier == "" }), err
 }
 
-func writeInquiry(s *shop.Service, g *supplier.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
+func writeInquiry(s *shop.Service, g *origin.SupplierGaps, to, folder string) (asked askedSupplier, err error) {
 	q, err := s.Supplier.PlanInquiry(g, to)
 	if err == nil {
 		err = os.MkdirAll(folder, 0o700)

@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -28,7 +28,7 @@ import (
 
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
-	var request documents.Document
+	var request origin.Document
 	action := cli.Action{Recorded: func(r *dealer.Result, w *cli.Written) {
 		w.Done = words.Join(" ", w.Done, r.Claims+".", strings.Join(r.Notes, " "))
 		warnIfStolen(a, r.Item)
@@ -66,7 +66,7 @@ that this kind of document allows.`,
 			if request.Line != 0 {
 				subject = fmt.Sprint("line ", request.Line, " of ", subject)
 			}
-			planner := func(s *shop.Service) cli.Planner[documents.Document] { return s.Documents.PlanDocument }
+			planner := func(s *shop.Service) cli.Planner[origin.Document] { return s.Documents.PlanDocument }
 			return cli.Perform(a, &action, item, planner, request,
 				"The "+words.Of(request.Kind)+" about "+subject+" is attested:")
 		},

@@ -14,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -36,7 +36,7 @@ Fill in the column verdict of the --csv file, and give it to 'custody attest ans
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, _ []string) error {
 			copies, err := s.Documents.Copies(cmd.Context())
 			if !all {
-				copies = slices.DeleteFunc(copies, func(c documents.FiledCopy) bool { return c.Answer != "" })
+				copies = slices.DeleteFunc(copies, func(c origin.FiledCopy) bool { return c.Answer != "" })
 			}
 			if err == nil && table != "" {
 				err = keyfile.StreamNew(table, 0o644, copyList{copies}.writeTable)
@@ -50,7 +50,7 @@ Fill in the column verdict of the --csv file, and give it to 'custody attest ans
 }
 
 type copyList struct {
-	Copies []documents.FiledCopy `json:"copies"`
+	Copies []origin.FiledCopy `json:"copies"`
 }
 
 func (l copyList) Text(w io.Writer) {
@@ -62,7 +62,7 @@ func (l copyList) Text(w io.Writer) {
 	}
 }
 
-func copyText(c documents.FiledCopy) string {
+func copyText(c origin.FiledCopy) string {
 	return words.OneLine(words.Join(" ", c.Kind, c.Number) + words.After(", states ", c.States) + words.After(": ", c.Answer+c.Why))
 }
 
@@ -103,7 +103,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 				return err
 			}
 			r := answeredCopies{DryRun: a.DryRun}
-			if r.Answered, r.Waiting = documents.Judge(copies, records); a.DryRun || len(r.Answered) == 0 {
+			if r.Answered, r.Waiting = origin.Judge(copies, records); a.DryRun || len(r.Answered) == 0 {
 				return a.Print(r)
 			}
 			if !action.Yes {
@@ -112,7 +112,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 				}
 			}
 			action.Print = func(*dealer.Result) error { return nil }
-			for _, round := range documents.AnswerRounds(r.Answered) {
+			for _, round := range origin.AnswerRounds(r.Answered) {
 				plan := func(s *shop.Service) ([]*dealer.Plan, error) {
 					return s.Documents.PlanAnswers(cmd.Context(), round)
 				}
@@ -129,13 +129,13 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 	return cli.Everyday(cmd)
 }
 
-func readRecords(tables []string, folder string) (records []documents.IssuerRecord, err error) {
+func readRecords(tables []string, folder string) (records []origin.IssuerRecord, err error) {
 	for _, path := range tables {
 		content, err := keyfile.ReadLimited(path, recordsBytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if records, err = documents.ReadIssuerRecords(content); err != nil {
+		if records, err = origin.ReadIssuerRecords(content); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
@@ -153,17 +153,17 @@ func readRecords(tables []string, folder string) (records []documents.IssuerReco
 			if err != nil {
 				return nil, err
 			}
-			number := documents.DocumentNumber(strings.TrimSuffix(name, filepath.Ext(name)))
+			number := origin.DocumentNumber(strings.TrimSuffix(name, filepath.Ext(name)))
 			files[number] = append(files[number], hash)
 		}
 	}
-	return documents.WithFiles(records, files, len(tables) > 0), nil
+	return origin.WithFiles(records, files, len(tables) > 0), nil
 }
 
 type answeredCopies struct {
-	Answered []documents.FiledCopy `json:"answered,omitempty"`
-	Waiting  []documents.FiledCopy `json:"waiting,omitempty"`
-	DryRun   bool                  `json:"dry_run,omitempty"`
+	Answered []origin.FiledCopy `json:"answered,omitempty"`
+	Waiting  []origin.FiledCopy `json:"waiting,omitempty"`
+	DryRun   bool               `json:"dry_run,omitempty"`
 }
 
 func (r answeredCopies) lines() string {

@@ -9,7 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -17,7 +17,7 @@ import (
 )
 
 func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutcome) *cobra.Command {
-	request := documents.Review{Outcome: outcome}
+	request := origin.Review{Outcome: outcome}
 	var action cli.Action
 	cmd := &cobra.Command{
 		Use:   verb + " ITEM|BUNDLE [--number 1000105]",
@@ -35,8 +35,8 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 			if err != nil {
 				return err
 			}
-			return cli.PerformPlan(a, &action, func(s *shop.Service) cli.ItemlessPlanner[documents.Review] {
-				return func(ctx context.Context, r documents.Review) (*dealer.Plan, error) {
+			return cli.PerformPlan(a, &action, func(s *shop.Service) cli.ItemlessPlanner[origin.Review] {
+				return func(ctx context.Context, r origin.Review) (*dealer.Plan, error) {
 					return s.Documents.PlanReview(ctx, target, r)
 				}
 			}, request)

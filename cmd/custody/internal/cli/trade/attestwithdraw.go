@@ -5,13 +5,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func attestWithdrawCommand(a *cli.App) *cobra.Command {
-	request := documents.DocumentWithdrawal{Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE}
+	request := origin.DocumentWithdrawal{Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE}
 	var action cli.Action
 	var attestor string
 	cmd := &cobra.Command{
@@ -25,7 +25,7 @@ func attestWithdrawCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			planner := func(s *shop.Service) cli.Planner[documents.DocumentWithdrawal] {
+			planner := func(s *shop.Service) cli.Planner[origin.DocumentWithdrawal] {
 				return s.Documents.PlanDocumentWithdrawal
 			}
 			return cli.Perform(a, &action, args[0], planner, request,

@@ -6,7 +6,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -34,7 +34,7 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 					if err != nil {
 						return nil, err
 					}
-					goods.Kimberley = documents.DocumentNumber(kimberley)
+					goods.Kimberley = origin.DocumentNumber(kimberley)
 					p, err := s.Registry.PlanBorders(cmd.Context(), goods, request)
 					return []*dealer.Plan{p}, err
 				})

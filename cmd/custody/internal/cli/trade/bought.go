@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -56,7 +56,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 }
 
 type boughtFlags struct {
-	supplier.Bought
+	origin.Bought
 	paths []string
 }
 
@@ -112,7 +112,7 @@ func itemsNamed(a *cli.App, names []string) (items []ledger.ItemID, err error) {
 type boughtResult struct {
 	Done      string          `json:"done"`
 	Items     []ledger.ItemID `json:"items"`
-	proposals []*supplier.SupplierGaps
+	proposals []*origin.SupplierGaps
 }
 
 func (r boughtResult) Text(w io.Writer) {
@@ -120,7 +120,7 @@ func (r boughtResult) Text(w io.Writer) {
 	fmt.Fprint(w, proposalsText(r.proposals))
 }
 
-func proposalsText(all []*supplier.SupplierGaps) string {
+func proposalsText(all []*origin.SupplierGaps) string {
 	var text strings.Builder
 	for _, g := range all {
 		if count := g.Proposed(); count > 0 {

@@ -4,12 +4,12 @@ import (
 	"fmt"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 )
 
 // claimsOf returns the claims that were found, after a warning if there may be more.
-func claimsOf(a *cli.App, check intake.NumberCheck) []format.Claim {
+func claimsOf(a *cli.App, check stockimport.NumberCheck) []format.Claim {
 	if check.Incomplete {
 		fmt.Fprintln(a.Err, "Not all report numbers were compared with those of other goods; 'custody inbox' shows any that are contested.")
 	}

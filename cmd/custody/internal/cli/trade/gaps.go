@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -37,7 +37,7 @@ and imitation stones are left out.
 				return err
 			}
 			standing, err := s.Supplier.StandingAnswers()
-			r.Standing = append([]supplier.StandingAnswer{}, standing...)
+			r.Standing = append([]origin.StandingAnswer{}, standing...)
 			return a.Show(r, err)
 		}),
 	}
@@ -46,9 +46,9 @@ and imitation stones are left out.
 }
 
 type gapList struct {
-	Suppliers []*supplier.SupplierGaps  `json:"suppliers"`
-	Standing  []supplier.StandingAnswer `json:"standing_answers"`
-	Concerns  []dealer.ConcernGroup     `json:"concerns"`
+	Suppliers []*origin.SupplierGaps  `json:"suppliers"`
+	Standing  []origin.StandingAnswer `json:"standing_answers"`
+	Concerns  []dealer.ConcernGroup   `json:"concerns"`
 	rows      bool
 }
 
@@ -74,15 +74,15 @@ func (l gapList) Text(w io.Writer) {
 		fmt.Fprintf(w, "Standing answer of %s since %s, %s\n", a.Supplier, a.Day, a)
 	}
 	fmt.Fprint(w, proposalsText(l.Suppliers))
-	if slices.ContainsFunc(l.Suppliers, func(g *supplier.SupplierGaps) bool { return g.Supplier != "" && g.Asked == "" }) {
+	if slices.ContainsFunc(l.Suppliers, func(g *origin.SupplierGaps) bool { return g.Supplier != "" && g.Asked == "" }) {
 		fmt.Fprintln(w, "To ask: custody ask SUPPLIER, or custody ask --all")
 	}
-	if slices.ContainsFunc(l.Suppliers, func(g *supplier.SupplierGaps) bool { return g.Supplier == "" }) {
+	if slices.ContainsFunc(l.Suppliers, func(g *origin.SupplierGaps) bool { return g.Supplier == "" }) {
 		fmt.Fprintln(w, "To note a supplier: custody bought ITEM... --supplier NAME")
 	}
 }
 
-func writeGaps(w io.Writer, gaps []*supplier.Material, material string) {
+func writeGaps(w io.Writer, gaps []*origin.Material, material string) {
 	for _, m := range gaps {
 		if m.Name != material {
 			continue

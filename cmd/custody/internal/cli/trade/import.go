@@ -17,9 +17,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -87,7 +87,7 @@ func columnNames() string {
 
 // listImport is one run of the command.
 type listImport struct {
-	*intake.Import
+	*stockimport.Import
 	app    *cli.App
 	flags  *importFlags
 	asks   bool // a person is there to answer
@@ -96,16 +96,16 @@ type listImport struct {
 
 func (i *listImport) run(ctx context.Context, path string, answers stocklist.Answers) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		return i.takeDeclaration(received.ReadFolder(os.DirFS(path)))
+		return i.takeDeclaration(transfer.ReadDeclarationFolder(os.DirFS(path)))
 	}
 	content, err := keyfile.ReadLimited(path, stocklist.FileBytesMax)
 	if err != nil {
 		return err
 	}
-	if d, err := received.Read(book.File{Name: path, Data: content}); d != nil || err != nil {
+	if d, err := transfer.ReadDeclaration(book.File{Name: path, Data: content}); d != nil || err != nil {
 		return i.takeDeclaration(d, err)
 	}
-	if returned, err := supplier.ReadReturned(book.File{Name: path, Data: content}); err != nil {
+	if returned, err := origin.ReadReturned(book.File{Name: path, Data: content}); err != nil {
 		return err
 	} else if returned != nil {
 		return i.takeAnswer(returned)
@@ -133,13 +133,13 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 }
 
 // takeAnswer imports a request that a supplier has filled in.
-func (i *listImport) takeAnswer(returned *supplier.Returned) error {
+func (i *listImport) takeAnswer(returned *origin.Returned) error {
 	f := i.flags
 	if !f.bought.IsZero() || len(f.bought.paths) > 0 {
 		return errors.New("this is a supplier's answer; leave out --supplier, --invoice, --date and --file, which are for stock lists")
 	}
 	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
-	return run.perform(i.app, func(s *shop.Service) (*supplier.Answer, error) { return s.Supplier.PlanReturned(returned) })
+	return run.perform(i.app, func(s *shop.Service) (*origin.Answer, error) { return s.Supplier.PlanReturned(returned) })
 }
 
 // show prints a part of the report as soon as it is known. JSON is printed once, at the end.
@@ -164,9 +164,9 @@ func (i *listImport) showPlan() {
 
 func (i *listImport) request(
 	ctx context.Context, path string, content []byte, answers stocklist.Answers,
-) (r intake.ImportRequest, err error) {
+) (r stockimport.ImportRequest, err error) {
 	f := i.flags
-	r = intake.ImportRequest{
+	r = stockimport.ImportRequest{
 		Answers: answers, SkipBadLines: f.onBadLine == "skip", Attended: i.asks, Recall: !f.askAgain && (i.asks || f.yes || f.check),
 	}
 	r.IgnoreEdits = f.askAgain
@@ -178,7 +178,7 @@ func (i *listImport) request(
 		return r, err
 	}
 	r.File.Reviewed = f.review != ""
-	intake.UseAccount(ctx, r.File, &i.app.Account)
+	stockimport.UseAccount(ctx, r.File, &i.app.Account)
 	f.splitIgnored(answers, r.File.Headers)
 	return r, nil
 }
@@ -190,7 +190,7 @@ func (i *listImport) read(ctx context.Context, path string, content []byte, answ
 		return err
 	}
 	var closeBook func() error
-	if i.Import, closeBook, err = intake.OpenImport(&i.app.Account, request); err != nil {
+	if i.Import, closeBook, err = stockimport.OpenImport(&i.app.Account, request); err != nil {
 		return err
 	}
 	defer closeBook()
@@ -221,10 +221,10 @@ func (i *listImport) refusal() error {
 	}
 	p := i.List.Preview
 	reasons := []string{""}
-	if fault.CodeOf(err) == intake.ListHasErrors {
+	if fault.CodeOf(err) == stockimport.ListHasErrors {
 		reasons[0] = ". Correct them, or send the others with --on-bad-line skip"
 	}
-	if fault.CodeOf(err) == intake.ListUnconfirmed {
+	if fault.CodeOf(err) == stockimport.ListUnconfirmed {
 		reasons[0] = ". Read the groups above, and if they are right say --confirm-materials"
 	}
 	if len(p.Bad) > 0 {

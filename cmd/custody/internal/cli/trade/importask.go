@@ -11,15 +11,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 func (i *listImport) askQuestions(ctx context.Context) (err error) {
 	for {
-		var q *intake.ImportQuestion
+		var q *stockimport.ImportQuestion
 		if i.asks {
 			q, err = i.Question()
 		}
@@ -36,7 +35,7 @@ func (i *listImport) askQuestions(ctx context.Context) (err error) {
 	}
 }
 
-func (i *listImport) ask(ctx context.Context, q *intake.ImportQuestion) error {
+func (i *listImport) ask(ctx context.Context, q *stockimport.ImportQuestion) error {
 	if q.Rejected != "" {
 		fmt.Fprintf(i.app.Err, "%q was not understood.\n", q.Rejected)
 	}
@@ -82,7 +81,7 @@ func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
 	if err := i.decideChoices(ctx, s); err != nil {
 		return err
 	}
-	for _, update := range importer.Updates {
+	for _, update := range stockimport.Updates {
 		wanted := slices.Contains(i.flags.updates, string(update)) || slices.Contains(i.flags.updates, "all")
 		if question := i.UpdateQuestion(update); question != "" && i.asks && i.flags.updates == nil {
 			if wanted, err = i.app.Agrees(ctx, question); err != nil {
@@ -95,7 +94,7 @@ func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
 	}
 	if plan.ToRegister() > 0 {
 		i.show(i.report.writeAssumptions)
-		thefts := intake.NumberCheck{Incomplete: true}
+		thefts := stockimport.NumberCheck{Incomplete: true}
 		if i.asks {
 			thefts = s.Intake.CheckThefts(ctx, i.Import)
 		}
@@ -113,7 +112,7 @@ func (i *listImport) decide(ctx context.Context, s *shop.Service) (err error) {
 }
 
 func (i *listImport) decideDoubts(ctx context.Context) error {
-	forAll := importer.Decision(i.flags.onDoubt)
+	forAll := stockimport.Decision(i.flags.onDoubt)
 	for _, c := range i.report.Changes() {
 		if c.Doubt == "" {
 			continue
@@ -124,7 +123,7 @@ func (i *listImport) decideDoubts(ctx context.Context) error {
 				return err
 			}
 			word, all := strings.CutPrefix(strings.ToLower(answer), "all ")
-			if d := importer.Decision(word); d == importer.Same || d == importer.Another || d == importer.Skip {
+			if d := stockimport.Decision(word); d == stockimport.Same || d == stockimport.Another || d == stockimport.Skip {
 				if c.Decision = d; all {
 					forAll = d
 				}

@@ -9,16 +9,16 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // parseRecord splits a value of --record: CHOICE, STOCK=CHOICE or line:N=CHOICE.
-func parseRecord(text string) (row string, _ importer.Choice, _ error) {
+func parseRecord(text string) (row string, _ stockimport.Choice, _ error) {
 	at := strings.LastIndex(text, "=")
-	choice := importer.Choice(text[at+1:])
-	if !slices.Contains(importer.Choices, choice) || at == 0 {
+	choice := stockimport.Choice(text[at+1:])
+	if !slices.Contains(stockimport.Choices, choice) || at == 0 {
 		return "", "", fmt.Errorf("--record %q: expected correction, delivery, addition or nothing, alone or as in P-6=delivery", text)
 	}
 	return text[:max(at, 0)], choice, nil
@@ -26,7 +26,7 @@ func parseRecord(text string) (row string, _ importer.Choice, _ error) {
 
 // chooseByFlags applies --record. A row that differs in nothing may be named, so that a command can be repeated.
 func (i *listImport) chooseByFlags() error {
-	var forAll []importer.Choice
+	var forAll []stockimport.Choice
 	for _, text := range i.flags.record {
 		name, choice, _ := parseRecord(text) // validate has checked it
 		if name == "" {
@@ -36,7 +36,7 @@ func (i *listImport) chooseByFlags() error {
 		names := func(stock string, line int) bool {
 			return strings.EqualFold(name, stock) || name == fmt.Sprint("line:", line)
 		}
-		found := choice == importer.Nothing
+		found := choice == stockimport.Nothing
 		for _, c := range i.Plan.Choosable() {
 			found = names(c.Stock, c.Line) && c.Choose(choice) || found
 		}
@@ -61,13 +61,13 @@ func (i *listImport) askChoices(ctx context.Context) error {
 	for _, c := range i.Plan.Choosable() {
 		for c.Choice == "" && c.NeedsChoice() &&
 			!slices.Contains(i.Plan.Outdated, c) {
-			answer, err := i.app.AskUntil(ctx, changeText(c)+"\nRecord it as? ('all delivery' and so on for the rest)", string(importer.Nothing))
+			answer, err := i.app.AskUntil(ctx, changeText(c)+"\nRecord it as? ('all delivery' and so on for the rest)", string(stockimport.Nothing))
 			if err != nil {
 				return err
 			}
 			word, all := strings.CutPrefix(strings.ToLower(answer), "all ")
-			if choice := importer.Choice(word); c.Choose(choice) && all {
-				if choice == importer.Nothing {
+			if choice := stockimport.Choice(word); c.Choose(choice) && all {
+				if choice == stockimport.Nothing {
 					return nil
 				}
 				i.Plan.ChooseForAll(choice)
@@ -103,7 +103,7 @@ func (i *listImport) decideChoices(ctx context.Context, s *shop.Service) error {
 }
 
 // choicesText says how a row can be recorded.
-func choicesText(c *importer.Change) string {
+func choicesText(c *stockimport.Change) string {
 	var ways []string
 	for _, choice := range c.Choices {
 		ways = append(ways, fmt.Sprintf("%s (%s)", choice, c.Label(choice)))

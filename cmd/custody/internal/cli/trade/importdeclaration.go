@@ -7,15 +7,15 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // takeDeclaration imports a declaration of another ledger as a purchase.
-func (i *listImport) takeDeclaration(d *received.Declaration, err error) error {
+func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	a, f := i.app, i.flags
-	if fault.CodeOf(err) == received.Altered {
+	if fault.CodeOf(err) == transfer.Altered {
 		return cmp.Or[error](cli.NewerRules(err), &cli.ExitError{Err: err, Code: cli.ExitTampered})
 	}
 	if err := cmp.Or(err, f.bought.read()); err != nil {
@@ -42,7 +42,7 @@ func (i *listImport) takeDeclaration(d *received.Declaration, err error) error {
 		}
 	}
 	if err := s.Received.Commit(a.Context(), p, skip); err != nil {
-		if p.Count(received.Registered) > 0 {
+		if p.Count(transfer.Registered) > 0 {
 			a.Warn(errors.New(p.Summary() + " " + hintImportAgain))
 		}
 		return err
@@ -51,7 +51,7 @@ func (i *listImport) takeDeclaration(d *received.Declaration, err error) error {
 }
 
 type receivedResult struct {
-	*received.Purchase
+	*transfer.Purchase
 	Checked bool `json:"checked_only"`
 	rows    bool
 }

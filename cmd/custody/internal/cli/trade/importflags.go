@@ -16,7 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -94,7 +94,7 @@ func (f *importFlags) validate() error {
 		return fmt.Errorf("--review %q: expected a name that ends in .xlsx", f.review)
 	case f.onBadLine != "refuse" && f.onBadLine != "skip":
 		return fmt.Errorf("--on-bad-line %q: expected refuse or skip", f.onBadLine)
-	case !slices.Contains([]importer.Decision{"", importer.Same, importer.Another, importer.Skip}, importer.Decision(f.onDoubt)):
+	case !slices.Contains([]stockimport.Decision{"", stockimport.Same, stockimport.Another, stockimport.Skip}, stockimport.Decision(f.onDoubt)):
 		return fmt.Errorf("--on-doubt %q: expected same, new or skip", f.onDoubt)
 	case utf8.RuneCountInString(f.separator) > 1 || strings.ContainsAny(f.separator, "\"\r\n"):
 		return fmt.Errorf("--separator %q: expected one character, or tab", f.separator)
@@ -105,7 +105,7 @@ func (f *importFlags) validate() error {
 		}
 	}
 	for _, update := range f.updates {
-		if update != "all" && !slices.Contains(importer.Updates, importer.Update(update)) {
+		if update != "all" && !slices.Contains(stockimport.Updates, stockimport.Update(update)) {
 			return fmt.Errorf("--update %q: expected correct, reweigh, price, number or all", update)
 		}
 	}

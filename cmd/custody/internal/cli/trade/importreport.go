@@ -10,8 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -25,12 +24,12 @@ type importReport struct {
 	File   string `json:"file"`
 	SHA256 string `json:"sha256"`
 	*stocklist.Preview
-	Answers    stocklist.Answers  `json:"answers"`
-	Remembered []string           `json:"remembered,omitempty"` // keys of answers
-	Rows       []intake.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
-	*importer.Plan
+	Answers    stocklist.Answers       `json:"answers"`
+	Remembered []string                `json:"remembered,omitempty"` // keys of answers
+	Rows       []stockimport.ImportRow `json:"rows,omitempty"`       // the first ones, or with --rows all
+	*stockimport.Plan
 	Checked bool `json:"only_checked,omitempty"`
-	importer.Result
+	stockimport.Result
 	// ClaimedElsewhere are numbers of new goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
 	ownBackup        bool
@@ -51,11 +50,11 @@ const (
 	examplesShown = 3
 )
 
-func newImportReport(i *intake.Import, complete bool) importReport {
+func newImportReport(i *stockimport.Import, complete bool) importReport {
 	r := importReport{
 		File: i.File.Name, SHA256: hex.EncodeToString(i.File.SHA256[:]), Preview: i.List.Preview,
 		Answers: i.Answers, Remembered: i.Remembered, complete: complete, asks: i.Attended,
-		Plan: &importer.Plan{Changed: []*importer.Change{}}, Result: importer.Result{Refused: []importer.Refusal{}},
+		Plan: &stockimport.Plan{Changed: []*stockimport.Change{}}, Result: stockimport.Result{Refused: []stockimport.Refusal{}},
 	}
 	limit := examplesShown
 	if complete {
@@ -78,7 +77,7 @@ func remedyText(r *stocklist.Remedy) string {
 	return "; " + r.When + ", say " + flagFor(&stocklist.Question{Key: r.Key, Header: r.Header}, r.Value)
 }
 
-func rowText(row intake.ImportRow) string {
+func rowText(row stockimport.ImportRow) string {
 	return row.Place.String() + ": " + words.Join(", ", words.OneLine(row.Stock+" "+row.Stone()), row.Details(), row.Price)
 }
 
@@ -238,7 +237,7 @@ func (r *importReport) groupedProblems() (texts []string) {
 }
 
 func (r *importReport) writePlan(w io.Writer) {
-	entry := func(e importer.Entry) string { return words.OneLine(e.Stock + " " + e.Goods + ", item " + e.Item) }
+	entry := func(e stockimport.Entry) string { return words.OneLine(e.Stock + " " + e.Goods + ", item " + e.Item) }
 	writeSection(w, r, "\nChanged since it was registered:", r.Changed, changeText)
 	writeSection(w, r, "\nListed as before, but sold or fixed since:", r.Outdated, changeText)
 	writeSection(w, r, "\nIn doubt:", r.Doubtful, changeText)
@@ -250,7 +249,7 @@ func (r *importReport) writePlan(w io.Writer) {
 	fmt.Fprintf(w, "new %d, unchanged %d, changed %d, in doubt %d, gone %d\n", r.New, r.Unchanged, len(r.Changed), len(r.Doubtful), len(r.Gone))
 }
 
-func changeText(c *importer.Change) string {
+func changeText(c *stockimport.Change) string {
 	var parts []string
 	advice := ""
 	for _, d := range c.Differences {
@@ -259,7 +258,7 @@ func changeText(c *importer.Change) string {
 			continue
 		}
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, cmp.Or(d.Was, "not given")))
-		if d.Update == "" && d.Field != importer.Quantity && !slices.Contains(c.Choices, importer.Correction) && c.Surplus == 0 {
+		if d.Update == "" && d.Field != stockimport.Quantity && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {
 			advice = "\n    an import cannot change that; if the registration is wrong, see 'custody correct " + c.Item + " --values'"
 		}
 	}
@@ -277,8 +276,8 @@ func changeText(c *importer.Change) string {
 	return text + advice
 }
 
-var updateNames = map[importer.Update]string{
-	importer.Correct: "corrections (as 'custody correct')", importer.Reweigh: "new weights (as 'custody reweigh')", importer.Reprice: "new prices", importer.Renumber: "new stock numbers",
+var updateNames = map[stockimport.Update]string{
+	stockimport.Correct: "corrections (as 'custody correct')", stockimport.Reweigh: "new weights (as 'custody reweigh')", stockimport.Reprice: "new prices", stockimport.Renumber: "new stock numbers",
 }
 
 // Text writes the end of the report; the list and the plan were shown before signing.
@@ -287,7 +286,7 @@ func (r *importReport) Text(w io.Writer) {
 		fmt.Fprintln(w, "only checked: nothing was signed or sent")
 		return
 	}
-	writeSection(w, r, "Refused by the ledger:", r.Refused, func(l importer.Refusal) string {
+	writeSection(w, r, "Refused by the ledger:", r.Refused, func(l stockimport.Refusal) string {
 		return fmt.Sprintf("%s, %s: %s [%s]\n    %s", r.File, l.Place, l.Sentence, l.Reason, l.Message)
 	})
 	unconfirmed := "outcome unknown 0"
@@ -296,14 +295,14 @@ func (r *importReport) Text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "registered %d, already there %d, refused %d, %s\n", r.Registered, r.Already, len(r.Refused), unconfirmed)
 	r.writeChoices(w)
-	for _, update := range importer.Updates {
+	for _, update := range stockimport.Updates {
 		if count := r.Offered(update); count > 0 && slices.Contains(r.Updates, update) {
 			fmt.Fprintf(w, "%s: %d applied\n", updateNames[update], r.Updated[update])
 		} else if count > 0 {
 			fmt.Fprintf(w, "%s: %d not applied; --update %s applies them\n", updateNames[update], count, update)
 		}
 	}
-	if slices.ContainsFunc(r.Changed, func(c *importer.Change) bool { return c.Doubt != "" && c.Decision == "" }) {
+	if slices.ContainsFunc(r.Changed, func(c *stockimport.Change) bool { return c.Doubt != "" && c.Decision == "" }) {
 		fmt.Fprintln(w, "lines that may be another stone under an old stock number were not registered; --on-doubt new registers them")
 	}
 	if len(r.Migrated) > 0 {

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/grid"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -21,7 +21,7 @@ func (f *importFlags) addEdits(answers stocklist.Answers) error {
 	if err != nil {
 		return err
 	}
-	edits, err := grid.ReadWorkbook(content)
+	edits, err := stockimport.ReadWorkbook(content)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.edits, err)
 	}
@@ -44,7 +44,7 @@ func (i *listImport) writeReview() error {
 		return errors.New("--review: the list has no jewelry or metal; correct loose stones in the list itself")
 	}
 	var b bytes.Buffer
-	if err := grid.WriteWorkbook(&b, i.List); err != nil {
+	if err := stockimport.WriteWorkbook(&b, i.List); err != nil {
 		return err
 	}
 	if err := keyfile.WriteNew(path, b.Bytes(), 0o600); errors.Is(err, fs.ErrExist) {

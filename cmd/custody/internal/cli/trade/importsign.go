@@ -16,8 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -42,7 +41,7 @@ func (i *listImport) register(ctx context.Context) error {
 	if r.Migrated, err = s.Intake.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
 		return err
 	}
-	options := intake.ImportOptions{
+	options := stockimport.ImportOptions{
 		OpeningsFile: cli.OpeningsFile(i.flags.openings),
 		OnWait:       func() { i.say("Another import is running; waiting for it to end.") },
 	}
@@ -95,7 +94,7 @@ type importedItem struct {
 	item  ledger.ItemID
 }
 
-func (i *listImport) send(ctx context.Context, s *shop.Service, options intake.ImportOptions) error {
+func (i *listImport) send(ctx context.Context, s *shop.Service, options stockimport.ImportOptions) error {
 	r := &i.report
 	bar := i.app.NewBar(uint64(r.Lines-r.BadCount), "import")
 	var done uint64
@@ -158,7 +157,7 @@ func (i *listImport) outcome(err error) error {
 	case len(r.NotCorrected) > 0:
 		return fmt.Errorf("%s: %s not corrected, and the others are done. First: %s",
 			r.File, linesThat(len(r.NotCorrected), "was", "were"), r.NotCorrected[0].Message)
-	case slices.ContainsFunc(r.Doubtful, func(c *importer.Change) bool { return c.Decision == "" }):
+	case slices.ContainsFunc(r.Doubtful, func(c *stockimport.Change) bool { return c.Decision == "" }):
 		return fmt.Errorf("%s: %s not sent. Run the command on a terminal to decide each, or say --on-doubt same, new or skip", r.File,
 			linesThat(len(r.Doubtful), "may be a stone that is registered already, and was", "may be stones that are registered already, and were"))
 	}

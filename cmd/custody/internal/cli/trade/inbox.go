@@ -15,7 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -85,7 +85,7 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 type inbox struct {
 	Lines      []inboxLine           `json:"inbox"`
 	Warnings   []string              `json:"warnings,omitempty"`
-	Unanswered []supplier.Unanswered `json:"unanswered_requests,omitempty"`
+	Unanswered []origin.Unanswered   `json:"unanswered_requests,omitempty"`
 	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
 	shop       *shop.Service
 	ids        bool

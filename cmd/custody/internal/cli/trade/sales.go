@@ -16,7 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -89,7 +89,7 @@ func listSales(ctx context.Context, a *cli.App, q retail.SalesQuery, asCSV, asWo
 	ctx, cancel := context.WithTimeout(ctx, syncPatience)
 	defer cancel()
 	if s.SyncCopy(ctx) != nil {
-		if stop := s.OwnBackup.Check(); fault.CodeOf(stop) == shopbackup.BookDamaged {
+		if stop := s.OwnBackup.Check(); fault.CodeOf(stop) == backup.BookDamaged {
 			return stop
 		}
 		a.Warn(errors.New("the ledger could not be read, so a sale that was not confirmed yet may be missing; look again later"))

@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -31,7 +30,7 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 		if err != nil && fault.CodeOf(err) != dealer.SeveralDeliveries {
 			return nil, err
 		}
-		if shelf, _ := delivery.ShelfOf(s.Core, name); err != nil && shelf == nil {
+		if shelf, _ := retail.ShelfOf(s.Core, name); err != nil && shelf == nil {
 			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock", name)
 		}
 		sale := f.Sale

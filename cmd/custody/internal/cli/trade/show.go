@@ -17,7 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -116,9 +116,9 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID) error {
 
 type shownItem struct {
 	listedItem
-	Duplicates []dealer.Duplicate        `json:"duplicates,omitempty"`
-	Reported   []supplier.ReportedOrigin `json:"reported_origins,omitempty"`
-	CostShare  string                    `json:"cost_share,omitempty"`
+	Duplicates []dealer.Duplicate      `json:"duplicates,omitempty"`
+	Reported   []origin.ReportedOrigin `json:"reported_origins,omitempty"`
+	CostShare  string                  `json:"cost_share,omitempty"`
 	trades     []book.Trade
 	inherited  *book.Trade
 }
@@ -133,7 +133,7 @@ func newShownItem(ctx context.Context, s *shop.Service, view *custodyv1.ItemView
 	trades, err := s.TradesOf(line.ID, book.AllTrades)
 	inherited, inheritedErr := s.InheritedPurchase(line.ID)
 	cost, costErr := s.Workshop.CostShare(line)
-	reported := supplier.ReportedOrigins(line.ID, line.Summary)
+	reported := origin.ReportedOrigins(line.ID, line.Summary)
 	listed := newListedItem(line, s.Contacts())
 	if line.Summary != nil && line.Summary.Basis != "" {
 		listed.AddEvidence(line.Summary.Summary, line.Record)

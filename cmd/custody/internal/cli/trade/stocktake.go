@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stocktake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -66,7 +66,7 @@ input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a
 
 // readScans saves codes as they arrive. All that has arrived is one write, so a file is quick.
 func readScans(a *cli.App, s *shop.Service) error {
-	for codes, err := range tag.Read(a.Context(), a.In) {
+	for codes, err := range parse.ReadScans(a.Context(), a.In) {
 		if err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -146,7 +146,7 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -67,7 +67,7 @@ type Declared struct {
 	// AllConcerns has those of the files and the private ones.
 	AllConcerns telling.ItemConcerns
 	// Objections has the unrecorded answers among Private in an older form.
-	Objections []supplier.Objection
+	Objections []origin.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
 	Omitted dealer.Omissions
 	Advice  []Advice

@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -35,7 +35,7 @@ type claim struct {
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
 // They get the book's corrections.
 func (s *Service) claimOf(
-	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
 ) (claim, error) {
 	corrections, err := s.core.BookCorrections()
 	if err != nil {
@@ -49,7 +49,7 @@ func (s *Service) claimOf(
 }
 
 func (s *Service) commonClaim(
-	ctx context.Context, x *delivery.Index, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
+	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
 	corrections map[ledger.ItemID]summary.Concerns,
 ) (claim, error) {
 	own := known[item]
@@ -59,7 +59,7 @@ func (s *Service) commonClaim(
 		return c, err
 	}
 	if !complete {
-		c.Summary = delivery.WithoutOrigin(own)
+		c.Summary = retail.WithoutOrigin(own)
 		c.caveats = []string{"It may be from a delivery whose record was canceled or could not be checked."}
 	}
 	var all []*summary.Summary
@@ -74,7 +74,7 @@ func (s *Service) commonClaim(
 		dealer.ApplyCorrections(registered, corrections[id])
 		all = append(all, registered)
 	}
-	c.Summary = delivery.Common(c.Summary, all...)
+	c.Summary = retail.Common(c.Summary, all...)
 	for _, id := range samples {
 		if known[id] == nil {
 			record, err := s.core.FreshSummary(ctx, nil, id)
@@ -84,7 +84,7 @@ func (s *Service) commonClaim(
 			known[id] = record.Summary
 		}
 		dealer.ApplyCorrections(known[id], corrections[id])
-		c.Summary = delivery.Common(c.Summary, known[id])
+		c.Summary = retail.Common(c.Summary, known[id])
 		all = append(all, known[id])
 		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(known[id]))
 	}
@@ -97,7 +97,7 @@ func (s *Service) commonClaim(
 			}
 		}
 	}
-	c.reduced = c.reduced || c.caveats != nil || delivery.Statements(own) != delivery.Statements(c.Summary)
+	c.reduced = c.reduced || c.caveats != nil || retail.Statements(own) != retail.Statements(c.Summary)
 	c.linkable = !c.reduced && !slices.ContainsFunc(own.Parts, func(p summary.Part) bool {
 		return slices.ContainsFunc(p.Origins, func(o summary.Origin) bool { return o.Unknown() && !o.Alloying })
 	})
@@ -132,7 +132,7 @@ func paperTrail(s *summary.Summary) []string {
 
 // claimOfPiece is claimOf for one item. If it was named by its stock number, any piece on that shelf may be meant.
 func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *summary.Summary, number string) (claim, error) {
-	x, err := delivery.Load(s.core)
+	x, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return claim{}, err
 	}
@@ -154,7 +154,7 @@ func (s *Service) unknownDelivery(item ledger.ItemID) error {
 
 // checkDeliveries refuses pieces whose delivery is not known, for a paper that shows one record in full.
 func (s *Service) checkDeliveries(items ...ledger.ItemID) error {
-	x, err := delivery.Load(s.core)
+	x, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (s *Service) checkDeliveries(items ...ledger.ItemID) error {
 
 // Undeclarable returns the items whose own record says more than holds for all deliveries that they may be from.
 func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omitted []proof.Omission, _ error) {
-	x, err := delivery.Load(s.core)
+	x, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return nil, err
 	}

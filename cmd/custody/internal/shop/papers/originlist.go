@@ -11,7 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -120,7 +120,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	}
 	list.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
 	list.Notes = append(list.Notes, list.Omitted.Notes()...)
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := retail.LoadDeliveries(s.core)
 	if err != nil {
 		return nil, err
 	}

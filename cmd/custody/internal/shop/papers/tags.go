@@ -4,7 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -28,7 +28,7 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 	}
 	locale, tags := s.core.Locale(), make([]certificate.Tag, len(lines))
 	for i, l := range lines {
-		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: s.paperTitle(l), Code: tag.Code(l.ID)}
+		tags[i] = certificate.Tag{StockNumber: words.OneLine(l.Stock), Name: s.paperTitle(l), Code: parse.TagCode(l.ID)}
 		if r.WithPrice {
 			tags[i].Price = locale.Money(l.Price.String())
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/builtinrules"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -159,7 +159,7 @@ func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
 	for _, m := range found {
 		for _, code := range without(strings.Fields(m.Was), strings.Fields(m.Now)) {
 			named := mentions{countries: []string{code}}
-			for _, policy := range builtinrules.All() {
+			for _, policy := range watchlist.BuiltIn() {
 				if name := named.listedBy(policy, false); name != "" {
 					x.listed = words.AppendOnce(x.listed, name)
 				}

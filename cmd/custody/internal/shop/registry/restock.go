@@ -8,7 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -29,12 +29,12 @@ func (s *Service) restock(ctx context.Context, p *dealer.Plan, r Registration) e
 	if err := s.core.Sync(ctx); err != nil {
 		return err
 	}
-	product, err := delivery.ProductNumbered(s.core, r.Stock)
+	product, err := retail.ProductNumbered(s.core, r.Stock)
 	if err != nil || product == (ledger.ItemID{}) {
 		return err
 	}
 	if !r.Delivery {
-		p.Warn(delivery.Warning(r.Stock))
+		p.Warn(retail.MixedWarning(r.Stock))
 	}
 	first, firstErr := s.core.Book.PrivateOf(product)
 	all, allErr := s.core.Book.Deliveries()

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/builtinrules"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -147,7 +147,7 @@ func (s *Service) listedMention(goods *summary.Summary) (string, error) {
 	}
 	policies := []*screen.Policy{own}
 	if len(own.Rules) == 0 {
-		policies = builtinrules.All()
+		policies = watchlist.BuiltIn()
 	}
 	now := uint64(s.core.Now().UnixMilli())
 	for _, policy := range policies {

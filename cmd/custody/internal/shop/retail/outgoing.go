@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -84,7 +83,7 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
 		return err
 	}
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := LoadDeliveries(s.core)
 	if err != nil {
 		return err
 	}

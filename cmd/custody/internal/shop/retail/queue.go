@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -161,10 +160,10 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*dealer.Plan, *Qu
 	p.Item = item
 	p.Line = l
 	if l.Queued > 0 {
-		sale.Count = cmp.Or(sale.Count, delivery.Pieces(l))
+		sale.Count = cmp.Or(sale.Count, Pieces(l))
 	}
 	part, partErr := partOf(p, sale)
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := LoadDeliveries(s.core)
 	if err := cmp.Or(partErr, err); err != nil {
 		return nil, nil, err
 	}
@@ -213,8 +212,8 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*dealer.Line, er
 		return nil, fault.New(fault.Invalid, "", "%s is not in your stock: %s", l.Title(), l.Status)
 	case dealer.Blocked(l.View, dealer.Selling) != "":
 		return nil, fault.New(fault.Invalid, "", "the ledger would refuse the sale of %s: %s", l.Title(), l.Standing())
-	case l.Queued > 0 && count > delivery.Pieces(l):
-		return nil, fault.New(fault.Invalid, "part", "the sales that wait leave only %d of %s", delivery.Pieces(l), l.Label)
+	case l.Queued > 0 && count > Pieces(l):
+		return nil, fault.New(fault.Invalid, "part", "the sales that wait leave only %d of %s", Pieces(l), l.Label)
 	}
 	return l, nil
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -115,7 +114,7 @@ func (s *Service) catchUp(ctx context.Context) error {
 }
 
 func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*dealer.Plan, error) {
-	deliveries, loadErr := delivery.Load(s.core)
+	deliveries, loadErr := LoadDeliveries(s.core)
 	p, err := s.core.StartPlan(ctx, dealer.Target{Item: sale.Item})
 	if err := cmp.Or(loadErr, err); err != nil {
 		return nil, err

@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -67,7 +66,7 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
 		return nil, err
 	}
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := LoadDeliveries(s.core)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +86,7 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 // release makes p the release of its goods, without checking their concerns. It returns an item of each other
 // delivery that they may be from.
 func (s *Service) release(
-	ctx context.Context, p *dealer.Plan, deliveries *delivery.Index, reason custodyv1.OutsideReason, to Sale,
+	ctx context.Context, p *dealer.Plan, deliveries *Deliveries, reason custodyv1.OutsideReason, to Sale,
 ) (others []ledger.ItemID, err error) {
 	whole := p.Line
 	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -24,16 +23,16 @@ func (s *Service) PlanByNumber(ctx context.Context, reason custodyv1.OutsideReas
 }
 
 func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*dealer.Plan, error)) (plans []*dealer.Plan, _ error) {
-	all, err := delivery.ShelfOf(s.core, to.Number)
-	shelf := delivery.Like(all, to.Like)
-	switch total := delivery.Pieces(shelf...); {
+	all, err := ShelfOf(s.core, to.Number)
+	shelf := Like(all, to.Like)
+	switch total := Pieces(shelf...); {
 	case err != nil || shelf == nil:
 		return nil, err
 	case to.Count > total:
 		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", total)
-	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && delivery.Pieces(shelf[0]) > 1:
+	case to.Count == 0 && to.Cut == nil && to.Part == nil && len(shelf) > 1 && Pieces(shelf[0]) > 1:
 		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
-	case to.Count <= delivery.Pieces(shelf[0]):
+	case to.Count <= Pieces(shelf[0]):
 		p, err := plan(shelf[0].ID, to)
 		return []*dealer.Plan{p}, err
 	}
@@ -43,10 +42,10 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*dealer.Plan
 		return nil, err
 	}
 	for i, before := 0, uint32(0); before < to.Count; i++ {
-		part := to.share(before, min(delivery.Pieces(shelf[i]), to.Count-before))
+		part := to.share(before, min(Pieces(shelf[i]), to.Count-before))
 		before += part.Count
 		part.partNumber = numbers[i]
-		if before == delivery.Pieces(all...) { // the last piece keeps the number in the book
+		if before == Pieces(all...) { // the last piece keeps the number in the book
 			part.partNumber = shelf[i].Stock
 		}
 		p, err := plan(shelf[i].ID, part)
@@ -98,7 +97,7 @@ func (s *Service) remindOfAllCash(plans []*dealer.Plan) {
 }
 
 // noteDeliveries has the book keep which deliveries a piece may be from, and returns an item of each other one.
-func (s *Service) noteDeliveries(p *dealer.Plan, x *delivery.Index, lot *dealer.Line, to Sale) ([]ledger.ItemID, error) {
+func (s *Service) noteDeliveries(p *dealer.Plan, x *Deliveries, lot *dealer.Line, to Sale) ([]ledger.ItemID, error) {
 	if !x.IsRestocked(lot.ID) && to.Number == "" {
 		return nil, nil
 	}
@@ -115,9 +114,9 @@ func (s *Service) noteDeliveries(p *dealer.Plan, x *delivery.Index, lot *dealer.
 		}
 		c.Label.Stock = cmp.Or(to.partNumber, next)
 	}
-	shelf = delivery.Like(shelf, to.Like)
-	if to.Number != "" && len(delivery.Like(shelf, lot.ID)) < len(shelf) {
-		p.Warn(dealer.Warning{Code: delivery.Mixed, Routine: true, Message: fmt.Sprintf(
+	shelf = Like(shelf, to.Like)
+	if to.Number != "" && len(Like(shelf, lot.ID)) < len(shelf) {
+		p.Warn(dealer.Warning{Code: Mixed, Routine: true, Message: fmt.Sprintf(
 			"The deliveries of %s differ in material or nature, and this sale is taken from: %s. To sell another, scan its tag.",
 			to.Number, lot.Specs())})
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -296,7 +295,7 @@ func askingPriceOf(l *dealer.Line, part *custodyv1.Portion) money.Price {
 }
 
 func (s *Service) warnIfMixed(plans ...*dealer.Plan) error {
-	deliveries, err := delivery.Load(s.core)
+	deliveries, err := retail.LoadDeliveries(s.core)
 	for i := 0; i < len(plans) && err == nil; i++ {
 		err = deliveries.WarnIfMixed(plans[i], plans[i].Line)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -34,7 +34,7 @@ import (
 
 func fileDocument(s *Shop, item ledger.ItemID, kind custodyv1.DocumentKind, claim string, f book.File) {
 	sum := sha256.Sum256(f.Data)
-	s.Do(s.Documents.PlanDocument(context.Background(), dealer.Target{Item: item}, documents.Document{
+	s.Do(s.Documents.PlanDocument(context.Background(), dealer.Target{Item: item}, origin.Document{
 		Kind: kind, SHA256: sum[:], File: &f, Claims: []string{claim}, Issuer: "Example Issuer", Number: "1",
 	}))
 }

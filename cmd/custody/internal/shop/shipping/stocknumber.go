@@ -9,7 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -73,7 +73,7 @@ func (n *numberer) reordered(theirs string, goods *custodyv1.ItemRegister) (numb
 	if goods.GetForm() != custodyv1.Form_FORM_PIECE {
 		return "", product, nil
 	}
-	if product, err = delivery.ProductNumbered(n.core, n.bought[theirs]); product != (ledger.ItemID{}) {
+	if product, err = retail.ProductNumbered(n.core, n.bought[theirs]); product != (ledger.ItemID{}) {
 		number = n.bought[theirs]
 	}
 	return number, product, err
@@ -100,12 +100,12 @@ func (n *numberer) next(m custodyv1.Material) string {
 func (s *Service) checkNumber(p *dealer.Plan, r *Receipt) (err error) {
 	label := r.Label
 	if p.Line.IsPurchase && format.IsJewelryOrMetal(p.Line.Goods) && p.Line.Stock != r.Stock {
-		if r.restocks, err = delivery.ProductNumbered(s.core, r.Stock); err != nil {
+		if r.restocks, err = retail.ProductNumbered(s.core, r.Stock); err != nil {
 			return err
 		}
 	}
 	if r.restocks != (ledger.ItemID{}) {
-		w := delivery.Warning(r.Stock)
+		w := retail.MixedWarning(r.Stock)
 		w.Routine = s.core.CheckLabel(p.Item, label) == nil // the number of sold goods is free
 		p.Warn(w)
 		label.Stock = ""

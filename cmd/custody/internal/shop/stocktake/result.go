@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -155,7 +154,7 @@ func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]boo
 }
 
 // Table returns all lists as a workbook, or else as CSV in the format of the shop's spreadsheet.
-func (t *StockTake) Table(settings shopdata.Settings, workbook bool) ([]byte, error) {
+func (t *StockTake) Table(settings dealer.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, list := range t.Lists() {
 		for _, l := range list.Lines {

@@ -8,12 +8,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -32,10 +31,10 @@ type Sighting struct {
 
 // shelfOf returns the deliveries of a stock number, or nil unless several items are in stock.
 func (s *Service) shelfOf(code string) ([]*dealer.Line, error) {
-	if _, isTag := tag.Parse(code); isTag {
+	if _, isTag := parse.Tag(code); isTag {
 		return nil, nil
 	}
-	shelf, err := delivery.ShelfOf(s.core, code)
+	shelf, err := retail.ShelfOf(s.core, code)
 	if len(shelf) < 2 {
 		return nil, err
 	}
@@ -45,20 +44,20 @@ func (s *Service) shelfOf(code string) ([]*dealer.Line, error) {
 // unsoldWeight leaves out the pieces whose sale waits for a node.
 func unsoldWeight(l *dealer.Line) uint64 {
 	m := l.View.GetMatter()
-	return money.Prorate(m.GetMicrograms(), uint64(delivery.Pieces(l)), uint64(max(m.GetCount(), 1)))
+	return money.Prorate(m.GetMicrograms(), uint64(retail.Pieces(l)), uint64(max(m.GetCount(), 1)))
 }
 
 // quantity returns what the book has of the goods.
 func (s Sighting) quantity() (q book.Quantity) {
 	if s.Shelf == nil {
 		m := s.Line.View.GetMatter()
-		return book.Quantity{Count: min(m.GetCount(), delivery.Pieces(s.Line)), Micrograms: unsoldWeight(s.Line)}
+		return book.Quantity{Count: min(m.GetCount(), retail.Pieces(s.Line)), Micrograms: unsoldWeight(s.Line)}
 	}
 	for _, l := range s.Shelf {
 		m := l.View.GetMatter()
 		q.Micrograms += unsoldWeight(l)
 		if m.GetForm() != custodyv1.Form_FORM_BULK {
-			q.Count += delivery.Pieces(l)
+			q.Count += retail.Pieces(l)
 		}
 	}
 	return q
@@ -161,7 +160,7 @@ func (s *Service) AddScans(codes ...string) (int, error) {
 		if code = words.OneLine(code); code == "" {
 			continue
 		}
-		code = strings.ToValidUTF8(code[:min(len(code), tag.TextBytesMax)], "")
+		code = strings.ToValidUTF8(code[:min(len(code), parse.ScanBytesMax)], "")
 		shelf, err := s.shelfOf(code)
 		if err != nil {
 			return 0, err

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -104,7 +103,7 @@ type orderMatcher struct {
 	returned   map[string]bool            // orders of which a piece came back
 	skus       map[string]*skuState
 	notes      []book.Note
-	deliveries *delivery.Index
+	deliveries *retail.Deliveries
 	// installments are those of earlier files.
 	installments map[orderSKU][]installment
 	// listed counts the pieces that the file sells, and ahead those of lines that are not matched yet.
@@ -172,7 +171,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.deliveries, err = delivery.Load(s.core); err != nil {
+	if m.deliveries, err = retail.LoadDeliveries(s.core); err != nil {
 		return nil, err
 	}
 	return m, s.core.Book.Items(func(i book.Item) error {

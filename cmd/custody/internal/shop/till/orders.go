@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -350,7 +349,7 @@ func (l *OrderLine) decide(b *dealer.Batch) error {
 		return err
 	}
 	for _, w := range b.Warnings {
-		if w.Code == delivery.Mixed && !strings.Contains(l.Check, w.Message) {
+		if w.Code == retail.Mixed && !strings.Contains(l.Check, w.Message) {
 			l.Check = words.Join("; ", l.Check, w.Message)
 		}
 		if w.Concern != nil && len(l.told.With(*w.Concern)) > len(l.told) {

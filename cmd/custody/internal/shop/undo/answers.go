@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -78,7 +78,7 @@ func (u *unlogged) addNote(title, file string, item ledger.ItemID, slot book.Slo
 func (u *unlogged) addFilings() error {
 	filings, filingsErr := u.core.Book.FiledAnswers()
 	texts, textsErr := u.core.Book.Notes(book.StandingAnswer)
-	standing, err := book.JSONNotes[supplier.StandingAnswer](u.core.Book, book.StandingAnswer)
+	standing, err := book.JSONNotes[origin.StandingAnswer](u.core.Book, book.StandingAnswer)
 	for _, f := range filings {
 		if u.events[f.Event] {
 			continue

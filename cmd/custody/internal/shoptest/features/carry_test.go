@@ -10,18 +10,17 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -47,11 +46,11 @@ func newJoiner(t *testing.T, edits ...func(*ledger.Genesis)) joiner {
 	return joiner{t, m, alone.Open(alone.Dealer()), m.Open(m.Dealer())}
 }
 
-func (j joiner) plan() *carry.Move {
-	return bt.Must(carry.Plan(j.t.Context(), j.old.Core, j.member.Core, "member"))
+func (j joiner) plan() *transfer.Move {
+	return bt.Must(transfer.PlanMove(j.t.Context(), j.old.Core, j.member.Core, "member"))
 }
 
-func (j joiner) carry() carry.Report {
+func (j joiner) carry() transfer.Report {
 	j.t.Helper()
 	m := j.plan()
 	if err := m.Commit(j.t.Context()); err != nil {
@@ -60,15 +59,15 @@ func (j joiner) carry() carry.Report {
 	return m.Report()
 }
 
-func (j joiner) imports(s *bt.Shop, content string, choices ...importer.Choice) (added int) {
+func (j joiner) imports(s *bt.Shop, content string, choices ...stockimport.Choice) (added int) {
 	file := bt.Must(stocklist.Open("made-up.csv", []byte(content), nil))
-	i := bt.Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	i := bt.Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Attended: true}))
 	for q := bt.Must(i.Question()); q != nil; q = bt.Must(i.Question()) {
 		bt.Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	bt.Must(0, s.Intake.PlanImport(j.t.Context(), i, intake.ImportOptions{}))
+	bt.Must(0, s.Intake.PlanImport(j.t.Context(), i, stockimport.ImportOptions{}))
 	i.Plan.ChooseForAll(choices...)
-	bt.Must(s.Intake.CommitImport(j.t.Context(), i, intake.ImportOptions{}))
+	bt.Must(s.Intake.CommitImport(j.t.Context(), i, stockimport.ImportOptions{}))
 	return i.Plan.New
 }
 
@@ -100,7 +99,7 @@ func (j joiner) retract(ring dealer.Target, expires uint64) {
 	d.Line = 2
 	d.ExpiresMs = expires
 	filed := bt.Must(j.old.Commit(ctx, "", bt.Must(j.old.Documents.PlanDocument(ctx, ring, d))))
-	j.old.Do(j.old.Documents.PlanDocumentWithdrawal(ctx, ring, documents.DocumentWithdrawal{
+	j.old.Do(j.old.Documents.PlanDocumentWithdrawal(ctx, ring, origin.DocumentWithdrawal{
 		Attestation: filed[0].Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_RETRACTED,
 	}))
 }
@@ -141,8 +140,8 @@ func TestCarryAfterAKill(t *testing.T) {
 			j.carry()
 			bt.WantEqual(t, "stock", j.stock(s), want)
 			bt.WantEqual(t, "address", bt.Must(s.Book.Business()).Address, "1 Example Street")
-			bt.WantEqual(t, "the lot's tag", bt.Must(s.Scanned(tag.Code(chains))).View.Matter.Count, 8)
-			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.ResolveItem(ctx, tag.Code(rings[1])))))), 1)
+			bt.WantEqual(t, "the lot's tag", bt.Must(s.Scanned(parse.TagCode(chains))).View.Matter.Count, 8)
+			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.ResolveItem(ctx, parse.TagCode(rings[1])))))), 1)
 			bt.WantEqual(t, "new rows", j.imports(s, list), 0)
 			bt.WantEqual(t, "old sales", len(bt.Must(old.Trades(book.Sales))), 2)
 			if sales := bt.Must(s.Trades(book.Sales)); len(sales) != 1 || len(sales[0].Payments) != 1 {
@@ -153,7 +152,7 @@ func TestCarryAfterAKill(t *testing.T) {
 
 			_, err := old.Commit(ctx, "", bt.Must(old.Retail.PlanSale(ctx, dealer.Target{Item: rings[1]}, bt.Order)))
 			bt.WantEqual(t, "a sale in the archive", fault.CodeOf(err), dealer.CarriedOver)
-			_, err = carry.Plan(ctx, old.Core, j.market.Open(j.market.Dealer()).Core, "other")
+			_, err = transfer.PlanMove(ctx, old.Core, j.market.Open(j.market.Dealer()).Core, "other")
 			bt.WantEqual(t, "a second target", fault.CodeOf(err), dealer.CarriedOver)
 		})
 	}
@@ -169,7 +168,7 @@ func TestExpiredDocument(t *testing.T) {
 	bt.WantEqual(t, "restated", len(j.carry().Restated), 1)
 	j.carry()
 	bt.WantEqual(t, "stock", j.stock(j.member), want)
-	bt.WantEqual(t, "tag", bt.Must(j.member.Scanned(tag.Code(ring.Item))).Stock, "R-1")
+	bt.WantEqual(t, "tag", bt.Must(j.member.Scanned(parse.TagCode(ring.Item))).Stock, "R-1")
 }
 
 func TestVoidedSale(t *testing.T) {
@@ -182,7 +181,7 @@ func TestVoidedSale(t *testing.T) {
 			p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true})
 			j.old.Do(p, nil)
 			if left > 0 {
-				bt.WantEqual(t, "nothing can move", fault.CodeOf(j.plan().Commit(t.Context())), carry.CannotCarry)
+				bt.WantEqual(t, "nothing can move", fault.CodeOf(j.plan().Commit(t.Context())), transfer.CannotCarry)
 			}
 			j.old.Stone("W")
 			bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), left)
@@ -243,11 +242,11 @@ func TestSoldGoodsStaySold(t *testing.T) {
 		t.Errorf("a second move also says %q", first)
 	}
 	for _, content := range []string{list, chain + "1\n", chain + "1\n\n"} {
-		bt.WantEqual(t, "new rows", j.imports(j.member, content, importer.Delivery), 0)
+		bt.WantEqual(t, "new rows", j.imports(j.member, content, stockimport.Delivery), 0)
 	}
 	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().ShelfLines())), 1)
 
-	j.imports(j.member, chain+"2\n", importer.Delivery)
+	j.imports(j.member, chain+"2\n", stockimport.Delivery)
 	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,
 		custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER)
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -19,16 +18,16 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ring := s.BuyRings(Castings, "R", 1)[0]
-	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+	s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(origin.TypedAnswer{
 		Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "BW"}, File: Letter,
 	}))
 	for country, want := range map[string]int{"BW": 0, "RU": 1} {
 		hash := sha256.Sum256([]byte(country))
-		p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: ring}, documents.Document{
+		p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: ring}, origin.Document{
 			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, SHA256: hash[:], Issuer: Castings,
 			Claims: []string{"origin"}, Line: 2, Countries: country,
 		}))
-		if len(p.Warnings) != want || want > 0 && (p.Warnings[0].Code != documents.ContraryFinding || !p.Warnings[0].Routine) {
+		if len(p.Warnings) != want || want > 0 && (p.Warnings[0].Code != origin.ContraryFinding || !p.Warnings[0].Routine) {
 			t.Errorf("%s: %+v", country, p.Warnings)
 		}
 	}
@@ -44,7 +43,7 @@ func TestSupplierStaysPrivate(t *testing.T) {
 	published.Publish = true
 	drawn.Quantity, drawn.Drawn = Must(stocklist.Portion("9g")), Must(stocklist.Portion("4g"))
 	for _, test := range []struct {
-		documents.Document
+		origin.Document
 		number, claims string
 	}{{private, "", "origin stated"}, {published, "NO7A", "origin documented"}, {drawn, "NO7A", "origin documented"}} {
 		p := Must(s.Documents.PlanDocument(ctx, metal, test.Document))
@@ -66,7 +65,7 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 	const report = custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT
 	WantWarnings(t, Must(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "Mozambique"))))
 	p := Must(s.Documents.PlanDocument(ctx, ruby, OriginDocument(report, "Example Lab", "MM")))
-	WantWarnings(t, p, documents.ContraryFinding)
+	WantWarnings(t, p, origin.ContraryFinding)
 	if body := p.Body().(*custodyv1.Attest); wire.ItemID(body.Item) != ring.Item || wire.ItemID(body.Part) != ruby.Item {
 		t.Errorf("not filed on the piece: %v", body)
 	}
@@ -78,17 +77,17 @@ func TestContraryFindingsAreAnnounced(t *testing.T) {
 	WantWarnings(t, Must(s.Documents.PlanDocument(ctx, ring, answer)))
 
 	answer.Line = 0
-	for goods, edit := range map[string]func(*documents.Document){
-		"gold 18k 4g origin=recycled": func(*documents.Document) {},
-		"gold 18k 4g refiner=Example": func(d *documents.Document) { d.Refiner = "Another" },
-		"material=diamond nature=natural stage=polished mass=2ct count=2 origin=CA:1ct,RU:1ct": func(*documents.Document) {},
-		"material=diamond nature=natural stage=polished mass=1ct": func(d *documents.Document) {
+	for goods, edit := range map[string]func(*origin.Document){
+		"gold 18k 4g origin=recycled": func(*origin.Document) {},
+		"gold 18k 4g refiner=Example": func(d *origin.Document) { d.Refiner = "Another" },
+		"material=diamond nature=natural stage=polished mass=2ct count=2 origin=CA:1ct,RU:1ct": func(*origin.Document) {},
+		"material=diamond nature=natural stage=polished mass=1ct": func(d *origin.Document) {
 			d.Countries, d.OriginKind = "", custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 		},
 	} {
 		finding := answer
 		edit(&finding)
-		WantWarnings(t, Must(s.Documents.PlanDocument(ctx, s.Do(s.PlanGoods(goods)), finding)), documents.ContraryFinding)
+		WantWarnings(t, Must(s.Documents.PlanDocument(ctx, s.Do(s.PlanGoods(goods)), finding)), origin.ContraryFinding)
 	}
 }
 
@@ -96,7 +95,7 @@ func FuzzDocumentNumber(f *testing.F) {
 	f.Add("INV/2026/9001")
 	f.Add("-")
 	f.Fuzz(func(t *testing.T, text string) {
-		if number := documents.DocumentNumber(text); documents.DocumentNumber(number) != number || (number == "") != (text == "") {
+		if number := origin.DocumentNumber(text); origin.DocumentNumber(number) != number || (number == "") != (text == "") {
 			t.Errorf("%q becomes %q", text, number)
 		}
 	})

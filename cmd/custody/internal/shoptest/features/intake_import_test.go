@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -15,16 +15,16 @@ import (
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
-func previewed(s *Shop, t *testing.T, rows string) *intake.Import {
+func previewed(s *Shop, t *testing.T, rows string) *stockimport.Import {
 	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+rows), nil))
-	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	i := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Attended: true}))
 	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
 		if i.Answer(q.Question, "99") == nil {
 			t.Errorf("%s: accepted an answer that is no choice", q.Text)
 		}
 		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{
+	return Must(i, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{
 		OnWait: func() { t.Fatal("an open preview blocks the import") },
 	}))
 }
@@ -36,15 +36,15 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 	const oval = "A-1,Oval,0.72,F,Botswana\n"
 	same := previewed(s, t, oval)
 	other := previewed(s, t, "B-1,Round,2.01,H,Canada\n")
-	for _, i := range []*intake.Import{previewed(s, t, oval), other} {
+	for _, i := range []*stockimport.Import{previewed(s, t, oval), other} {
 		if row := i.Rows(1)[0]; row.Goods["origin"] == "" {
 			t.Errorf("no origin in %v", row)
 		}
-		if r, err := s.Intake.CommitImport(t.Context(), i, intake.ImportOptions{}); r.Registered != 1 {
+		if r, err := s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}); r.Registered != 1 {
 			t.Fatalf("registered %d: %v", r.Registered, err)
 		}
 	}
-	if _, err := s.Intake.CommitImport(t.Context(), same, intake.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
+	if _, err := s.Intake.CommitImport(t.Context(), same, stockimport.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
 		t.Errorf("outdated preview: %v", err)
 	}
 }
@@ -55,7 +55,7 @@ func TestImportCountsItsProgress(t *testing.T) {
 	var m meter.Meter
 	var counts []int
 	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Canada\nA-3,Pear,1.1,G,Canada\n")
-	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, intake.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
+	Must(s.Intake.CommitImport(m.Attach(t.Context()), i, stockimport.ImportOptions{OnRow: func(*stocklist.Row, ledger.ItemID) {
 		counts = append(counts, m.Read().Done, m.Read().Total)
 	}}))
 	if !slices.Equal(counts, []int{1, 3, 2, 3, 3, 3}) || m.Read() != (meter.Reading{}) {

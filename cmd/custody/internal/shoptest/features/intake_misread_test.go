@@ -10,11 +10,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -206,7 +206,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 		made := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{For: to, Sign: true}))
 		var archive, page bytes.Buffer
 		Must(0, made.Write(&archive, declaration.ArchiveFile))
-		d := Must(received.Read(book.File{Name: declaration.ArchiveFile, Data: archive.Bytes()}))
+		d := Must(transfer.ReadDeclaration(book.File{Name: declaration.ArchiveFile, Data: archive.Bytes()}))
 		isOwn := func(c *declaration.Cause) bool {
 			return c.Code == string(summary.OriginMisread) && slices.Equal(c.Items, []string{"N-1"})
 		}
@@ -229,7 +229,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 		market.Dealer() // the first dealers of all markets have the same id
 		market.Dealer()
 		buyer := market.Trader("North Gems")
-		p := Must(buyer.Received.Plan(ctx, d, supplier.Bought{Supplier: "Example Gems", Invoice: "4411"}))
+		p := Must(buyer.Received.Plan(ctx, d, origin.Bought{Supplier: "Example Gems", Invoice: "4411"}))
 		Must(0, buyer.Received.Commit(ctx, p, true))
 		for number, want := range map[string]string{"N-1": " [IN]", "given": "IN []"} {
 			item := Must(buyer.Fresh().ResolveItem(ctx, number))

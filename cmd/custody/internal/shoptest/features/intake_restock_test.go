@@ -16,18 +16,16 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -50,20 +48,20 @@ func newStore(t *testing.T, rules func(*ledger.Genesis)) store {
 	return s
 }
 
-func (s store) plan(list string) *intake.Import {
+func (s store) plan(list string) *stockimport.Import {
 	answers := stocklist.Answers{stocklist.KeyConfirm: "all", stocklist.KeyQuantity: "each", stocklist.KeyNature: "natural"}
 	file := Must(stocklist.Open("made-up.csv", []byte(list), answers))
-	i := Must(intake.ReadImport(s.Fresh().Book, intake.ImportRequest{File: file, Answers: answers, Attended: true}))
-	return Must(i, s.Intake.PlanImport(s.t.Context(), i, intake.ImportOptions{}))
+	i := Must(stockimport.ReadImport(s.Fresh().Book, stockimport.ImportRequest{File: file, Answers: answers, Attended: true}))
+	return Must(i, s.Intake.PlanImport(s.t.Context(), i, stockimport.ImportOptions{}))
 }
 
-func (s store) imports(list string, choices ...importer.Choice) intake.ImportResult {
+func (s store) imports(list string, choices ...stockimport.Choice) stockimport.ImportResult {
 	i := s.plan(list)
-	i.Plan.Updates = importer.Updates
+	i.Plan.Updates = stockimport.Updates
 	i.Plan.ChooseForAll(choices...)
 	Must(s.Intake.PlanCorrections(s.t.Context(), i))
 	defer s.Fresh()
-	return Must(s.Intake.CommitImport(s.t.Context(), i, intake.ImportOptions{}))
+	return Must(s.Intake.CommitImport(s.t.Context(), i, stockimport.ImportOptions{}))
 }
 
 // differences lists the fields that differ, by row.
@@ -89,8 +87,8 @@ func (s store) order(receipt, count int) ledger.ItemID {
 }
 
 func (s store) shelf() (text string) {
-	for _, l := range Must(delivery.ShelfOf(s.Fresh().Core, "C-1")) {
-		text = words.Join("; ", text, fmt.Sprint(delivery.Pieces(l), " ", Must(dealer.SupplierOf(s.Core, l.ID)), " ",
+	for _, l := range Must(retail.ShelfOf(s.Fresh().Core, "C-1")) {
+		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(dealer.SupplierOf(s.Core, l.ID)), " ",
 			stocklist.ValuesOf(l.Goods)["1.origin"]))
 	}
 	return text
@@ -135,16 +133,16 @@ func TestRestock(t *testing.T) {
 	other := store{s.m.OtherComputer(s.Shop), s.m, t}
 	WantEqual(t, "April", s.differences(april), "C-1: gold origin, supplier, quantity")
 	WantEqual(t, "updates alone", s.imports(april).Registered, 0)
-	s.imports(april, importer.Delivery)
+	s.imports(april, stockimport.Delivery)
 	s.undo()
-	s.imports(april, importer.Delivery, importer.Correction)
+	s.imports(april, stockimport.Delivery, stockimport.Correction)
 	WantEqual(t, "delivered", s.shelf(), "2 North Peru; 4 South Canada")
 	Must(0, s.Stocktake.CountLot("C-1", "6"))
 	WantEqual(t, "counted", len(Must(s.Stocktake.Result()).Found), 2)
 	products := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products
 	WantEqual(t, "web shop", fmt.Sprint(len(products), claimed(products[0].Origin, products[0].Link)), "1[Canada Peru] false")
 
-	south := Must(s.Scanned(tag.Code(Must(delivery.ShelfOf(s.Core, "C-1"))[1].ID)))
+	south := Must(s.Scanned(parse.TagCode(Must(retail.ShelfOf(s.Core, "C-1"))[1].ID)))
 	scanned := s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: south.ID}, retail.Sale{Count: 1})).Item
 	s.m.SyncBooks(s.Shop, other.Shop)
 	WantEqual(t, "second computer", other.shelf(), "2 North Peru; 3 South Canada")
@@ -153,13 +151,13 @@ func TestRestock(t *testing.T) {
 	WantEqual(t, "after a refund", s.shelf(), "1 North Peru; 2 South Canada")
 	s.m.SyncBooks(s.Shop, other.Shop)
 	for _, list := range []string{april, april + "\n", march + "\n"} {
-		r := other.imports(list, importer.Choices...)
+		r := other.imports(list, stockimport.Choices...)
 		WantEqual(t, "an old list", r.Registered+r.Corrected, 0)
 	}
 	s.order(3, 1)
 	last := s.order(4, 2)
 	WantEqual(t, "sold out", s.shelf(), "")
-	s.imports(may, importer.Delivery)
+	s.imports(may, stockimport.Delivery)
 	fresh := s.order(5, 1)
 
 	s.m.SyncBooks(s.Shop, other.Shop)
@@ -189,7 +187,7 @@ func TestSaleAcrossDeliveriesThatDiffer(t *testing.T) {
 	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 	const list = "SKU,Name,Metal,Stones,Qty\nC-1,"
 	s.imports(list + "Diamond studs,14K gold,diamond 0.5 ct,1")
-	s.imports(list+"Studs,10K gold,lab grown diamond 0.4 ct,4", importer.Delivery)
+	s.imports(list+"Studs,10K gold,lab grown diamond 0.4 ct,4", stockimport.Delivery)
 	sale := retail.Sale{Number: "C-1", Count: 3, Price: money.Stored("100 USD")}
 	sold := Must(s.Commit(ctx, "", Must(s.Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale))...))
 	var sales []string
@@ -205,7 +203,7 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 	s.imports(chains + "1,North,Peru")
 	first := s.item("C-1").ID
-	s.imports(chains+"1,South,Canada", importer.Addition)
+	s.imports(chains+"1,South,Canada", stockimport.Addition)
 	s.Do(s.Registry.PlanIncident(ctx, dealer.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 	p := Must(s.Fresh().Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, retail.Sale{Number: "C-1"}))[0]
 	WantEqual(t, "strict", fault.CodeOf(s.Strict(p.Concerns)), dealer.GoodsStopped)
@@ -237,7 +235,7 @@ func TestNextListPartByPart(t *testing.T) {
 	s.imports(april)
 	WantEqual(t, "after updates", s.differences(april), want)
 	WantEqual(t, "notes after updates", notesSayGrown(), false)
-	WantEqual(t, "refused", book.JSONText(s.imports(april, importer.Correction).NotCorrected), "null")
+	WantEqual(t, "refused", book.JSONText(s.imports(april, stockimport.Correction).NotCorrected), "null")
 	WantEqual(t, "after corrections", s.differences(april), "")
 	WantEqual(t, "notes after corrections", notesSayGrown(), true)
 	s.undo()
@@ -249,7 +247,7 @@ func TestCorrectionsOnOlderRules(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion3)
 	const list = "SKU,Name,Metal,Stones,Qty\nP-1,Ring,%s gold,,1\nP-2,Ring,14K gold,%s diamond,1\n"
 	s.imports(fmt.Sprintf(list, "14K", "natural"))
-	r := s.imports(fmt.Sprintf(list, "10K", "lab grown"), importer.Correction)
+	r := s.imports(fmt.Sprintf(list, "10K", "lab grown"), stockimport.Correction)
 	if r.Corrected != 1 || len(r.NotCorrected) != 1 || r.NotCorrected[0].Code != registry.NeedsNewID {
 		t.Error(book.JSONText(r))
 	}
@@ -258,12 +256,12 @@ func TestCorrectionsOnOlderRules(t *testing.T) {
 func TestOnlyANewEditIsADifference(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion4)
 	const list = "SKU,Name,Qty\nP-1,Sterling silver ring,1\n"
-	edited := func(materials string) *intake.Import {
+	edited := func(materials string) *stockimport.Import {
 		i := s.plan(list)
 		Must(0, i.Apply(stocklist.Remedy{Key: "confirm:P-1", Value: materials}))
-		return Must(i, s.Intake.PlanImport(t.Context(), i, intake.ImportOptions{}))
+		return Must(i, s.Intake.PlanImport(t.Context(), i, stockimport.ImportOptions{}))
 	}
-	Must(s.Intake.CommitImport(t.Context(), edited("gold 750"), intake.ImportOptions{}))
+	Must(s.Intake.CommitImport(t.Context(), edited("gold 750"), stockimport.ImportOptions{}))
 	WantEqual(t, "the same text", s.differences(list), "")
 	WantEqual(t, "another edit", len(edited("gold 585").Plan.Changed), 1)
 }
@@ -274,7 +272,7 @@ func TestRowsWithoutNumbers(t *testing.T) {
 	s.imports(fmt.Sprintf(list, 5, ""))
 	next := fmt.Sprintf(list, 7, " gift for her")
 	for _, want := range []int{1, 0} {
-		WantEqual(t, "registered", s.imports(next, importer.Delivery).Registered, want)
+		WantEqual(t, "registered", s.imports(next, stockimport.Delivery).Registered, want)
 	}
 	WantEqual(t, "in doubt", len(s.plan(next).Plan.Doubtful), 1)
 }
@@ -308,7 +306,7 @@ func TestNumbersOfBoughtGoods(t *testing.T) {
 		lines = nil
 	}
 	WantEqual(t, "stone", s.item("S-0001").Goods.Material, custodyv1.Material_MATERIAL_DIAMOND)
-	WantEqual(t, "deliveries", len(Must(delivery.ShelfOf(s.Core, "S-0002"))), 2)
+	WantEqual(t, "deliveries", len(Must(retail.ShelfOf(s.Core, "S-0002"))), 2)
 }
 
 func TestMeltKeepsSuppliers(t *testing.T) {
@@ -343,12 +341,12 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 		t.Run(second, func(t *testing.T) {
 			s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 			s.imports(chains + "3,North,Peru\n")
-			s.imports(chains+second, importer.Delivery)
+			s.imports(chains+second, stockimport.Delivery)
 			warns := func() string {
-				shelf := Must(delivery.ShelfOf(s.Fresh().Core, "C-1"))
+				shelf := Must(retail.ShelfOf(s.Fresh().Core, "C-1"))
 				last := dealer.Target{Item: shelf[len(shelf)-1].ID}
 				has := func(p *dealer.Plan, err error) bool {
-					return slices.Contains(dealer.WarningCodes(Must(p, err)), delivery.Mixed)
+					return slices.Contains(dealer.WarningCodes(Must(p, err)), retail.Mixed)
 				}
 				return fmt.Sprint(has(s.Shipping.PlanOffer(ctx, last, MemoTo(s.m.Open(s.m.Dealer()), 5))),
 					has(s.Retail.PlanOutgoing(ctx, last, retail.Sale{Purpose: book.ForSale, Customer: "Harbor Jewelers"})))
@@ -367,7 +365,7 @@ func twoNatures(t *testing.T) store {
 	s := newStore(t, ledgertest.OnVersion4)
 	const list = "SKU,Name,Metal,Stones,Stone Origin,Qty,Price\nC-1,Studs,14K gold,"
 	s.imports(list + "2 diamonds 0.5 ct,Canada,3,100 USD")
-	s.imports(list+"2 lab grown diamonds 0.5 ct,,5,100 USD", importer.Delivery)
+	s.imports(list+"2 lab grown diamonds 0.5 ct,,5,100 USD", stockimport.Delivery)
 	return s
 }
 
@@ -382,21 +380,21 @@ func TestUndoneDeliveryKeepsDoubt(t *testing.T) {
 	orders := Must(s.Till.PlanOrders(t.Context(), []byte("receipt,date,SKU,quantity,price\n1,2020-02-03,C-1,1,100 USD\n"), orderfile.Options{}))
 	WantEqual(t, "order to check", strings.Contains(orders.Lines[0].Check, "nature"), true)
 	p := s.planOne(ledger.ItemID{})
-	WantEqual(t, "warned", slices.Contains(dealer.WarningCodes(p), delivery.Mixed), true)
+	WantEqual(t, "warned", slices.Contains(dealer.WarningCodes(p), retail.Mixed), true)
 	sold := s.Do(p, nil).Item
 	title := s.certificate(sold).Title
 	r := Must(s.Undo.Plan(t.Context(), second))
 	Must(0, cmp.Or(s.Undo.Commit(t.Context(), r, true), r.Err()))
-	WantEqual(t, "deliveries", len(Must(delivery.ShelfOf(s.Fresh().Core, "C-1"))), 1)
+	WantEqual(t, "deliveries", len(Must(retail.ShelfOf(s.Fresh().Core, "C-1"))), 1)
 	WantEqual(t, "title", s.certificate(sold).Title, title)
 	WantEqual(t, "claims", s.claims(sold), "[] false")
 }
 
 func TestChosenNatureIsSold(t *testing.T) {
 	s := twoNatures(t)
-	grown := Must(delivery.ShelfOf(s.Core, "C-1"))[1]
+	grown := Must(retail.ShelfOf(s.Core, "C-1"))[1]
 	sold := s.Do(s.planOne(grown.ID), nil).Item
-	WantEqual(t, "natural pieces", delivery.Pieces(Must(delivery.ShelfOf(s.Fresh().Core, "C-1"))[0]), 3)
+	WantEqual(t, "natural pieces", retail.Pieces(Must(retail.ShelfOf(s.Fresh().Core, "C-1"))[0]), 3)
 	facts := fmt.Sprint(certificate.FactsOf(Must(s.Core.FreshSummary(t.Context(), nil, sold)).Summary))
 	WantEqual(t, facts, strings.Contains(facts, "0.50 ctw") && strings.Contains(facts, "Total weight Unknown"), true)
 	found := Must(s.Table(dealer.TableQuery{Query: dealer.Query{Text: "C-1", Past: true}}))

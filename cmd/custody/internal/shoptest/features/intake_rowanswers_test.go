@@ -4,18 +4,18 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 )
 
 func TestAnswerHoldsOnlyForItsRows(t *testing.T) {
 	t.Parallel()
 	s := NewMarket(t).Trader("Corner Shop")
-	read := func(rows string, answers, mapped stocklist.Answers) *intake.Import {
+	read := func(rows string, answers, mapped stocklist.Answers) *stockimport.Import {
 		file := Must(stocklist.Open("made-up.csv", []byte("SKU,Name,Gross Wt (g),On Hand\n"+rows), nil))
-		return Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Answers: answers, Mapped: mapped, Recall: true}))
+		return Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Answers: answers, Mapped: mapped, Recall: true}))
 	}
-	check := func(i *intake.Import, want string, unconfirmed int) {
+	check := func(i *stockimport.Import, want string, unconfirmed int) {
 		t.Helper()
 		got := ""
 		for row := range i.List.Rows() {
@@ -28,8 +28,8 @@ func TestAnswerHoldsOnlyForItsRows(t *testing.T) {
 	first := read("A-1,14K gold band,2.50,1\nA-2,14K gold band,3,1\nA-3,10K gold band,3,1\n",
 		stocklist.Answers{"confirm": "all", "confirm:gold 585": "18K gold", "confirm:A-2": "22K gold"}, nil)
 	check(first, "A-1 gold 750|A-2 gold 916|A-3 gold 417|", 0)
-	Must(0, s.Intake.PlanImport(t.Context(), first, intake.ImportOptions{}))
-	Must(s.Intake.CommitImport(t.Context(), first, intake.ImportOptions{}))
+	Must(0, s.Intake.PlanImport(t.Context(), first, stockimport.ImportOptions{}))
+	Must(s.Intake.CommitImport(t.Context(), first, stockimport.ImportOptions{}))
 
 	const later = "B-1,14K gold band,2.5,1\nA-1,14K gold band,2.5,4\nA-2,14K gold chain,3,1\nB-2,10K gold band,3,1\n"
 	group := stocklist.Answers{"confirm:gold 585": "18K gold"}

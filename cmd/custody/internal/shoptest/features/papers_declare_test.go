@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -51,7 +51,7 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	_, s := NewBuyer(t)
 	ctx := t.Context()
 	recut, parcel := s.Stone("A-1").Item, s.Do(Lot(s, "MEL", 100)).Item
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, supplier.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, origin.Bought{Supplier: Castings}))
 	s.Do(s.Workshop.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"},

@@ -15,11 +15,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -55,9 +55,9 @@ func (t trade) declare(to declaration.Destination, items ...ledger.ItemID) fstes
 	return files
 }
 
-func (t trade) take(s *bt.Shop, files fs.FS, want ...received.Outcome) []*received.Line {
+func (t trade) take(s *bt.Shop, files fs.FS, want ...transfer.Outcome) []*transfer.Line {
 	t.Helper()
-	p := bt.Must(s.Received.Plan(t.Context(), bt.Must(received.ReadFolder(files)), supplier.Bought{Supplier: "Example Gems", Invoice: "4411"}))
+	p := bt.Must(s.Received.Plan(t.Context(), bt.Must(transfer.ReadDeclarationFolder(files)), origin.Bought{Supplier: "Example Gems", Invoice: "4411"}))
 	bt.Must(0, s.Received.Commit(t.Context(), p, true))
 	for i, outcome := range want {
 		bt.WantEqual(t.T, fmt.Sprint("outcome with ", p.Lines[i].Remarks), p.Lines[i].Outcome, outcome)
@@ -83,12 +83,12 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 	files := t.declare(declaration.Customer, ring.Item)
 
 	ctx, action := dealer.NewAction(t.Context())
-	bt.Must(0, t.shop.Received.Commit(ctx, bt.Must(t.shop.Received.Plan(ctx, bt.Must(received.ReadFolder(files)), supplier.Bought{})), false))
+	bt.Must(0, t.shop.Received.Commit(ctx, bt.Must(t.shop.Received.Plan(ctx, bt.Must(transfer.ReadDeclarationFolder(files)), origin.Bought{})), false))
 	reversal := bt.Must(t.shop.Undo.Plan(t.Context(), action.ID))
 	bt.Must(0, t.shop.Undo.Commit(t.Context(), reversal, false))
 	bt.WantEqual(test, "undone", reversal.Count(undo.Undone), 1)
 
-	item := t.take(t.shop, files, received.Registered)[0].Item
+	item := t.take(t.shop, files, transfer.Registered)[0].Item
 	s := t.summaryOf(item)
 	ruby := s.Parts[1]
 	if o := ruby.Origins[0]; o.Countries != "MZ" || o.Level != custodyv1.Evidence_EVIDENCE_STATED || s.Concerns.Adverse() != nil ||
@@ -101,24 +101,24 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 	bt.WantEqual(test, "purchase", bt.Must(dealer.SupplierOf(t.shop.Core, item)), "Example Gems, invoice 4411")
 	bt.WantEqual(test, "archive", bt.Must(t.shop.Book.FilesOf(item))[0].SHA256, book.File{Data: files["order/proof.zip"].Data}.SHA256())
 
-	t.take(t.shop, t.declare("", ring.Item), received.Known)
+	t.take(t.shop, t.declare("", ring.Item), transfer.Known)
 	t.steal(ring)
 	files = t.declare(declaration.US, ring.Item)
-	t.take(t.shop, files, received.Updated)
-	t.take(t.shop, files, received.Known)
+	t.take(t.shop, files, transfer.Updated)
+	t.take(t.shop, files, transfer.Known)
 	bt.WantEqual(test, "stolen", t.summaryOf(item).Concerns.Has(summary.Stolen), true)
 
 	t.shop.Do(t.shop.Retail.PlanSale(t.Context(), dealer.Target{Item: item}, bt.Order))
-	t.take(t.market.RestartEmpty(t.shop), files, received.Known)
+	t.take(t.market.RestartEmpty(t.shop), files, transfer.Known)
 }
 
 func TestGoodsSoldToAMemberComeOnce(test *testing.T) {
 	t := newTrade(test)
 	files := t.declare(declaration.Customer, t.seller.Stone("S-1").Item)
-	item := t.take(t.shop, files, received.Registered)[0].Item
+	item := t.take(t.shop, files, transfer.Registered)[0].Item
 	buyer := t.market.Trader("North Gems")
 	buyer.AcceptAll(t.shop.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: item}))
-	t.take(t.market.RestartEmpty(t.shop), files, received.Known)
+	t.take(t.market.RestartEmpty(t.shop), files, transfer.Known)
 }
 
 func TestParcelComesOnce(test *testing.T) {
@@ -127,14 +127,14 @@ func TestParcelComesOnce(test *testing.T) {
 	files := t.declare(declaration.Customer, parcel.Item)
 	t.shop.KillAfter(test, "stored", func() { t.take(t.shop, files) })
 	t.shop = t.market.Restart(t.shop)
-	t.take(t.shop, files, received.Known)
+	t.take(t.shop, files, transfer.Known)
 	t.shop.Take(test, "M-1", 10)
 	other := t.market.OtherComputer(t.shop)
 	t.market.SyncBooks(t.shop, other)
-	t.take(other, files, received.Known)
+	t.take(other, files, transfer.Known)
 
 	t.steal(parcel)
-	t.take(t.shop, t.declare(declaration.Customer, parcel.Item), received.Updated)
+	t.take(t.shop, t.declare(declaration.Customer, parcel.Item), transfer.Updated)
 	rest := bt.Must(t.shop.ResolveItem(t.Context(), "M-1"))
 	bt.WantEqual(test, "the rest is stolen", t.summaryOf(rest).Concerns.Has(summary.Stolen), true)
 
@@ -142,7 +142,7 @@ func TestParcelComesOnce(test *testing.T) {
 	for _, number := range []string{"A", "B"} {
 		whole := bt.Must(t.seller.Fresh().ResolveItem(t.Context(), "M-2"))
 		t.seller.Do(t.seller.Workshop.PlanTake(t.Context(), whole, &custodyv1.Portion{Count: 5}, dealer.Label{Stock: number}))
-		t.take(t.shop, t.declare(declaration.Customer, bt.Must(t.seller.Fresh().ResolveItem(t.Context(), number))), received.Registered)
+		t.take(t.shop, t.declare(declaration.Customer, bt.Must(t.seller.Fresh().ResolveItem(t.Context(), number))), transfer.Registered)
 	}
 }
 
@@ -152,21 +152,21 @@ func TestRefusals(test *testing.T) {
 	var packed bytes.Buffer
 	z := zip.NewWriter(&packed)
 	bt.Must(0, cmp.Or(z.AddFS(files), z.Close()))
-	d := bt.Must(received.Read(book.File{Data: packed.Bytes()}))
-	_, err := t.seller.Received.Plan(t.Context(), d, supplier.Bought{})
-	bt.WantEqual(test, "own ledger", fault.CodeOf(err), received.SameLedger)
+	d := bt.Must(transfer.ReadDeclaration(book.File{Data: packed.Bytes()}))
+	_, err := t.seller.Received.Plan(t.Context(), d, origin.Bought{})
+	bt.WantEqual(test, "own ledger", fault.CodeOf(err), transfer.SameLedger)
 
 	d.Declarant.Shipment.Memo = true
-	err = t.shop.Received.Commit(t.Context(), bt.Must(t.shop.Received.Plan(t.Context(), d, supplier.Bought{})), true)
-	bt.WantEqual(test, "memo", fault.CodeOf(err), received.NotBought)
+	err = t.shop.Received.Commit(t.Context(), bt.Must(t.shop.Received.Plan(t.Context(), d, origin.Bought{})), true)
+	bt.WantEqual(test, "memo", fault.CodeOf(err), transfer.NotBought)
 
 	for name, f := range files {
-		if _, err := received.Read(book.File{Name: name, Data: f.Data}); path.Base(name) != declaration.ArchiveFile {
-			bt.WantEqual(test, name+" alone", fault.CodeOf(err), received.NoDeclaration)
+		if _, err := transfer.ReadDeclaration(book.File{Name: name, Data: f.Data}); path.Base(name) != declaration.ArchiveFile {
+			bt.WantEqual(test, name+" alone", fault.CodeOf(err), transfer.NoDeclaration)
 		}
 		files[name] = &fstest.MapFile{Data: f.Data[:len(f.Data)/2]}
-		_, err = received.ReadFolder(files)
-		bt.WantEqual(test, name+" altered", fault.CodeOf(err), received.Altered)
+		_, err = transfer.ReadDeclarationFolder(files)
+		bt.WantEqual(test, name+" altered", fault.CodeOf(err), transfer.Altered)
 		files[name] = f
 	}
 
@@ -181,14 +181,14 @@ func TestReleasedArchiveUnpacked(test *testing.T) {
 	t := newTrade(test)
 	z := bt.Must(zip.OpenReader(recalled))
 	defer z.Close()
-	item := t.take(t.shop, z, received.Registered)[0].Item
+	item := t.take(t.shop, z, transfer.Registered)[0].Item
 	bt.WantEqual(test, "recalled", t.summaryOf(item).Concerns.Has(summary.Recalled), true)
 }
 
 func FuzzRead(f *testing.F) {
 	f.Add(bt.Must(os.ReadFile(recalled)))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if d, err := received.Read(book.File{Data: file}); d != nil && (err != nil || len(d.Items) == 0) {
+		if d, err := transfer.ReadDeclaration(book.File{Data: file}); d != nil && (err != nil || len(d.Items) == 0) {
 			t.Errorf("a declaration of %d items, with the error %v", len(d.Items), err)
 		}
 	})
@@ -197,8 +197,8 @@ func FuzzRead(f *testing.F) {
 func TestInvoiceLineComesOnceFromTwoLedgers(test *testing.T) {
 	t := newTrade(test)
 	t.shop.Stone("S-1")
-	t.take(t.shop, t.declare(declaration.Customer, t.seller.Stone("S-1").Item), received.Registered)
+	t.take(t.shop, t.declare(declaration.Customer, t.seller.Stone("S-1").Item), transfer.Registered)
 	t.seller = bt.NewMarket(test, ledgertest.OnVersion4, func(g *ledger.Genesis) { g.Name += "-joined" }).Trader("Example Gems")
 	files := t.declare(declaration.Customer, t.seller.Stone("S-1").Item, t.seller.Stone("S-2").Item)
-	bt.WantEqual(test, "code", t.take(t.shop, files, received.Refused, received.Registered)[0].Code, received.InStock)
+	bt.WantEqual(test, "code", t.take(t.shop, files, transfer.Refused, transfer.Registered)[0].Code, transfer.InStock)
 }

@@ -17,10 +17,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -262,13 +261,13 @@ func checkFixed(t *testing.T, before, typed, after stocklist.Values) {
 	}
 }
 
-func planImport(s *Shop, content string) *intake.Import {
+func planImport(s *Shop, content string) *stockimport.Import {
 	file := Must(stocklist.Open("made-up.csv", []byte(content), nil))
-	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	i := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Attended: true}))
 	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
 		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	return Must(i, s.Intake.PlanImport(context.Background(), i, intake.ImportOptions{}))
+	return Must(i, s.Intake.PlanImport(context.Background(), i, stockimport.ImportOptions{}))
 }
 
 func TestImportAfterAFix(t *testing.T) {
@@ -285,7 +284,7 @@ func TestImportAfterAFix(t *testing.T) {
 		s := NewMarket(t, c.rules).Trader("Corner Shop")
 		list := "SKU,Description,Qty,Metal\n" + c.stock + ",Plain band,5,"
 		var item dealer.Target
-		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), intake.ImportOptions{
+		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), stockimport.ImportOptions{
 			OnRow: func(_ *stocklist.Row, id ledger.ItemID) { item.Item = id },
 		}))
 		if c.sold {
@@ -295,8 +294,8 @@ func TestImportAfterAFix(t *testing.T) {
 		Must(fix(s, item, set("1.material="+c.metal)))
 		for metal, isWrong := range map[string]bool{"gold 14k": true, c.metal: false} {
 			p := planImport(s, list+metal).Plan
-			marked := slices.ContainsFunc(p.Outdated, func(c *importer.Change) bool {
-				return slices.ContainsFunc(c.Differences, func(d importer.Difference) bool { return d.Fixed })
+			marked := slices.ContainsFunc(p.Outdated, func(c *stockimport.Change) bool {
+				return slices.ContainsFunc(c.Differences, func(d stockimport.Difference) bool { return d.Fixed })
 			})
 			if p.New+len(p.Gone)+len(p.Left) > 0 || marked != isWrong {
 				t.Errorf("%+v, listed as %s: %s", c, metal, book.JSONText(p))

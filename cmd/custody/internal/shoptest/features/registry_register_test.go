@@ -7,7 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -34,7 +34,7 @@ func TestTypedSlips(t *testing.T) {
 	item := s.Do(plan("1.15", "612345679"), nil)
 	s.Do(s.Registry.PlanBorder(t.Context(), item, registry.Crossing{From: "BE", To: "US", HSCode: "7102.39.0050"}))
 	weight := Must(stocklist.Portion("1.25ct"))
-	p := Must(s.Documents.PlanDocument(t.Context(), item, documents.Document{
+	p := Must(s.Documents.PlanDocument(t.Context(), item, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, SHA256: make([]byte, 32),
 		Claims: []string{"origin:documented"}, Quantity: weight, Drawn: weight,
 	}))

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -92,7 +91,7 @@ func TestQueuedSalesOfALot(t *testing.T) {
 	wantWaiting(t, s)
 	var sold uint32
 	for _, sale := range Must(s.Trades(book.Sales)) {
-		sold += delivery.Pieces(Must(s.Item(sale.Item)))
+		sold += retail.Pieces(Must(s.Item(sale.Item)))
 		WantEqual(t, "payments", len(sale.Payments), 1)
 	}
 	WantEqual(t, "sold", sold, 10)

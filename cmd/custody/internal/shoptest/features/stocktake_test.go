@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -23,7 +23,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	for _, number := range []string{"MEL", ""} {
-		code := tag.Code(s.Melee(t, number).Item)
+		code := parse.TagCode(s.Melee(t, number).Item)
 		s.Take(t, code, 12)
 		s.Take(t, code, 150)
 		if l := Must(s.Fresh().Scanned(code)); l.View.Matter.Count != 38 || l.Stock != number {
@@ -40,7 +40,7 @@ func TestTagFollowsTheGoods(t *testing.T) {
 		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
 	}))
 	ring := dealer.Target{Item: Must(s.Fresh().ResolveItem(ctx, "R-1"))}
-	code := tag.Code(ring.Item)
+	code := parse.TagCode(ring.Item)
 	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
 		retail.Sale{Customer: "Example Setters", Country: "BE"}))
 	s.Do(s.Retail.PlanTakeBack(ctx, ring, retail.TakingIn{}))
@@ -107,13 +107,13 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	Must(0, s.SetLabel(borrowed.Item, dealer.Label{Stock: "BORROWED"}))
 	s.Do(s.Registry.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
 
-	Must(s.Fresh().Stocktake.AddScans("here", tag.Code(items["HERE"].Item), "SOLD",
+	Must(s.Fresh().Stocktake.AddScans("here", parse.TagCode(items["HERE"].Item), "SOLD",
 		"SOLD-AFTER", "LENT-SEEN", "LOST", "SEEN", "MISSING", "4006381333931"))
-	Must(0, s.Stocktake.UndoScan(tag.Code(items["MISSING"].Item)))
+	Must(0, s.Stocktake.UndoScan(parse.TagCode(items["MISSING"].Item)))
 	Must(0, s.Stocktake.CountLot("EXACT", "200"))
 	Must(0, s.Stocktake.CountLot("SHORT", "0"))
 	Must(s.Stocktake.AddScans("SHORT"))
-	if s.Stocktake.CountLot("SEEN", tag.Code(borrowed.Item)) == nil {
+	if s.Stocktake.CountLot("SEEN", parse.TagCode(borrowed.Item)) == nil {
 		t.Error("a scan passes for a count")
 	}
 	sell("SOLD-AFTER")

@@ -11,8 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -38,7 +37,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 	const count = 200
 	items := s.BuyRings(Castings, "R", count)
 	table := s.Ask(Castings).Set(1, "Country of mining", "Botswana").Set(count+2, "Source", "recycled").Set(2, "Source", "unknown")
-	answers := []*supplier.Answer{Must(s.PlanTable(table)), Must(s.PlanTable(table))}
+	answers := []*origin.Answer{Must(s.PlanTable(table)), Must(s.PlanTable(table))}
 	commits := 0
 	s.AfterStep = func(step string) {
 		if step == "signed" {
@@ -67,7 +66,7 @@ func TestLongestAnswersFitAGroup(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	s := newBuyerOnVersion4(t)
-	s.BuyRings(Castings, "R", supplier.AnswerBatch)
+	s.BuyRings(Castings, "R", origin.AnswerBatch)
 	name := strings.Repeat("n", ledger.StringBytesMax)
 	countries := slices.DeleteFunc(slices.Clone(ledger.Countries()), func(code string) bool {
 		_, err := inquiry.Reply{Countries: code}.Parse("gold")
@@ -77,9 +76,9 @@ func TestLongestAnswersFitAGroup(t *testing.T) {
 		Countries: strings.Join(countries[:ledger.CountriesMax], "/"), Producer: name, Refiner: name, RefinerID: "CID000000",
 		Owners: strings.Repeat("dealer in India;", inquiry.OwnersMax),
 	}
-	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+	if a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(origin.TypedAnswer{
 		Supplier: Castings, Material: "gold", Reply: reply, File: Letter,
-	})); a.Recorded != supplier.AnswerBatch {
+	})); a.Recorded != origin.AnswerBatch {
 		t.Errorf("%d recorded", a.Recorded)
 	}
 }
@@ -116,20 +115,20 @@ func TestBadRowsSignNothingWrong(t *testing.T) {
 		},
 	} {
 		a := Must(s.PlanTable(spoil(s.Ask(Castings).Set(1, country, "Botswana"))))
-		if err := s.Supplier.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != supplier.AnswerHasErrors ||
+		if err := s.Supplier.CommitAnswer(t.Context(), a, false); fault.CodeOf(err) != origin.AnswerHasErrors ||
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}
 		// Even if errors are skipped, R-1 must not take the answer of its invoice.
-		if slices.ContainsFunc(a.Changes, func(st *supplier.Statement) bool { return st.Stock == "R-1" }) {
+		if slices.ContainsFunc(a.Changes, func(st *origin.Statement) bool { return st.Stock == "R-1" }) {
 			t.Errorf("%s: would record %v", want, a.ChangeGroups())
 		}
 	}
 	table := s.Ask(Castings).Set(1, country, "Botswana")
-	if _, err := m.Open(m.Dealer()).PlanTable(table); fault.CodeOf(err) != supplier.ForeignAnswer {
+	if _, err := m.Open(m.Dealer()).PlanTable(table); fault.CodeOf(err) != origin.ForeignAnswer {
 		t.Errorf("another shop: %v", err)
 	}
-	if _, err := m.RestartEmpty(s).PlanTable(table); fault.CodeOf(err) != supplier.UnknownRequest {
+	if _, err := m.RestartEmpty(s).PlanTable(table); fault.CodeOf(err) != origin.UnknownRequest {
 		t.Errorf("another computer: %v", err)
 	}
 	if gapsCount(s) != 4 {
@@ -152,7 +151,7 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	ruby := s.Do(s.PlanGoods("material=gem species=ruby nature=natural stage=polished mass=1ct"))
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{ruby.Item}, supplier.Bought{Supplier: "Example Gems"}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{ruby.Item}, origin.Bought{Supplier: "Example Gems"}))
 	ring := s.SetInPiece(ruby, UnweighedGold)
 	if gaps := Must(s.Fresh().Supplier.Gaps("")); len(gaps) != 2 || gaps[0].Gaps[0].Part != ruby.Item || gaps[1].Supplier != "" {
 		t.Fatalf("gaps %+v", gaps)
@@ -166,7 +165,7 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 		_, ok := e.Event.Body.(*custodyv1.Attest)
 		return ok
 	})].Event
-	withdrawal := documents.DocumentWithdrawal{Attestation: filed.ID, Reason: custodyv1.AttestWithdrawReason(1)}
+	withdrawal := origin.DocumentWithdrawal{Attestation: filed.ID, Reason: custodyv1.AttestWithdrawReason(1)}
 	s.Do(s.Documents.PlanDocumentWithdrawal(t.Context(), ring, withdrawal))
 	if gapsCount(s) != 2 {
 		t.Errorf("%d gaps after the withdrawal, want 2", gapsCount(s))
@@ -179,15 +178,15 @@ func TestWhatIsWithheld(t *testing.T) {
 	s.BuyRings(Castings, "R", 1)
 	table := s.Ask(Castings).Set(1, "Source", "laboratory-grown").Set(3, "Source", "recycled").Set(3, "Refiner", Castings+" Ltd")
 	a := s.RecordAnswer(s.PlanTable(table))
-	if len(a.Withheld) != 2 || a.Withheld[0].Code != supplier.SaysGrown ||
-		a.Withheld[1].Code != supplier.SaysOwnName || a.Changes[0].Origin != "recycled" {
+	if len(a.Withheld) != 2 || a.Withheld[0].Code != origin.SaysGrown ||
+		a.Withheld[1].Code != origin.SaysOwnName || a.Changes[0].Origin != "recycled" {
 		t.Errorf("withheld %v, recorded %v", a.WithheldGroups(), a.ChangeGroups())
 	}
 	a = Must(s.PlanTable(table.Set(3, "Source", "").Set(3, "Country of mining", "Peru")))
 	if len(a.Changes) != 1 || len(a.Changes[0].Raises) != 1 || a.Changes[0].Raises[0].Code != summary.DocumentsDiffer {
 		t.Errorf("another answer would record %v, want one change with a warning", a.ChangeGroups())
 	}
-	general := supplier.TypedAnswer{Supplier: Castings, Material: "diamonds", Reply: inquiry.Reply{Countries: "Canada"}, File: Letter}
+	general := origin.TypedAnswer{Supplier: Castings, Material: "diamonds", Reply: inquiry.Reply{Countries: "Canada"}, File: Letter}
 	if a := Must(s.Supplier.PlanTypedAnswer(general)); len(a.Changes) > 0 {
 		t.Errorf("a general answer covers stones that were called laboratory-grown: %v", a.ChangeGroups())
 	}
@@ -197,12 +196,12 @@ func TestStandingAnswerCoversOnlyLaterPurchases(t *testing.T) {
 	t.Parallel()
 	_, s := NewBuyer(t)
 	earlier := s.BuyRings(Castings, "R", 2)
-	typed := supplier.TypedAnswer{
+	typed := origin.TypedAnswer{
 		Supplier: Castings, Material: "gold", Items: earlier[:1], Reply: inquiry.Reply{Source: "recycled"}, File: Letter, Standing: true,
 	}
 	s.RecordAnswer(s.Supplier.PlanTypedAnswer(typed))
 	later := s.BuyRings(Castings, "S", 2)
-	Must(0, s.Supplier.SetBought(later[1:], supplier.Bought{Day: "2001-02-03"}))
+	Must(0, s.Supplier.SetBought(later[1:], origin.Bought{Day: "2001-02-03"}))
 	if gapsCount(s) != 7 || Must(s.Supplier.Proposals())[0].Proposed() != 1 {
 		t.Errorf("%d gaps, proposals %v", gapsCount(s), Must(s.Supplier.Proposals()))
 	}
@@ -215,7 +214,7 @@ func TestSuppliersAreMergedAndForgotten(t *testing.T) {
 	t.Parallel()
 	m, s := NewBuyer(t)
 	items := s.BuyRings(Castings, "R", 1)
-	Must(0, s.Supplier.SetBought(items, supplier.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
+	Must(0, s.Supplier.SetBought(items, origin.Bought{Day: "2001-02-03", Files: []book.File{Letter}}))
 	table := s.Ask(Castings).Set(1, "Country of mining", "Canada").Set(1, "Also for later deliveries", "yes")
 	secret := book.Shared(make([]byte, 32))
 	merge := func(from, to *Shop) {

@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -56,7 +55,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 		func() { s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Country: "BE"})) },
 	} {
 		change()
-		got, want := view(s.Fresh()), view(NewShop(&dealer.Service{Data: shopdata.Of(s.Book), Book: s.Book, Client: s.Client, Now: s.Now}))
+		got, want := view(s.Fresh()), view(NewShop(&dealer.Service{Data: dealer.DataOf(s.Book), Book: s.Book, Client: s.Client, Now: s.Now}))
 		if got != want || got == before {
 			t.Fatalf("after change %d:\n%s\nwant\n%s", i, got, want)
 		}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -26,7 +26,7 @@ func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
 	r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee,
 		"material=diamond nature=lab-grown stage=polished count=2 mass=1ct", "material=pearl nature=cultured species=akoya count=2 mass=4ct"))
 	item := s.Do(s.Registry.PlanRegistration(t.Context(), r)).Item
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, supplier.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings}))
 	return item
 }
 
@@ -59,7 +59,7 @@ func TestAnswerGivesThePast(t *testing.T) {
 
 	later := buyBrooch(t, s)
 	s.RecordAnswer(s.Fresh().Supplier.PlanStanding(Castings))
-	s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+	s.RecordAnswer(s.Supplier.PlanTypedAnswer(origin.TypedAnswer{
 		Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Owners: "cutter in Israel"}, File: Letter,
 	}))
 	WantEqual(t, "later delivery", pastOf(t, s, later), "[[] [{cutter IL}] IN[{dealer BE}] []]")
@@ -81,8 +81,8 @@ func TestOldRulesSayWhatIsNotRecorded(t *testing.T) {
 	for material, reply := range map[string]inquiry.Reply{
 		"diamond": {Countries: "Botswana", Owners: inquiry.OwnersExample}, "cultured akoya pearl": {GrownIn: "Japan"},
 	} {
-		a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(supplier.TypedAnswer{Supplier: Castings, Material: material, Reply: reply, File: Letter}))
-		if len(a.Withheld) != 1 || a.Withheld[0].Code != supplier.SaysMore {
+		a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(origin.TypedAnswer{Supplier: Castings, Material: material, Reply: reply, File: Letter}))
+		if len(a.Withheld) != 1 || a.Withheld[0].Code != origin.SaysMore {
 			t.Errorf("%s: withheld %v", material, a.WithheldGroups())
 		}
 	}

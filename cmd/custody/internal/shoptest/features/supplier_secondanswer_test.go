@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -27,7 +27,7 @@ func TestSecondAnswerIsRecordedAsAWarning(t *testing.T) {
 		{"RU", nil, 3, 3},
 		{"RU", nil, 0, 3},
 	} {
-		a := s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+		a := s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(origin.TypedAnswer{
 			Supplier: Castings, Material: "diamond", Items: step.items, Reply: inquiry.Reply{Countries: step.country}, File: Letter,
 		}))
 		warned := 0

@@ -9,10 +9,10 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -104,7 +104,7 @@ func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
 func TestPurchaseKeepsItsQuantity(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	parcel := s.m.Melee(s.Shop, false)
-	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{parcel}, supplier.Bought{Supplier: Castings}))
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{parcel}, origin.Bought{Supplier: Castings}))
 	bought := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{}))[0].Goods }
 	before := bought()
 	buyer := s.m.Trader("North Gems")

@@ -12,10 +12,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -60,15 +59,15 @@ func (s shop) reverse(id string) *undo.Reversal {
 
 func (s shop) size() uint64 { return Must(s.Client.TreeHead(s.ctx, 0, client.Linearizable)).Size }
 
-func (s shop) imports(rows string) *intake.Import {
+func (s shop) imports(rows string) *stockimport.Import {
 	file := Must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In,Price,Supplier\n"+rows), nil))
-	i := Must(intake.ReadImport(s.Book, intake.ImportRequest{File: file, Attended: true}))
+	i := Must(stockimport.ReadImport(s.Book, stockimport.ImportRequest{File: file, Attended: true}))
 	for q := Must(i.Question()); q != nil; q = Must(i.Question()) {
 		Must(0, i.Answer(q.Question, q.Choices[0]))
 	}
-	Must(0, s.Intake.PlanImport(s.ctx, i, intake.ImportOptions{}))
-	i.Plan.Updates = []importer.Update{importer.Reprice}
-	Must(s.Intake.CommitImport(s.ctx, i, intake.ImportOptions{}))
+	Must(0, s.Intake.PlanImport(s.ctx, i, stockimport.ImportOptions{}))
+	i.Plan.Updates = []stockimport.Update{stockimport.Reprice}
+	Must(s.Intake.CommitImport(s.ctx, i, stockimport.ImportOptions{}))
 	return i
 }
 
@@ -76,8 +75,8 @@ func (s shop) orders(file string) {
 	Must(0, s.Till.CommitOrders(s.ctx, Must(s.Till.PlanOrders(s.ctx, []byte(file), orderfile.Options{}))))
 }
 
-func (s shop) answers(material string, reply inquiry.Reply) *supplier.Answer {
-	return s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(supplier.TypedAnswer{
+func (s shop) answers(material string, reply inquiry.Reply) *origin.Answer {
+	return s.RecordAnswer(s.Fresh().Supplier.PlanTypedAnswer(origin.TypedAnswer{
 		Supplier: Castings, Material: material, Reply: reply, File: Letter, Standing: reply.Countries != "",
 	}))
 }

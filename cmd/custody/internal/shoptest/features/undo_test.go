@@ -12,8 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -59,14 +59,14 @@ var mistakes = []struct {
 		rings(s)
 		s.Stone("D")
 	}, func(s shop) {
-		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("R-1").Item, s.item("D").Item}, supplier.Bought{
+		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("R-1").Item, s.item("D").Item}, origin.Bought{
 			Supplier: "Example Gems", Invoice: "9", Day: "2020-02-03", Files: []book.File{{Name: "9.txt", Data: []byte("9")}},
 		}))
 	}, false},
 	{"assemblies", func(s shop) {
 		s.registers("MEL", "material=diamond nature=natural stage=polished count=100 mass=2ct")
 		s.registers("GRAIN", "gold 18k 50g form=bulk")
-		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("MEL").Item}, supplier.Bought{Supplier: Castings}))
+		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("MEL").Item}, origin.Bought{Supplier: Castings}))
 	}, func(s shop) {
 		ctx, _ := dealer.NewAction(s.ctx)
 		for _, number := range []string{"R-1", "R-2"} {
@@ -187,11 +187,11 @@ func TestAnswersOfEarlierReleasesAreUndone(t *testing.T) {
 func TestUndoKeepsLaterEditsAndErasedNames(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	items := s.BuyRings(Castings, "R", 2)
-	edit := supplier.Bought{Supplier: "Example Gems"}
+	edit := origin.Bought{Supplier: "Example Gems"}
 	WantEqual(t, "warnings", len(Must(s.Supplier.Overwritten(items, edit))), 1)
 	Must(0, s.Supplier.SetBought(items, edit))
 	first := s.last()
-	Must(0, s.Supplier.SetBought(items[:1], supplier.Bought{Supplier: "Example Mounts"}))
+	Must(0, s.Supplier.SetBought(items[:1], origin.Bought{Supplier: "Example Mounts"}))
 	WantEqual(t, "lines that stay", staying(s.reverse(first)), "map[R-1:edited-since]")
 	Must(0, s.Book.Forget(Must(s.Book.Mentions("Example Gems"))))
 	WantEqual(t, "after erasing", staying(s.reverse(s.last())), "map[R-1:no-reversal]")

@@ -11,9 +11,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -248,7 +248,7 @@ func TestCutAndSellLengths(t *testing.T) {
 func TestRemovedLineKeepsAnswersInPlace(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	ring := b.enter("R", "form=piece", diamond+"mass=1ct", diamond+"mass=0.5ct", diamond+"mass=0.2ct")
-	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring.Item}, supplier.Bought{Supplier: Castings}))
+	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
 	table := b.Ask(Castings)
 	Must(0, b.Book.SetNote(book.SupplierSaid, dealer.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
 	b.do(b.Workshop.PlanReplacement(t.Context(), ring, workshop.Replacement{Stone: "1", Old: workshop.Kept}))

@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -64,10 +64,10 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Stone("A-1")
-	invoice := documents.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
+	invoice := origin.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
 	for code, p := range map[fault.Code]*dealer.Plan{
-		documents.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
+		origin.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
 		dealer.OthersMustSign: Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{
 			{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1},
 		})),

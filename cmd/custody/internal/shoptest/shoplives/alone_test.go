@@ -16,8 +16,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -187,7 +187,7 @@ func (s *loneShop) damageBook() {
 	page := s.random.IntN(4) // the header, or the root of a table or index
 	clear(content[page*pageBytes:][:pageBytes])
 	noError(os.WriteFile(s.bookPath(), content, 0o600))
-	s.settle(shopbackup.BookDamaged)
+	s.settle(backup.BookDamaged)
 }
 
 func (s *loneShop) rollBackBook() {
@@ -196,7 +196,7 @@ func (s *loneShop) rollBackBook() {
 	s.sell()
 	s.plug(s.coin())
 	noError(os.WriteFile(s.bookPath(), older, 0o600))
-	s.settle(shopbackup.BookOlder)
+	s.settle(backup.BookOlder)
 }
 
 func (s *loneShop) rollBackSettings() {
@@ -215,7 +215,7 @@ func (s *loneShop) rollBackSettings() {
 		s.sell()
 		s.plug(true)
 	}
-	s.settle(shopbackup.Newer)
+	s.settle(backup.Newer)
 }
 
 // keepPrivate restores the modes that os.CopyFS widens.
@@ -232,7 +232,7 @@ func keepPrivate(dir string) {
 // settle expects a stop, and either recovers or goes on. Then come more backups than the thinning keeps in a row.
 func (s *loneShop) settle(want fault.Code) {
 	var stop error
-	recovers := want == shopbackup.BookDamaged || s.coin()
+	recovers := want == backup.BookDamaged || s.coin()
 	s.run(func(service *shop.Service) {
 		if _, stop = service.Signer(); stop != nil && !recovers {
 			must(service.OwnBackup.GoOn(s.t.Context()))
@@ -290,18 +290,18 @@ func (s *loneShop) damageBackup() {
 	s.loseComputer()
 }
 
-func (s *loneShop) goodBackups() []shopbackup.Generation {
+func (s *loneShop) goodBackups() []backup.Generation {
 	folder := s.drive
 	if s.unplugged {
 		folder += "-away"
 	}
-	return filter(must(shopbackup.List(folder)), func(g shopbackup.Generation) bool { return !g.Damaged })
+	return filter(must(backup.List(folder)), func(g backup.Generation) bool { return !g.Damaged })
 }
 
-func (s *loneShop) salesIn(g shopbackup.Generation) []string {
+func (s *loneShop) salesIn(g backup.Generation) []string {
 	if _, known := s.contents[g.Made]; !known {
 		dir := s.t.TempDir()
-		source := must(shopbackup.OpenSource(g.Path, must(enroll.DecodePaperKey(s.sheet.Key))))
+		source := must(backup.OpenSource(g.Path, must(enroll.DecodePaperKey(s.sheet.Key))))
 		noError(source.Unpack(dir))
 		b := must(book.Open(filepath.Join(dir, source.Owner().FileName()), source.Owner()))
 		defer b.Close()

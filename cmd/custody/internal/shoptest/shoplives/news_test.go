@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -28,11 +28,11 @@ var badNews = []action{
 
 func (c *computer) forgeReport(t dealer.Target) {
 	sum := sha256.Sum256(contentOf(fmt.Sprint("report ", c.next())))
-	filed := c.commit(c.Documents.PlanDocument(c.ctx, t, documents.Document{
+	filed := c.commit(c.Documents.PlanDocument(c.ctx, t, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:],
 		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
 	}))
-	c.commit(c.Documents.PlanDocumentWithdrawal(c.ctx, t, documents.DocumentWithdrawal{
+	c.commit(c.Documents.PlanDocumentWithdrawal(c.ctx, t, origin.DocumentWithdrawal{
 		Attestation: filed.Receipt.Event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
 	}))
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -80,13 +80,13 @@ func (c *computer) importList() {
 func (c *computer) importRows(rows []string) {
 	c.open().log("import %q", rows)
 	file := must(stocklist.Open("made-up.csv", []byte("Stock,Shape,Carat,Color,Mined In\n"+strings.Join(rows, "")), nil))
-	list := must(intake.ReadImport(c.Book, intake.ImportRequest{File: file, Attended: true}))
+	list := must(stockimport.ReadImport(c.Book, stockimport.ImportRequest{File: file, Attended: true}))
 	for q := must(list.Question()); q != nil; q = must(list.Question()) {
 		noError(list.Answer(q.Question, q.Choices[0]))
 	}
-	noError(c.Intake.PlanImport(c.ctx, list, intake.ImportOptions{}))
+	noError(c.Intake.PlanImport(c.ctx, list, stockimport.ImportOptions{}))
 	c.request(func() {
-		result := must(c.Intake.CommitImport(c.ctx, list, intake.ImportOptions{}))
+		result := must(c.Intake.CommitImport(c.ctx, list, stockimport.ImportOptions{}))
 		require(result.Registered == len(rows), "an import of %d rows gives %+v", len(rows), result)
 	})
 }
@@ -293,7 +293,7 @@ func (c *computer) fileDocument() {
 	file := book.File{Name: name, Data: contentOf(name)}
 	sum := sha256.Sum256(file.Data)
 	c.files[name] = attempted
-	c.commit(c.Documents.PlanDocument(c.ctx, dealer.Target{Item: item}, documents.Document{
+	c.commit(c.Documents.PlanDocument(c.ctx, dealer.Target{Item: item}, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:], File: &file,
 		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
 	}))

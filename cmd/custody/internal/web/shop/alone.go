@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -77,7 +77,7 @@ func (s *server) backUpLast() {
 }
 
 // ownBackupText says when the records were last backed up.
-func (v *visit) ownBackupText(status shopbackup.Status) string {
+func (v *visit) ownBackupText(status backup.Status) string {
 	switch {
 	case status.Sample:
 		return "The sample shop has no backup."
@@ -94,6 +94,6 @@ func (v *visit) ownBackupText(status shopbackup.Status) string {
 }
 
 type ownBackupPage struct {
-	shopbackup.Status
+	backup.Status
 	Warnings []dealer.Warning
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -15,25 +15,25 @@ import (
 
 // answerReview is a supplier's answer as the person decides on it.
 type answerReview struct {
-	*supplier.Answer
+	*origin.Answer
 	Warnings []dealer.Warning
-	Errors   site.Excerpt[supplier.RowError]
+	Errors   site.Excerpt[origin.RowError]
 	Remarks  site.Excerpt[string]
 }
 
 func importReturned(t *task) error {
-	returned, err := supplier.ReadReturned(t.file("file"))
+	returned, err := origin.ReadReturned(t.file("file"))
 	switch {
 	case err != nil:
 		return fault.At("file", err)
 	case returned == nil:
-		return fault.New(supplier.EmptyAnswer, "file", "this is not a request that came back")
+		return fault.New(origin.EmptyAnswer, "file", "this is not a request that came back")
 	}
 	return t.takeReturned(returned, "file")
 }
 
-func (t *task) takeReturned(returned *supplier.Returned, field string) error {
-	return t.takeAnswer(func() (*supplier.Answer, error) {
+func (t *task) takeReturned(returned *origin.Returned, field string) error {
+	return t.takeAnswer(func() (*origin.Answer, error) {
 		answer, err := t.Dealer.Supplier.PlanReturned(returned)
 		return answer, fault.At(field, err)
 	})
@@ -41,7 +41,7 @@ func (t *task) takeReturned(returned *supplier.Returned, field string) error {
 
 func typeAnswer(t *task) error {
 	v := t.Values
-	typed := supplier.TypedAnswer{
+	typed := origin.TypedAnswer{
 		Supplier: v["supplier"], Material: v["material"], Invoice: v["invoice"], File: t.file("file"), Standing: v["standing"] == "true",
 		Reply: inquiry.Reply{
 			Source: v["source"], Countries: v["countries"], Producer: v["producer"], Refiner: v["refiner"], RefinerID: v["refiner-id"],
@@ -54,7 +54,7 @@ func typeAnswer(t *task) error {
 	if typed.Reply == (inquiry.Reply{Source: inquiry.Sources[0]}) { // as the blank form has it
 		return fault.New(fault.Missing, "countries", "expected the country of mining; or choose another source")
 	}
-	return t.takeAnswer(func() (*supplier.Answer, error) {
+	return t.takeAnswer(func() (*origin.Answer, error) {
 		for _, name := range site.SplitList(v["numbers"], ",;") {
 			item, err := t.Dealer.ResolveItem(t.Ctx, name)
 			if err != nil {
@@ -67,7 +67,7 @@ func typeAnswer(t *task) error {
 }
 
 func useStanding(t *task) error {
-	return t.takeAnswer(func() (*supplier.Answer, error) { return t.Dealer.Supplier.PlanStanding(t.Values["supplier"]) })
+	return t.takeAnswer(func() (*origin.Answer, error) { return t.Dealer.Supplier.PlanStanding(t.Values["supplier"]) })
 }
 
 func endStanding(t *task) error {
@@ -80,7 +80,7 @@ func endStanding(t *task) error {
 }
 
 // takeAnswer shows what an answer changes, and records it once that is confirmed.
-func (t *task) takeAnswer(plan func() (*supplier.Answer, error)) error {
+func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	if err := t.Dealer.Sync(t.Ctx); err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/booksync"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -67,7 +67,7 @@ func (v *visit) Backup() string {
 }
 
 type backupPage struct {
-	booksync.Status
+	backup.SyncStatus
 	Losses  []lostentries.Loss
 	Nodes   []string // addresses
 	Reading meter.Reading
@@ -79,7 +79,7 @@ func (v *visit) showBackup() (err error) {
 		return v.Render("own-backup", "Backup", ownBackupPage{keeper.Inspect(), v.Dealer.OwnBackupWarnings()})
 	}
 	p := backupPage{Reading: v.backup.Read(), Nodes: dealer.NodeAddresses(v.Dealer.Client.Members())}
-	if p.Status, err = v.Dealer.BookStatus(); err != nil {
+	if p.SyncStatus, err = v.Dealer.BookStatus(); err != nil {
 		return err
 	}
 	if p.Losses, err = v.Dealer.Recovery.Losses(); err != nil {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -32,9 +32,9 @@ func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	goods.Kimberley = documents.DocumentNumber(t.Values["kimberley"])
+	goods.Kimberley = origin.DocumentNumber(t.Values["kimberley"])
 	return t.Dealer.Registry.PlanBorders(t.Ctx, goods, registry.Crossing{
-		From: t.Values["from"], To: t.Values["to"], HSCode: documents.DocumentNumber(t.Values["hs"]),
+		From: t.Values["from"], To: t.Values["to"], HSCode: origin.DocumentNumber(t.Values["hs"]),
 	})
 }
 

@@ -3,7 +3,7 @@ package shop
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/carry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -14,7 +14,7 @@ var carryForms = []*form{{
 }}
 
 func carryStock(t *task) error {
-	source, err := carry.Source(t.Account, t.Values["from"])
+	source, err := transfer.Source(t.Account, t.Values["from"])
 	if err != nil {
 		return err
 	}
@@ -24,7 +24,7 @@ func carryStock(t *task) error {
 		return err
 	}
 	defer from.Close()
-	report, err := carry.Run(t.Ctx, t.Account, from.Core, t.Dealer.Core, func(r carry.Report) error {
+	report, err := transfer.Run(t.Ctx, t.Account, from.Core, t.Dealer.Core, func(r transfer.Report) error {
 		return t.Agree(site.Review{Lead: r.Summary(), Lines: r.Lines(), Button: "Carry it over"})
 	})
 	if report.Done {
@@ -35,7 +35,7 @@ func carryStock(t *task) error {
 }
 
 // StockToCarry returns the self-kept profiles whose stock waits to be carried over.
-func (v *visit) StockToCarry() []string { return carry.Waiting(v.Account, v.Dealer.Core) }
+func (v *visit) StockToCarry() []string { return transfer.Waiting(v.Account, v.Dealer.Core) }
 
 // MayJoin reports whether the shop keeps real records alone, and still works in them.
 func (v *visit) MayJoin() bool {

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -20,14 +20,14 @@ type originChart struct {
 	mu      sync.Mutex
 	serial  uint64 // guarded by mu, as are the fields below; of the book's changes at the start of the last run
 	running bool
-	shares  *supplier.OriginShares // nil until a run has worked
-	problem string                 // of the last run
+	shares  *origin.OriginShares // nil until a run has worked
+	problem string               // of the last run
 	ended   time.Time
 }
 
 // chartState is the chart as it is now.
 type chartState struct {
-	*supplier.OriginShares
+	*origin.OriginShares
 	Running bool
 	Problem string
 	ended   time.Time
@@ -77,7 +77,7 @@ func (s *server) computeChart() {
 
 // chartRow is one material's bar.
 type chartRow struct {
-	*supplier.MaterialShares
+	*origin.MaterialShares
 	Sum    string
 	Pieces []chartPiece
 }
@@ -101,7 +101,7 @@ func (c chartState) Rows() (rows []chartRow) {
 		total := m.Total()
 		row := chartRow{MaterialShares: m, Sum: shareText(m, total, "")}
 		for kind, share := range m.Shares {
-			if share == (supplier.OriginShare{}) {
+			if share == (origin.OriginShare{}) {
 				continue
 			}
 			piece := chartLegend[kind]
@@ -114,7 +114,7 @@ func (c chartState) Rows() (rows []chartRow) {
 	return rows
 }
 
-func shareText(m *supplier.MaterialShares, share supplier.OriginShare, afterWeight string) string {
+func shareText(m *origin.MaterialShares, share origin.OriginShare, afterWeight string) string {
 	var weighed, unweighed string
 	if share.Micrograms > 0 {
 		weighed = m.Weight(share.Micrograms) + afterWeight
@@ -126,7 +126,7 @@ func shareText(m *supplier.MaterialShares, share supplier.OriginShare, afterWeig
 }
 
 // percent never rounds to none or all.
-func percent(micrograms uint64, total supplier.OriginShare) string {
+func percent(micrograms uint64, total origin.OriginShare) string {
 	rounded := math.Round(100 * float64(micrograms) / float64(max(total.Micrograms, 1)))
 	text := fmt.Sprintf("%.0f%%", rounded)
 	switch {

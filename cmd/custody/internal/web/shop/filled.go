@@ -6,7 +6,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shopdata"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -55,7 +54,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 	return f, f.suggest(v.Dealer.Data)
 }
 
-func (f *filled) suggest(d shopdata.Data) error {
+func (f *filled) suggest(d dealer.Data) error {
 	switch f.Name {
 	case "set-outside": // the piece is a new item
 		clear(f.Values)

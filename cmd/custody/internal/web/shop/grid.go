@@ -8,8 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/grid"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -19,14 +18,14 @@ import (
 // gridPrompt is an import that waits for the review of its materials. The review has a route of its own, so that an
 // edit from an older tab is saved too.
 type gridPrompt struct {
-	*grid.Grid
+	*stockimport.Grid
 	*stocklist.Preview
 	File string
 }
 
 // reviewMaterials waits until the person leaves the grid.
-func (t *task) reviewMaterials(i *intake.Import) error {
-	g := grid.New(i.List, i.SaveEdits)
+func (t *task) reviewMaterials(i *stockimport.Import) error {
+	g := stockimport.NewGrid(i.List, i.SaveEdits)
 	defer g.Close()
 	for {
 		_, err := t.ask(t.Ctx, prompt{Grid: &gridPrompt{g, i.List.Preview, i.File.Name}})
@@ -45,7 +44,7 @@ func gridOf(p site.Progress) *gridPrompt {
 }
 
 type gridPage struct {
-	grid.Page
+	stockimport.GridPage
 	List           *gridPrompt
 	Job, Search    string
 	Entries        []gridEntry
@@ -54,11 +53,11 @@ type gridPage struct {
 }
 
 type gridEntry struct {
-	grid.Row
+	stockimport.GridRow
 	Title, Recorded string
 	Source          []markedCell
-	Fields          grid.Edit // with an empty part at the end
-	Count           int       // of its section, if it is the first of that on the page
+	Fields          stockimport.Edit // with an empty part at the end
+	Count           int              // of its section, if it is the first of that on the page
 	Focus           bool
 }
 
@@ -102,14 +101,14 @@ func markDoubts(m stocklist.Materials) (cells []markedCell) {
 func (v *visit) showGrid(job string, g *gridPrompt) error {
 	number, _ := strconv.Atoi(v.R.FormValue("page"))
 	p := gridPage{List: g, Job: job, Search: v.R.FormValue("find"), NoSelection: v.R.FormValue("unselected") != ""}
-	p.Page = g.Page(p.Search, number)
+	p.GridPage = g.Page(p.Search, number)
 	p.Previous = p.Number - 1
 	p.Next = (p.Number + 1) % (p.Last + 1)
-	focus := slices.IndexFunc(p.Rows, func(r grid.Row) bool { return r.Rejection != "" })
+	focus := slices.IndexFunc(p.Rows, func(r stockimport.GridRow) bool { return r.Rejection != "" })
 	for n, r := range p.Rows {
-		e := gridEntry{Row: r, Title: cmp.Or(r.Stock, r.Place.String()), Source: markDoubts(r.Materials), Fields: r.Form(), Focus: n == focus}
+		e := gridEntry{GridRow: r, Title: cmp.Or(r.Stock, r.Place.String()), Source: markDoubts(r.Materials), Fields: r.Form(), Focus: n == focus}
 		e.Recorded = r.ShortBill
-		e.Fields.Parts = append(slices.Clip(e.Fields.Parts), grid.Part{})
+		e.Fields.Parts = append(slices.Clip(e.Fields.Parts), stockimport.EditPart{})
 		if n == 0 || r.Section != p.Rows[n-1].Section {
 			e.Count = p.Counts[r.Section]
 		}
@@ -119,14 +118,14 @@ func (v *visit) showGrid(job string, g *gridPrompt) error {
 }
 
 // gridEdits returns the rows that differ from what the form showed, and the selected ones.
-func gridEdits(form url.Values) map[string]grid.Edit {
-	edits := map[string]grid.Edit{}
-	for _, id := range form["row"][:min(len(form["row"]), grid.PageRows)] {
-		e := grid.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Loose: form.Has("loose-" + id)}
+func gridEdits(form url.Values) map[string]stockimport.Edit {
+	edits := map[string]stockimport.Edit{}
+	for _, id := range form["row"][:min(len(form["row"]), stockimport.GridPageRows)] {
+		e := stockimport.Edit{Open: form.Has("open-" + id), Skip: form.Has("skip-" + id), Loose: form.Has("loose-" + id)}
 		for fields := range slices.Chunk(form["part-"+id], 3) {
 			fields = append(fields, "", "")
-			p := grid.Part{Material: words.OneLine(fields[0]), Weight: words.OneLine(fields[1]), Origin: words.OneLine(fields[2])}
-			if p != (grid.Part{}) {
+			p := stockimport.EditPart{Material: words.OneLine(fields[0]), Weight: words.OneLine(fields[1]), Origin: words.OneLine(fields[2])}
+			if p != (stockimport.EditPart{}) {
 				e.Parts = append(e.Parts, p)
 			}
 		}
@@ -136,7 +135,7 @@ func gridEdits(form url.Values) map[string]grid.Edit {
 		}
 		switch action {
 		case "replace":
-			e = grid.EditOf(form.Get("materials"))
+			e = stockimport.EditOf(form.Get("materials"))
 		case "complete":
 			e.Open = false
 		case "skip":
@@ -155,14 +154,14 @@ func gridEdits(form url.Values) map[string]grid.Edit {
 func (v *visit) editGrid() error {
 	j, err := v.Job()
 	if err != nil {
-		return grid.ErrClosed
+		return stockimport.ErrClosed
 	}
 	progress, _ := j.Progress()
 	g := gridOf(progress)
 	if v.Phone {
 		return site.ErrNoPage
 	} else if g == nil {
-		return grid.ErrClosed
+		return stockimport.ErrClosed
 	}
 	if err := v.ParseForm(); err != nil {
 		return err

@@ -9,11 +9,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/grid"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -23,7 +21,7 @@ import (
 
 // importResult is what became of a list.
 type importResult struct {
-	intake.ImportResult
+	stockimport.ImportResult
 	Refusals site.Excerpt[string]
 }
 
@@ -33,12 +31,12 @@ func importList(t *task) error {
 			return err
 		}
 	}
-	if d, err := received.Read(t.file("list")); err != nil {
+	if d, err := transfer.ReadDeclaration(t.file("list")); err != nil {
 		return fault.At("list", err)
 	} else if d != nil {
 		return t.takeDeclaration(d)
 	}
-	if returned, err := supplier.ReadReturned(t.file("list")); err != nil {
+	if returned, err := origin.ReadReturned(t.file("list")); err != nil {
 		return fault.At("list", err)
 	} else if returned != nil {
 		return t.takeReturned(returned, "list")
@@ -51,7 +49,7 @@ func importList(t *task) error {
 	if err := t.askQuestions(i); err != nil {
 		return err
 	}
-	if grid.Needed(i.List) {
+	if stockimport.NeedsGrid(i.List) {
 		if err := t.reviewMaterials(i); err != nil {
 			return err
 		}
@@ -74,7 +72,7 @@ func importList(t *task) error {
 	return t.commitImport(i)
 }
 
-func (t *task) readList() (*intake.Import, error) {
+func (t *task) readList() (*stockimport.Import, error) {
 	answers := stocklist.Answers{stocklist.KeyConfirm: "all"} // the grid shows the proposals
 	if how := t.Values["acquired"]; how != "" {
 		answers[stocklist.KeyAcquired] = how
@@ -84,13 +82,13 @@ func (t *task) readList() (*intake.Import, error) {
 		return nil, err
 	}
 	file.Reviewed = true
-	intake.UseAccount(t.Ctx, file, t.Account)
-	return intake.ImportRequest{
+	stockimport.UseAccount(t.Ctx, file, t.Account)
+	return stockimport.ImportRequest{
 		File: file, Answers: answers, Attended: true, Recall: t.Values["ask-again"] != "true",
 	}.Read(t.Dealer.Intake)
 }
 
-func (t *task) askQuestions(i *intake.Import) error {
+func (t *task) askQuestions(i *stockimport.Import) error {
 	for {
 		q, err := i.Question()
 		if err != nil {
@@ -106,11 +104,11 @@ func (t *task) askQuestions(i *intake.Import) error {
 }
 
 // planImport asks what is open and, unless the list is refused, plans it.
-func (t *task) planImport(i *intake.Import) error {
+func (t *task) planImport(i *stockimport.Import) error {
 	if err := t.askQuestions(i); err != nil || i.Refusal() != nil {
 		return err
 	}
-	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, intake.ImportOptions{}); err != nil {
+	if err := t.Dealer.Intake.PlanImport(t.Ctx, i, stockimport.ImportOptions{}); err != nil {
 		return err
 	}
 	if err := t.askDoubts(i.Plan); err != nil {
@@ -119,7 +117,7 @@ func (t *task) planImport(i *intake.Import) error {
 	return t.askChoices(i)
 }
 
-func (t *task) askQuestion(i *intake.Import, q *intake.ImportQuestion) error {
+func (t *task) askQuestion(i *stockimport.Import, q *stockimport.ImportQuestion) error {
 	p := prompt{Question: q.Question}
 	if q.Rejected != "" {
 		p.Error = fmt.Sprintf("%q was not understood.", q.Rejected)
@@ -136,7 +134,7 @@ func (t *task) askQuestion(i *intake.Import, q *intake.ImportQuestion) error {
 	}
 }
 
-func (t *task) askDoubts(plan *importer.Plan) (err error) {
+func (t *task) askDoubts(plan *stockimport.Plan) (err error) {
 	var answer url.Values
 	for _, c := range plan.Changes() {
 		if c.Doubt == "" {
@@ -147,13 +145,13 @@ func (t *task) askDoubts(plan *importer.Plan) (err error) {
 				return err
 			}
 		}
-		c.Decision = importer.Decision(answer.Get("choice")) // an unknown one skips the row
+		c.Decision = stockimport.Decision(answer.Get("choice")) // an unknown one skips the row
 	}
 	return nil
 }
 
 // reviewImport shows the preview. Unless that is confirmed, the import must be planned again.
-func (t *task) reviewImport(i *intake.Import) (confirmed bool, err error) {
+func (t *task) reviewImport(i *stockimport.Import) (confirmed bool, err error) {
 	preview := newImportPreview(i)
 	if preview.ToRegister > 0 {
 		preview.Thefts = t.Dealer.Intake.CheckThefts(t.Ctx, i)
@@ -170,15 +168,15 @@ func (t *task) reviewImport(i *intake.Import) (confirmed bool, err error) {
 		return false, nil
 	case choice == "yes" && i.Plan != nil:
 		for _, update := range answer["update"] {
-			i.Plan.Updates = append(i.Plan.Updates, importer.Update(update))
+			i.Plan.Updates = append(i.Plan.Updates, stockimport.Update(update))
 		}
 		return true, nil
 	}
 	return false, cmp.Or(err, site.ErrDeclined)
 }
 
-func (t *task) commitImport(i *intake.Import) error {
-	result, err := t.Dealer.Intake.CommitImport(t.Ctx, i, intake.ImportOptions{})
+func (t *task) commitImport(i *stockimport.Import) error {
+	result, err := t.Dealer.Intake.CommitImport(t.Ctx, i, stockimport.ImportOptions{})
 	if err != nil && result.Registered+result.Unconfirmed == 0 && !errors.Is(err, client.ErrOutcomeUnknown) {
 		return err
 	}

@@ -6,26 +6,25 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
 // importChoices asks how the rows that differ are recorded.
 type importChoices struct {
-	Rows  site.Excerpt[importer.Change]
+	Rows  site.Excerpt[stockimport.Change]
 	Usual map[string]int // the number of rows that each choice for all applies to
 }
 
 // askChoices asks about the differences that no update covers.
-func (t *task) askChoices(i *intake.Import) error {
-	rows := slices.DeleteFunc(i.Plan.Choosable(), func(c *importer.Change) bool {
+func (t *task) askChoices(i *stockimport.Import) error {
+	rows := slices.DeleteFunc(i.Plan.Choosable(), func(c *stockimport.Change) bool {
 		return !c.IsItem() || !c.NeedsChoice()
 	})
 	if len(rows) == 0 {
 		return nil
 	}
-	shown := make([]importer.Change, len(rows))
+	shown := make([]stockimport.Change, len(rows))
 	usual := map[string]int{}
 	for n, c := range rows {
 		shown[n] = *c
@@ -40,18 +39,18 @@ func (t *task) askChoices(i *intake.Import) error {
 		return err
 	}
 	for n, c := range rows {
-		c.Choose(importer.Choice(answer.Get(fmt.Sprint("row-", n))))
+		c.Choose(stockimport.Choice(answer.Get(fmt.Sprint("row-", n))))
 	}
-	var forAll []importer.Choice
+	var forAll []stockimport.Choice
 	for _, choice := range answer["all"] {
-		forAll = append(forAll, importer.Choice(choice))
+		forAll = append(forAll, stockimport.Choice(choice))
 	}
 	i.Plan.ChooseForAll(forAll...)
 	return nil
 }
 
 // confirmCorrections shows what the chosen corrections sign.
-func (t *task) confirmCorrections(i *intake.Import) error {
+func (t *task) confirmCorrections(i *stockimport.Import) error {
 	planned, err := t.Dealer.Intake.PlanCorrections(t.Ctx, i)
 	if err != nil || planned.Questions == nil {
 		return err

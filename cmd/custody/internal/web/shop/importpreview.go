@@ -5,8 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -23,7 +22,7 @@ type importPreview struct {
 	*stocklist.Preview
 	File                string
 	Good                int
-	Rows, MoreRows      []intake.ImportRow
+	Rows, MoreRows      []stockimport.ImportRow
 	Private             []string // headers of the columns that stay off the ledger
 	Remembered, Dropped []string
 	Problems            site.Excerpt[*stocklist.Problem]
@@ -35,13 +34,13 @@ type importPreview struct {
 
 	ToRegister, Unchanged int
 	BookOnly              bool
-	Changes               site.Excerpt[importer.Change]
-	Gone, Left            site.Excerpt[importer.Entry]
-	Updates               map[importer.Update]string // the question for each that is offered
-	Thefts                intake.NumberCheck
+	Changes               site.Excerpt[stockimport.Change]
+	Gone, Left            site.Excerpt[stockimport.Entry]
+	Updates               map[stockimport.Update]string // the question for each that is offered
+	Thefts                stockimport.NumberCheck
 }
 
-func newImportPreview(i *intake.Import) *importPreview {
+func newImportPreview(i *stockimport.Import) *importPreview {
 	p := &importPreview{Preview: i.List.Preview, File: i.File.Name, Dropped: i.Dropped}
 	p.MayEdit = !p.Blocked && len(i.List.Entries) > 0
 	p.Good = p.Lines - p.BadCount
@@ -78,21 +77,21 @@ func (p *importPreview) offer(r *stocklist.Remedy) {
 	}
 }
 
-func (p *importPreview) addPlan(i *intake.Import) {
+func (p *importPreview) addPlan(i *stockimport.Import) {
 	p.ToRegister = i.Plan.ToRegister()
 	p.Unchanged = i.Plan.Unchanged
 	p.BookOnly = i.BookOnly
 	p.Gone = site.FirstOf(i.Plan.Gone, listedMax)
 	p.Left = site.FirstOf(i.Plan.Left, listedMax)
-	var changes []importer.Change
+	var changes []stockimport.Change
 	for _, c := range slices.Concat(i.Plan.Changes(), i.Plan.Outdated) {
-		if c.Decision != importer.Another {
+		if c.Decision != stockimport.Another {
 			changes = append(changes, *c)
 		}
 	}
 	p.Changes = site.FirstOf(changes, listedMax)
-	p.Updates = map[importer.Update]string{}
-	for _, update := range importer.Updates {
+	p.Updates = map[stockimport.Update]string{}
+	for _, update := range stockimport.Updates {
 		if question := i.UpdateQuestion(update); question != "" {
 			p.Updates[update] = question
 		}

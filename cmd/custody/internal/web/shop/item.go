@@ -14,7 +14,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -111,7 +110,7 @@ func (v *visit) showItem() error {
 		return err
 	}
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
-	deliveries, err := delivery.Load(v.Dealer.Core)
+	deliveries, err := retail.LoadDeliveries(v.Dealer.Core)
 	if err != nil {
 		return err
 	}

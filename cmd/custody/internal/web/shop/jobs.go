@@ -6,11 +6,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/importer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/received"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -31,7 +31,7 @@ type outcome struct {
 	Bundle     []byte // proves Paper
 	Advisories []byte // travel beside Bundle
 	Imported   *importResult
-	Request    *supplier.Inquiry
+	Request    *origin.Inquiry
 	Orders     *ordersView
 
 	Invitation *computerInvitation
@@ -56,11 +56,11 @@ type prompt struct {
 	Choice   *choice
 	Grid     *gridPrompt
 	Question *stocklist.Question
-	Doubt    *importer.Change
+	Doubt    *stockimport.Change
 	Choices  *importChoices
 	Preview  *importPreview
 	Answer   *answerReview
-	Received *received.Purchase
+	Received *transfer.Purchase
 	Orders   *ordersView
 	Shipment *shipping.ShipmentPlan
 }

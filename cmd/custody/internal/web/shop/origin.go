@@ -6,7 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/documents"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -24,7 +24,7 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 		return nil, fault.New(fault.Invalid, "file", "this file is empty")
 	}
 	sum := sha256.Sum256(t.Upload)
-	plan, err := t.Dealer.Documents.PlanDocument(t.Ctx, item, documents.Document{
+	plan, err := t.Dealer.Documents.PlanDocument(t.Ctx, item, origin.Document{
 		File:   new(t.file("file")),
 		SHA256: sum[:], Claims: strings.Fields(t.Values["claims"]), Own: t.Values["own"] == "true",
 		Issuer: t.Values["issuer"], Number: t.Values["number"], Country: t.Values["country"],

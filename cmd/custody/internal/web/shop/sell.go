@@ -8,10 +8,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/delivery"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/tag"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,7 +23,7 @@ var tagField = site.Field{
 
 // fitSale asks for the tag of a restocked product.
 func fitSale(v *visit, f *filled) error {
-	shelf, err := delivery.ShelfOf(v.Dealer.Core, f.Line.Stock)
+	shelf, err := retail.ShelfOf(v.Dealer.Core, f.Line.Stock)
 	if shelf != nil && f.Line.State == dealer.InStock {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
@@ -139,7 +138,7 @@ func (t *task) planSale(restocked bool) ([]*dealer.Plan, error) {
 
 // tagIn returns a search text if it is the code of a tag, or else "".
 func tagIn(search string) string {
-	if _, ok := tag.Parse(search); ok {
+	if _, ok := parse.Tag(search); ok {
 		return search
 	}
 	return ""

@@ -8,7 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -68,11 +68,11 @@ var supplierForms = []*form{
 // suppliersPage is what is unknown, and what the suppliers have sent.
 type suppliersPage struct {
 	Material   string // of the chart, if only that one is shown
-	Suppliers  []*supplier.SupplierGaps
+	Suppliers  []*origin.SupplierGaps
 	Unsupplied site.Excerpt[unsuppliedItem]
 	Concerns   site.Excerpt[dealer.ConcernGroup]
 	Answers    []*undo.Action
-	Standing   []supplier.StandingAnswer
+	Standing   []origin.StandingAnswer
 	Files      site.Excerpt[book.KeptFile] // the latest first
 }
 
@@ -112,7 +112,7 @@ func (v *visit) showSuppliers() (err error) {
 	return v.Render("suppliers", "Suppliers", p)
 }
 
-func byItem(gaps []*supplier.Material) (items []unsuppliedItem) {
+func byItem(gaps []*origin.Material) (items []unsuppliedItem) {
 	for _, m := range gaps {
 		if len(items) == 0 || items[len(items)-1].ID != m.Item {
 			items = append(items, unsuppliedItem{ID: m.Item, Stock: m.Stock})
@@ -160,7 +160,7 @@ func saveBought(t *task) error {
 		}
 		items = append(items, item)
 	}
-	b := supplier.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
+	b := origin.Bought{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Day: t.Values["date"]}
 	if f := t.file("file"); f.Name != "" {
 		b.Files = append(b.Files, f)
 	}
@@ -196,7 +196,7 @@ func writeRequest(t *task) error {
 	if only := t.Values["only"]; only != "" {
 		some, err := t.server.Dealer.Supplier.GapsIn(gaps.Supplier, only) // that service has the materials in memory
 		if len(some) == 0 {
-			return cmp.Or[error](err, fault.New(supplier.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
+			return cmp.Or[error](err, fault.New(origin.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
 		}
 		gaps = some[0]
 	}

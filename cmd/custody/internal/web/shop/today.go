@@ -6,8 +6,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -37,7 +37,7 @@ type day struct {
 	Working    []*site.Job
 	Drafts     []*dealer.PostedDraft
 	Unsettled  []string
-	Unanswered []supplier.Unanswered
+	Unanswered []origin.Unanswered
 	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
 	Sections   []*section

@@ -4,15 +4,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/shopbackup"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/intake"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/supplier"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -62,12 +62,12 @@ var NextSteps = map[fault.Code]string{
 	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
 	account.RecordsClosed: "If they are damaged, bring back your backup under Change business or recover.",
 	enroll.AlreadyStarted: "Choose it under All ways to start.",
-	shopbackup.Failed:     "Plug in its drive or free some space there, or choose another folder.",
-	shopbackup.TooLarge:   "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
-	shopbackup.Newer:      bringBackOrGoOn,
-	shopbackup.BookOlder:  bringBackOrGoOn,
+	backup.Failed:         "Plug in its drive or free some space there, or choose another folder.",
+	backup.TooLarge:       "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
+	backup.Newer:          bringBackOrGoOn,
+	backup.BookOlder:      bringBackOrGoOn,
 	book.Missing:          bringBackOrGoOn,
-	shopbackup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
+	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
 
@@ -127,29 +127,29 @@ var NextSteps = map[fault.Code]string{
 	dealer.ItemInStock:       "It is in your stock.",
 	dealer.ItemGone:          "Today shows what you have.",
 
-	supplier.UnknownSupplier:  "Suppliers lists those that you have noted.",
-	supplier.UnknownInvoice:   "Purchases lists your invoices.",
-	supplier.NoGaps:           "Suppliers shows what is still unknown.",
-	supplier.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
-	supplier.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
-	supplier.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
-	supplier.NoStandingAnswer: "Ask the supplier about these goods.",
-	supplier.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
-	supplier.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
-	supplier.NotCompared:      "Enter the same answer again in a few minutes.",
-	supplier.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
-	supplier.SaysMore:         "The rest of the answer counts, and your book keeps its file.",
-	supplier.SaysOwnName:      "The rest of the answer counts.",
+	origin.UnknownSupplier:  "Suppliers lists those that you have noted.",
+	origin.UnknownInvoice:   "Purchases lists your invoices.",
+	origin.NoGaps:           "Suppliers shows what is still unknown.",
+	origin.ForeignAnswer:    "Ask the supplier for the workbook that you sent.",
+	origin.UnknownRequest:   "Import it on the computer that wrote the request, or ask the supplier again.",
+	origin.EmptyAnswer:      "Ask the supplier to fill in the yellow cells, or type in what it wrote under Suppliers.",
+	origin.NoStandingAnswer: "Ask the supplier about these goods.",
+	origin.SaysGrown:        "Do not sell them as natural. Have them tested, and correct the record if the supplier is right.",
+	origin.SaysTooFew:       "Ask the supplier for an answer that names every country of the lot.",
+	origin.NotCompared:      "Enter the same answer again in a few minutes.",
+	origin.SaysContrary:     "Ask the supplier which is right before you sell or declare these goods.",
+	origin.SaysMore:         "The rest of the answer counts, and your book keeps its file.",
+	origin.SaysOwnName:      "The rest of the answer counts.",
 
 	screening.GoodsFlagged:     "Get legal advice before you pay for these goods or pass them on.",
 	screening.GoodsNotScreened: "Screen the stock later, under Screening.",
 	screening.NoLists:          "Load one under Screening.",
 	screening.NoMatch:          "The list has changed. Look under Screening again.",
 
-	intake.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
-	intake.ListHasErrors:   "Correct the file and choose it again.",
-	intake.ListUnclear:     "Choose the file again, and answer what is asked.",
-	dealer.StockChanged:    "Choose the file again to see what is left to do.",
+	stockimport.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
+	stockimport.ListHasErrors:   "Correct the file and choose it again.",
+	stockimport.ListUnclear:     "Choose the file again, and answer what is asked.",
+	dealer.StockChanged:         "Choose the file again to see what is left to do.",
 }
 
 // reasonTexts replaces the sentences that were written for the command line.

@@ -1,0 +1,32 @@
+package dealer
+
+import (
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Records looks up single facts for forms and arguments.
+type Records struct{ book *book.Book }
+
+// Buyer returns the customer who bought an item and has not brought it back, or "".
+func (r Records) Buyer(item ledger.ItemID) (string, error) {
+	sold, err := r.book.TradesOf(item, book.CustomerSales)
+	if last := len(sold) - 1; last >= 0 && sold[last].TakenBack.IsZero() {
+		return sold[last].Name, err
+	}
+	return "", err
+}
+
+// LastHiding returns the party's last event on an item that hides a value of the field.
+func (r Records) LastHiding(item ledger.ItemID, field custodyv1.PrivateField) (ledger.EventID, error) {
+	return r.book.LastHiding(item, field)
+}
+
+// StockTakeBegan returns the start of the open stock-take, or zero.
+func (r Records) StockTakeBegan() (time.Time, error) { return r.book.StockTakeBegan() }
+
+// ScansCount returns the number of scans of the open stock-take.
+func (r Records) ScansCount() (int, error) { return r.book.ScansCount() }

@@ -1,0 +1,211 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// pageCheckInterval is how long a reading of the whole book counts, unless the file changes between two commands.
+const pageCheckInterval = time.Hour
+
+// Check returns the reason why nothing may be signed or backed up, or nil. That reason has the code book.Missing,
+// BookDamaged, BookOlder or Newer, and the value "backup" names the file or folder to recover with. Without any,
+// the value "variant" is "none". It accepts a nil Keeper.
+func (k *Keeper) Check() error {
+	if k == nil {
+		return nil
+	}
+	last := k.pagesChecked.Load()
+	return k.check(loadState(k.node.Dir), last == nil || k.now().Sub(*last).Abs() > pageCheckInterval)
+}
+
+// check is Check, but reads all pages only if asked to, or if they were damaged the last time.
+func (k *Keeper) check(s state, allPages bool) error {
+	if err := k.checkBook(s, allPages); err != nil {
+		return err
+	}
+	newer := k.newer(s)
+	if len(newer) == 0 {
+		return nil
+	}
+	g, _ := firstWhole(newer)
+	g = cmp.Or(g, newer[0])
+	return fault.New(Newer, "", "the backup %s, from %s, may have sales and other records that this computer lacks%s",
+		g.Path, moment(g.Made), words.After(". It may itself lack this computer's sales of ", words.Some(k.unsavedSales(s), 10, "and"))).
+		With("backup", g.Path)
+}
+
+// unsavedSales names the sales since this computer's last backup, or since the one that it was restored from.
+func (k *Keeper) unsavedSales(s state) []string {
+	sales, _ := SalesOf(k.book) // the restore names them too
+	maps.DeleteFunc(sales, func(_ ledger.EventID, sold sale) bool { return !sold.at.After(cmp.Or(s.Made, s.Base)) })
+	return sales.names(k.book)
+}
+
+func (k *Keeper) checkBook(s state, allPages bool) error {
+	if k.sample {
+		return nil
+	}
+	err := k.book.Unusable()
+	if _, statErr := os.Stat(k.book.Path); err == nil && errors.Is(statErr, fs.ErrNotExist) {
+		err = book.ErrMissing
+	}
+	if err == nil && (allPages || s.Damaged || k.damaged.Load()) {
+		err = k.checkPages()
+	}
+	if err == nil {
+		err = k.checkAge(s)
+	}
+	return k.withCure(s, err)
+}
+
+func (k *Keeper) checkPages() error {
+	err := k.book.Check()
+	k.damaged.Store(fault.CodeOf(err) == book.BadBook)
+	if err == nil {
+		k.pagesChecked.Store(new(k.now()))
+	}
+	return err
+}
+
+// fileVersion changes with each write to the book's file. Opening that to read its counter would drop SQLite's locks.
+func (k *Keeper) fileVersion() string {
+	info, err := os.Stat(k.book.Path)
+	if err != nil {
+		return "none"
+	}
+	return fmt.Sprint(info.Size(), info.ModTime().UnixNano())
+}
+
+// checkAge fails unless the book descends from the one that this computer used last.
+func (k *Keeper) checkAge(s state) error {
+	older := fault.New(BookOlder, "", "your private book is older than the one that this computer used last, and may lack sales, prices and names")
+	if s.Stamp.IsZero() {
+		changes, err := k.book.ChangesSince(0)
+		if err == nil && changes.Serial < s.Serial {
+			return older
+		}
+		return err
+	}
+	descends, err := k.book.HasStamp(s.Stamp)
+	if err == nil && !descends {
+		return older
+	}
+	return err
+}
+
+// withCure adds the newest good backup to an error about a missing, damaged or older book.
+func (k *Keeper) withCure(s state, err error) error {
+	code := fault.CodeOf(err)
+	if code == book.BadBook && !book.IsBusy(err) {
+		code = BookDamaged
+	}
+	if code != book.Missing && code != BookDamaged && code != BookOlder {
+		return err
+	}
+	if g, ok := firstWhole(k.generations(s)); ok {
+		return fault.New(code, "", "%v. Your newest good backup is %s, from %s", err, g.Path, moment(g.Made)).With("backup", g.Path)
+	}
+	if s.Folder != "" {
+		return fault.New(code, "", "%v. Your last backup went to %s on %s, but no good one is there now; plug in its drive",
+			err, s.Folder, moment(s.Made)).With("backup", s.Folder)
+	}
+	return fault.New(code, "", "%v. No backup folder is chosen", err).With("variant", "none")
+}
+
+func firstWhole(all []Generation) (Generation, bool) {
+	for _, g := range all {
+		if verify(g.Path) == nil {
+			return g, true
+		}
+	}
+	return Generation{}, false
+}
+
+func moment(t time.Time) string { return t.Local().Format("2006-01-02 15:04") }
+
+// generations returns the shop's backups in its folder, newest first. It opens no file whose name says enough, since
+// a cloud service may have to fetch it.
+func (k *Keeper) generations(s state) []Generation {
+	own := k.client.LedgerID().Fingerprint()
+	all, _ := list(s.Folder, func(g *Generation) { // checkDrive reports the error
+		if made, dated := s.dateOf(g.Path); dated {
+			g.Made = made
+			g.fingerprint = own
+		} else {
+			g.readHeader()
+		}
+		g.ancestor, _ = k.book.HasStamp(g.Made) // in doubt, the file stays
+	})
+	return slices.DeleteFunc(all, func(g Generation) bool { return g.fingerprint != own })
+}
+
+// newer returns the backups that another copy of the records wrote after the two parted.
+func (k *Keeper) newer(s state) []Generation {
+	return slices.DeleteFunc(k.generations(s), func(g Generation) bool {
+		return g.ancestor || s.knows(g.Made) || !g.Made.After(cmp.Or(s.Base, s.Made))
+	})
+}
+
+// stamp marks the book's present state, and notes the mark outside the book. It returns the time of the mark.
+func (k *Keeper) stamp(s *state) (time.Time, error) {
+	at := k.now().Truncate(time.Millisecond)
+	if !at.After(s.Stamp) {
+		at = s.Stamp.Add(time.Millisecond)
+	}
+	revision, err := k.book.Revision()
+	if err == nil {
+		err = k.book.Stamp(at)
+	}
+	if err != nil {
+		return at, err
+	}
+	s.Stamp = at
+	s.Stamped = revision
+	s.Serial = 0
+	return at, nil
+}
+
+// GoOn accepts a missing or older book, and newer backups, so that Check passes again. It reports whether there was
+// anything to accept. A missing book is replaced by an empty one, which the caller must open. The backups that the
+// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed.
+func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
+	err = k.locked(ctx, func(s *state) error {
+		err := k.check(*s, true)
+		switch fault.CodeOf(err) {
+		case book.Missing:
+			b, err := k.account.NewBook()
+			if err != nil {
+				return err
+			}
+			defer b.Close()
+		case BookOlder, Newer:
+		default:
+			s.Resumed = s.Resumed && err != nil
+			return err
+		}
+		accepted = true
+		for _, g := range k.newer(*s) {
+			s.Kept = append(s.Kept, g.Made)
+		}
+		if fault.CodeOf(err) != Newer {
+			*s = state{series: series{Folder: s.Folder}, Base: cmp.Or(s.Made, s.Base), Kept: s.Kept}
+		}
+		s.Problem = ""
+		s.Resumed = true
+		return nil
+	})
+	return accepted, err
+}

@@ -1,0 +1,54 @@
+package backup
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/node/contract"
+)
+
+// missingObject notes have the handle of an object that a recovery could not merge. They are synced, so that every
+// computer warns, and one that has the object's rows can end the warning.
+const missingObject book.Kind = "missing object"
+
+func missingHandles(b *book.Book) ([]string, error) {
+	notes, err := b.Notes(missingObject)
+	maps.DeleteFunc(notes, func(_, value string) bool { return value == "" })
+	return slices.Collect(maps.Keys(notes)), err
+}
+
+func setMissing(b *book.Book, handles []string, value string) error {
+	if len(handles) == 0 {
+		return nil
+	}
+	return b.Update(func(t *book.Tx) error {
+		for _, handle := range handles {
+			t.SetNote(missingObject, handle, value)
+		}
+		return nil
+	})
+}
+
+// clearArrived clears the notes of the objects that the book has merged.
+func clearArrived(b *book.Book) error {
+	missing, err := missingHandles(b)
+	if len(missing) == 0 || err != nil {
+		return err
+	}
+	objects, err := b.Objects()
+	var arrived []string
+	for _, o := range objects {
+		if handle := contract.BookHandle(o.Name); o.State == book.Stored && slices.Contains(missing, handle) {
+			arrived = append(arrived, handle)
+		}
+	}
+	return cmp.Or(err, setMissing(b, arrived, ""))
+}
+
+// DismissMissing resets Status.Missing, on all computers of the business.
+func DismissMissing(b *book.Book) error {
+	missing, err := missingHandles(b)
+	return cmp.Or(err, setMissing(b, missing, ""))
+}

@@ -1,0 +1,401 @@
+package origin
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// AnswerBatch keeps a group within the ledger's limit of bytes, with the longest names.
+const AnswerBatch = 250
+
+// Codes of what an answer says that is not recorded.
+const (
+	SaysGrown    fault.Code = "says-grown"    // of stones that are not recorded as laboratory-grown
+	SaysContrary fault.Code = "says-contrary" // to the record
+	SaysTooFew   fault.Code = "says-too-few"  // countries for a mixed lot
+	NotCompared  fault.Code = "not-compared"  // the latest documents on the goods could not be read
+	SaysOwnName  fault.Code = "says-own-name" // as producer or refiner, which are public
+	SaysMore     fault.Code = "says-more"     // than the ledger can record
+)
+
+var errStockChanged = fault.New(dealer.StockChanged, "",
+	"your stock has changed since this answer was compared with it, so nothing was signed")
+
+// Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
+type Answer struct {
+	Supplier string `json:"supplier"`
+	// Changes are the origins to record.
+	Changes []*Statement `json:"changes"`
+	// Withheld are statements that need a decision by the business, and are not recorded.
+	Withheld []Withheld `json:"withheld"`
+	// Errors are rows that cannot be used. CommitAnswer refuses the answer, unless it is told to skip them.
+	Errors   []RowError       `json:"errors"`
+	Remarks  []string         `json:"remarks"`
+	Standing []StandingAnswer `json:"standing_answers"`
+
+	Unchanged int `json:"already_recorded"`
+	Unknown   int `json:"supplier_does_not_know"`
+	Gone      int `json:"no_longer_yours"`
+	Open      int `json:"still_open"` // the supplier's gaps after the changes
+	Recorded  int `json:"recorded"`   // by CommitAnswer
+	// GoneItems has the stock numbers behind Gone, as they were in the request.
+	GoneItems []string `json:"no_longer_yours_items"`
+
+	statements []*Statement
+	files      []book.File
+	old        bool // the book has it already, so it is no reply to the last request
+	said       map[dealer.PartPlace]string
+}
+
+// Statement is what an answer says of one material.
+type Statement struct {
+	*Material
+	Origin string `json:"origin"`
+	Event  string `json:"event,omitempty"` // once it is recorded
+	// Raises has the warning that the goods get if an earlier document says otherwise.
+	Raises []telling.Concern `json:"raises,omitempty"`
+
+	id     dealer.PartPlace
+	name   string // of the material, when it was asked about
+	stock  string // the item's label then
+	size   uint64 // of the ledger then
+	origin inquiry.Origin
+	file   [sha256.Size]byte
+}
+
+// Withheld is a statement that is not recorded, or not all of it.
+type Withheld struct {
+	*Material
+	Code    fault.Code `json:"code"`
+	Message string     `json:"message"`
+}
+
+// RowError says why a row of a returned request cannot be used.
+type RowError struct {
+	Row     int    `json:"row"` // in the sheet
+	Message string `json:"message"`
+}
+
+func (e RowError) String() string { return fmt.Sprintf("row %d: %s", e.Row, e.Message) }
+
+func newAnswer(supplier string, files ...book.File) *Answer {
+	return &Answer{Supplier: supplier, files: files, Errors: []RowError{}, Remarks: []string{}, Standing: []StandingAnswer{}}
+}
+
+// compare sorts the statements by what the book now has of their materials.
+func (a *Answer) compare(s *Suppliers, materials []*Material) error {
+	a.Changes, a.Withheld = []*Statement{}, []Withheld{}
+	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
+	a.GoneItems = []string{}
+	gone := map[ledger.ItemID]bool{}
+	a.said = map[dealer.PartPlace]string{}
+	byID := make(map[dealer.PartPlace]*Material, len(materials))
+	for _, m := range materials {
+		byID[m.id()] = m
+		if m.gap && equalNames(m.Supplier, a.Supplier) {
+			a.Open++
+		}
+	}
+	var named []*Material
+	for _, st := range a.statements {
+		if m := byID[st.id]; m != nil && m.part == nil {
+			named = append(named, m)
+		}
+	}
+	if err := s.loadParts(named); err != nil {
+		return err
+	}
+	for _, st := range a.statements {
+		m := byID[st.id]
+		if m == nil || m.Name != st.name || !equalNames(m.Supplier, a.Supplier) {
+			a.Gone++
+			if !gone[st.id.Item] {
+				gone[st.id.Item] = true
+				a.GoneItems = append(a.GoneItems, st.stock)
+			}
+			continue
+		}
+		a.weigh(*st, m, s.recordsPast())
+	}
+	return nil
+}
+
+func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
+	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
+	if st.origin.IsGrown() && m.nature != custodyv1.Nature_NATURE_LAB_GROWN {
+		a.said[st.id] = book.SaidGrown
+		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.nature), "nature unknown"))
+		return
+	}
+	if obstacle := m.obstacleToOwners(st.origin, onVersion4); obstacle != "" {
+		withhold(SaysMore, obstacle)
+		if st.origin.Owners = nil; st.origin.IsZero() {
+			return
+		}
+	}
+	addsOwners := m.lacksOwners(st.origin)
+	if st.origin.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN && !addsOwners { // the question was where
+		st.origin = inquiry.Origin{}
+	}
+	var ownName bool
+	st.origin, ownName = withoutName(st.origin, a.Supplier)
+	st.Material = m
+	st.Origin = st.origin.Of(m.Name)
+	effect := summary.Preview(st.body(), *m.part)
+	differs := effect.Concerns.Has(summary.DocumentsDiffer)
+	contrary := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0 && !effect.Reports && !differs
+	switch {
+	case effect.Repeats && (contrary || differs):
+		a.Unchanged++
+	case contrary:
+		if m.Said != book.SaidGrown { // which weighs more
+			a.said[st.id] = book.SaidContrary
+		}
+		withhold(SaysContrary, DescribeEffect(effect))
+		return
+	case provenance.Cultivated(st.origin.Kind) && !onVersion4:
+		withhold(SaysMore, "where goods were farmed or grown"+needsVersion4)
+		return
+	case st.origin.IsZero() && m.gap && !addsOwners:
+		a.Unknown++
+	case !m.current:
+		withhold(NotCompared, "the latest documents on these goods could not be read")
+		return
+	case differs || effect.Reports || addsOwners && len(effect.Omits) == 0:
+		if m.hasOtherOwners(st.origin) {
+			st.Origin += ", in place of those of an earlier answer"
+		}
+		st.Raises = telling.Concerns(effect.Concerns)
+		a.Changes = append(a.Changes, &st)
+		if m.gap && st.origin.Kind != 0 && effect.Reports {
+			a.Open--
+		}
+	case len(effect.Omits) > 0:
+		withhold(SaysTooFew, DescribeEffect(effect))
+		return
+	default:
+		a.Unchanged++
+	}
+	if (contrary || differs) && m.Said == book.SaidContrary { // the ledger has the contradiction
+		a.said[st.id] = ""
+	}
+	if st.origin.Kind == 0 && m.gap && !isObjection(m.Said) {
+		a.said[st.id] = book.SaidUnknown
+	}
+	if ownName {
+		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out")
+	}
+}
+
+// Names reports whether a text names a business.
+func Names(text, business string) bool {
+	spaced := func(text string) string { return " " + strings.Join(parse.Words(text), " ") + " " }
+	return text != "" && (equalNames(text, business) ||
+		strings.Contains(spaced(text), spaced(business)) || strings.HasPrefix(spaced(business), spaced(text)))
+}
+
+// withoutName removes a producer or refiner that would name the supplier on the ledger.
+func withoutName(o inquiry.Origin, supplier string) (_ inquiry.Origin, removed bool) {
+	if Names(o.Producer, supplier) {
+		o.Producer = ""
+		removed = true
+	}
+	if Names(o.Refiner, supplier) {
+		o.Refiner, o.RefinerID = "", ""
+		removed = true
+	}
+	return o, removed
+}
+
+func (st *Statement) body() *custodyv1.Attest {
+	o := st.origin
+	body := &custodyv1.Attest{
+		Item: st.Item[:], BillLine: st.Line, Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, DocumentSha256: st.file[:],
+		OriginKind: o.Kind, Countries: o.Countries, Producer: o.Producer, Refiner: o.Refiner, RefinerId: o.RefinerID, Past: o.Past(),
+	}
+	if st.Part != (ledger.ItemID{}) {
+		body.Part = st.Part[:]
+	}
+	const stated = custodyv1.Evidence_EVIDENCE_STATED
+	if o.Kind != 0 || o.Refiner != "" || body.Past != nil && o.Producer == "" {
+		body.Claims = append(body.Claims, &custodyv1.ClaimMade{Claim: custodyv1.Claim_CLAIM_ORIGIN, Level: stated})
+	}
+	if o.Producer != "" {
+		body.Claims = append(body.Claims, &custodyv1.ClaimMade{Claim: custodyv1.Claim_CLAIM_PRODUCER, Level: stated})
+	}
+	return body
+}
+
+// checkFits refuses an origin that a material cannot have, or that the ledger cannot record.
+func checkFits(o inquiry.Origin, m *Material) error {
+	isMetal := m.kind == custodyv1.Material_MATERIAL_METAL
+	switch {
+	case !isMetal && o.Refiner != "":
+		return fault.New(fault.Invalid, "refiner", "%s has no refiner: expected one only for metals", m.Name)
+	case o.Kind == custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN && m.kind != custodyv1.Material_MATERIAL_PEARL:
+		return fault.New(fault.Invalid, "source", "%s is not farmed: expected that only for pearls", m.Name)
+	case o.IsGrown() && m.nature == custodyv1.Nature_NATURE_CULTURED:
+		return fault.New(fault.Invalid, "source", "%s is not laboratory-grown: expected farmed or unknown", m.Name)
+	case isMetal && o.IsGrown():
+		return fault.New(fault.Invalid, "source", "%s is not laboratory-grown: expected mined, recycled or unknown", m.Name)
+	}
+	return cmp.Or(checkPublicName("producer", o.Producer), checkPublicName("refiner", o.Refiner))
+}
+
+// Refusal returns the error for an answer that has rows with errors, or nil.
+func (a *Answer) Refusal() error {
+	if len(a.Errors) == 0 {
+		return nil
+	}
+	return fault.New(AnswerHasErrors, "", "%s of the answer cannot be used, so nothing was signed. First: %s",
+		telling.Count(len(a.Errors), "row"), a.Errors[0])
+}
+
+// CommitAnswer keeps an answer's files and records its changes as supplier declarations, in groups. It compares
+// the answer with the stock again and signs only what a.Changes had and is still new, so a repeat signs nothing.
+// After an error, a.Recorded says how far it came. A dry run ends after the checks.
+func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool) error {
+	if err := a.Refusal(); err != nil && !skipErrors {
+		return err
+	}
+	if len(a.Changes) > 0 {
+		if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
+			return err
+		}
+		if err := s.core.CheckKey(ledger.ScopeAttest); err != nil {
+			return err
+		}
+	}
+	if s.core.DryRun {
+		return nil
+	}
+	if len(a.Changes) > 0 {
+		if _, err := s.core.Signer(); err != nil { // before the lock: it may wait for a person
+			return err
+		}
+	}
+	unlock, err := s.core.Book.LockImports(ctx, func() {})
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	plans, err := s.replanAnswer(ctx, a)
+	if err != nil {
+		return err
+	}
+	if err := s.core.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
+		return err
+	}
+	a.Recorded = 0
+	ctx, action := s.core.BeginAction(ctx, book.AnswerAction, a.title())
+	step := meter.Begin(ctx, "Recording origins", len(plans))
+	defer step.End()
+	for batch := range slices.Chunk(plans, AnswerBatch) {
+		outcome, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(batch...)})
+		if err != nil {
+			return err
+		}
+		for i, result := range outcome.Results {
+			a.Changes[a.Recorded+i].Event = result.Receipt.Event.String()
+		}
+		a.Recorded += len(batch)
+		step.Add(len(batch))
+	}
+	err = s.core.Book.Update(func(tx *book.Tx) error {
+		tx.LogNotes(action, s.replyNotes(a)...)
+		return nil
+	})
+	return errors.Join(err, s.core.Sync(ctx))
+}
+
+func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) (plans []*dealer.Plan, err error) {
+	if err := s.core.Sync(ctx); err != nil {
+		return nil, err
+	}
+	materials, err := s.Materials()
+	if err != nil {
+		return nil, err
+	}
+	shown := map[dealer.PartPlace]*Statement{}
+	for _, st := range a.Changes {
+		shown[st.id] = st
+	}
+	if err := a.compare(s, materials); err != nil {
+		return nil, err
+	}
+	for _, st := range a.Changes {
+		if shown[st.id] == nil || len(st.Raises) > len(shown[st.id].Raises) {
+			return nil, errStockChanged
+		}
+		p := dealer.NewPlan(st.body())
+		p.Line = &dealer.Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
+		p.Item = st.Item
+		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
+		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
+	}
+	return plans, nil
+}
+
+func (a *Answer) keepFiles(tx *book.Tx) error {
+	for _, f := range a.files {
+		sum := sha256.Sum256(f.Data)
+		var items []ledger.ItemID
+		for _, st := range a.statements {
+			if st.file == sum {
+				items = append(items, st.id.Item)
+			}
+		}
+		tx.AddFile(book.BaseNamed(f), a.Supplier, items...)
+	}
+	return nil
+}
+
+// title names the supplier and what it says.
+func (a *Answer) title() string {
+	var said []string
+	for _, st := range a.statements {
+		origin, _ := withoutName(st.origin, a.Supplier)
+		said = words.AppendOnce(said, words.Join(" ", st.name, origin.Of(st.name)))
+	}
+	return words.Join(", ", a.Supplier, words.Some(said, 3, "and"))
+}
+
+// replyNotes say that the supplier has answered, what it left open, and its standing answers.
+func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
+	add := func(kind book.Kind, subject, value string) {
+		notes = append(notes, book.Note{Kind: kind, Subject: subject, Value: value})
+	}
+	for id, said := range a.said {
+		add(book.SupplierSaid, id.String(), said)
+	}
+	if a.old {
+		return notes
+	}
+	add(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
+	for _, standing := range a.Standing {
+		add(book.StandingAnswer, standingKey(a.Supplier, standing.Material), book.JSONText(standing))
+	}
+	return notes
+}

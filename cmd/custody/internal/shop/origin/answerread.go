@@ -1,0 +1,311 @@
+package origin
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// Returned is a request as a supplier sent it back.
+type Returned struct {
+	file book.File
+	rows []inquiry.Answered
+}
+
+// ReadReturned reads a workbook, a text table, or an e-mail with either attached. It needs neither book nor node.
+// It returns nil and no error for a file that is no returned request, such as a stock list.
+func ReadReturned(f book.File) (*Returned, error) {
+	if len(f.Data) > book.FileBytesMax {
+		return nil, nil
+	}
+	rows, err := inquiry.Read(f.Data)
+	name := book.BaseNamed(f).Name
+	switch {
+	case errors.Is(err, inquiry.ErrNotAnswer) && strings.HasSuffix(strings.ToLower(name), ".eml"):
+		return nil, fault.New(EmptyAnswer, "", "%s has no filled-in request attached", name)
+	case errors.Is(err, inquiry.ErrNotAnswer):
+		return nil, nil
+	case err != nil:
+		return nil, fault.New(fault.Invalid, "", "%s: %w", name, err)
+	case len(rows) == 0:
+		return nil, fault.New(EmptyAnswer, "", "%s is a request for origins in which nothing is filled in", name)
+	}
+	return &Returned{f, rows}, nil
+}
+
+// PlanReturned compares a returned request with the stock. Call Sync first.
+func (s *Suppliers) PlanReturned(r *Returned) (*Answer, error) {
+	requests, err := book.JSONNotes[storedRequest](s.core.Book, book.SupplierRequest)
+	if err != nil {
+		return nil, err
+	}
+	supplier, err := s.answerer(r, requests)
+	if err != nil {
+		return nil, err
+	}
+	materials, err := s.Materials()
+	if err != nil {
+		return nil, err
+	}
+	reader := &answerReader{
+		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
+		materials: map[dealer.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
+	}
+	for _, m := range materials {
+		reader.materials[m.id()] = m
+		for _, split := range m.splits { // a row about the whole is checked against a part
+			whole := dealer.PartPlace{Item: split.From, Line: m.stableLine}
+			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
+		}
+	}
+	for _, row := range r.rows {
+		if err := reader.read(row); err != nil {
+			reader.Errors = append(reader.Errors, RowError{row.Line, err.Error()})
+			reader.replies[row.Reference] = &rowReply{bad: true}
+			reader.spoiled = append(reader.spoiled, row.Row)
+		}
+	}
+	reader.spread(s.newStanding(supplier, r.file), sha256.Sum256(r.file.Data))
+	reader.followSplits(materials)
+	if err := reader.compare(s, materials); err != nil {
+		return nil, err
+	}
+	kept, err := s.core.Book.File(r.file.SHA256())
+	reader.old = kept.Name != "" && len(reader.Changes) == 0
+	if reader.old { // it must not renew a standing answer, or bring back one that was ended
+		reader.Standing = []StandingAnswer{}
+	}
+	return reader.Answer, err
+}
+
+// answerer returns the one supplier whose requests the rows belong to.
+func (s *Suppliers) answerer(r *Returned, requests map[string]storedRequest) (supplier string, err error) {
+	name := book.BaseNamed(r.file).Name
+	err = fault.New(fault.Invalid, "",
+		"no row of %s has its reference any more; ask the supplier to fill in the workbook as it was sent", name)
+	for _, row := range r.rows {
+		request, known := requests[row.Reference.Request]
+		switch {
+		case row.Reference == inquiry.Reference{}:
+		case row.Reference.Shop != request.shopCode(s.shopCode()):
+			err = fault.New(ForeignAnswer, "", "%s answers the request of another business, so nothing was signed", name)
+		case !known:
+			err = fault.New(UnknownRequest, "", "%s answers a request that your private book does not have, so nothing was signed", name)
+		case supplier != "" && !equalNames(supplier, request.Supplier):
+			return "", fault.New(fault.Invalid, "", "%s has rows of both %s and %s; import each supplier's own file",
+				name, supplier, request.Supplier)
+		default:
+			supplier = request.Supplier
+		}
+	}
+	if supplier == "" {
+		return "", err
+	}
+	return supplier, nil
+}
+
+// answerReader turns rows into statements.
+type answerReader struct {
+	*Answer
+	shop      string
+	requests  map[string]storedRequest
+	materials map[dealer.PartPlace]*Material
+	replies   map[inquiry.Reference]*rowReply
+	order     []string      // the ids of the requests that have replies
+	spoiled   []inquiry.Row // with errors
+}
+
+type rowReply struct {
+	origin   inquiry.Origin
+	standing bool
+	bad      bool // the row must not take its invoice's answer either
+	adds     bool // it names only a producer, a refiner or earlier owners
+	line     int
+}
+
+func (r *answerReader) read(row inquiry.Answered) error {
+	ref := row.Reference
+	request := r.requests[ref.Request]
+	if ref.Shop != request.shopCode(r.shop) || ref.Row > len(request.Rows) {
+		return fmt.Errorf("%s is not a row of your request", cmp.Or(words.Join(" ", row.Stock, row.Material), "it"))
+	}
+	asked := request.Rows[ref.Row-1]
+	what := cmp.Or(asked.Stock, words.After("invoice ", asked.Invoice), "all") + ", " + asked.Material
+	if !asked.fits(row.Row) {
+		return fmt.Errorf("it was sent as %s, and now names other goods; some columns may have been sorted without the others", what)
+	}
+	if !row.HasReply() { // the remark may be an exception to the invoice's answer
+		r.Remarks = append(r.Remarks, fmt.Sprintf("%s, which stays open: %.300s", what, row.Remarks))
+		r.replies[ref] = cmp.Or(r.replies[ref], &rowReply{bad: true})
+		return nil
+	}
+	if row.Remarks != "" {
+		r.Remarks = append(r.Remarks, fmt.Sprintf("%s: %.300s", what, row.Remarks))
+	}
+	origin, err := row.Reply.Parse(asked.Material)
+	if err == nil {
+		err = r.checkRow(origin, request.Rows[ref.Row-1:])
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	if before := r.replies[ref]; before != nil {
+		if before.bad || before.origin.String() != origin.String() {
+			return fmt.Errorf("%s is answered twice, in different ways", what)
+		}
+		return nil
+	}
+	standing, _ := parse.YesNo(row.Standing)
+	r.replies[ref] = &rowReply{origin: origin, standing: standing, adds: row.Source+row.Countries+row.GrownIn == "", line: row.Line}
+	if !slices.Contains(r.order, ref.Request) {
+		r.order = append(r.order, ref.Request)
+	}
+	return nil
+}
+
+// checkRow checks an origin against the first of rows, or against the first of that invoice's goods that is still there.
+func (r *answerReader) checkRow(o inquiry.Origin, rows []storedRow) error {
+	for _, row := range rows {
+		if m := r.materials[row.About]; m != nil && m.Name == rows[0].Material {
+			return checkFits(o, m)
+		}
+	}
+	return nil
+}
+
+// fits reports whether a row still has the cells that it was sent with.
+func (asked storedRow) fits(row inquiry.Row) bool {
+	same := func(sent, back string) bool {
+		// A spreadsheet program may turn 007, 1-2 or 1E5 in a text file into a number or a date.
+		mayChange := !strings.ContainsFunc(sent, func(r rune) bool { return unicode.IsLetter(r) && r != 'E' && r != 'e' })
+		isNumber := func(text string) bool {
+			return text != "" && text[0] != '0' && len(text) < 12 && strings.Trim(text, "0123456789") == ""
+		}
+		return back == "" || equalNames(sent, back) || sent != "" && mayChange && !(isNumber(sent) && isNumber(back))
+	}
+	return same(asked.Material, row.Material) && same(asked.Stock, row.Stock) && (asked.Invoice == "" || same(asked.Invoice, row.Invoice))
+}
+
+// spread gives each material its own reply or else that of its invoice, and collects the standing answers.
+func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
+	stated := map[dealer.PartPlace]*Statement{}
+	for _, id := range r.order {
+		var invoice *rowReply
+		for i, asked := range r.requests[id].Rows {
+			reply := r.replies[inquiry.Reference{Shop: r.requests[id].shopCode(r.shop), Request: id, Row: i + 1}]
+			if reply != nil && reply.standing {
+				r.addStanding(standing, asked.Material, reply)
+			}
+			if asked.About == (dealer.PartPlace{}) {
+				invoice = reply
+				continue
+			}
+			if reply = r.effective(asked, reply, invoice); reply == nil {
+				continue
+			}
+			if before := stated[asked.About]; before == nil {
+				stated[asked.About] = &Statement{
+					id: asked.About, name: asked.Material, stock: asked.Stock, size: r.requests[id].Size, origin: reply.origin, file: file,
+				}
+				r.statements = append(r.statements, stated[asked.About])
+			} else if before.origin.String() != reply.origin.String() {
+				r.Errors = append(r.Errors, RowError{
+					reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways",
+				})
+				r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return st == before })
+			}
+		}
+	}
+	r.Standing = slices.DeleteFunc(r.Standing, func(a StandingAnswer) bool { return !a.usable() })
+}
+
+// followSplits repeats each statement for what was split off its goods since the request, unless that has its own.
+// A statement about goods that only live on in such parts is replaced.
+func (r *answerReader) followSplits(materials []*Material) {
+	stated := map[dealer.PartPlace]*Statement{}
+	for _, st := range r.statements {
+		stated[st.id] = st
+	}
+	inStock, followed := map[dealer.PartPlace]bool{}, map[dealer.PartPlace]bool{}
+	for _, m := range materials {
+		inStock[m.id()] = true
+		answered := stated[m.id()] != nil
+		for _, split := range m.splits {
+			whole := stated[dealer.PartPlace{Item: split.From, Line: m.stableLine}]
+			if whole == nil || split.Entry < whole.size {
+				continue
+			}
+			followed[whole.id] = true
+			if !answered {
+				part := *whole
+				part.id, part.stock = m.id(), m.Stock
+				r.statements = append(r.statements, &part)
+				answered = true
+			}
+		}
+	}
+	r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return followed[st.id] && !inStock[st.id] })
+}
+
+// effective returns the reply that counts for a material, or nil. Either of own and invoice may be nil.
+func (r *answerReader) effective(asked storedRow, own, invoice *rowReply) *rowReply {
+	// A row that lost its reference may be an exception to the invoice's answer.
+	mayMean := func(row inquiry.Row) bool {
+		isNamed := equalNames(row.Stock, asked.Stock) || row.Stock == "" && row.Reference == inquiry.Reference{}
+		return isNamed && (row.Material == "" || equalNames(row.Material, asked.Material))
+	}
+	if invoice != nil && (invoice.bad || slices.ContainsFunc(r.spoiled, mayMean)) {
+		invoice = nil
+	}
+	switch {
+	case own == nil:
+		return invoice
+	case own.bad:
+		return nil
+	case own.adds && invoice != nil:
+		return &rowReply{origin: completed(own.origin, invoice.origin), line: own.line}
+	}
+	return own
+}
+
+// addStanding keeps a reply for later deliveries. Two different ones for a material cancel each other.
+func (r *answerReader) addStanding(standing StandingAnswer, material string, reply *rowReply) {
+	at := slices.IndexFunc(r.Standing, func(a StandingAnswer) bool { return a.Material == material })
+	switch {
+	case at < 0:
+		standing.Material = material
+		standing.Origin = reply.origin
+		r.Standing = append(r.Standing, standing)
+	case r.Standing[at].usable() && r.Standing[at].Origin.String() != reply.origin.String():
+		r.Standing[at].Origin = inquiry.Origin{}
+		r.Remarks = append(r.Remarks, material+": there are different answers for later deliveries, so none is kept")
+	}
+}
+
+// completed returns a row's origin with what only the row of its invoice says.
+func completed(own, invoice inquiry.Origin) inquiry.Origin {
+	if own.Kind == 0 {
+		own.Kind = invoice.Kind
+		own.Countries = invoice.Countries
+	}
+	if own.Owners == nil {
+		own.Owners = invoice.Owners
+	}
+	own.Producer = cmp.Or(own.Producer, invoice.Producer)
+	if own.Refiner == "" {
+		own.Refiner = invoice.Refiner
+		own.RefinerID = invoice.RefinerID
+	}
+	return own
+}

@@ -1,0 +1,111 @@
+package origin
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// labelsShown is how many stock numbers a group names.
+const labelsShown = 5
+
+// AnswerGroup is materials of which an answer says the same.
+type AnswerGroup struct {
+	Code      fault.Code // of a group that is withheld
+	Text      string
+	Materials []*Material
+}
+
+// String describes the group: "gold in 3 items: recycled".
+func (g AnswerGroup) String() string {
+	return fmt.Sprintf("%s in %s (%s): %s", g.Materials[0].Name, telling.Count(CountItems(g.Materials), "item"),
+		words.Some(g.labels(), labelsShown, "and"), g.Text)
+}
+
+func (g AnswerGroup) labels() (labels []string) {
+	for _, m := range g.Materials {
+		labels = append(labels, m.Stock)
+	}
+	return slices.Compact(labels)
+}
+
+// Verdict says what becomes of a group that is withheld.
+func (g AnswerGroup) Verdict() string {
+	if g.Code == SaysOwnName {
+		return "Name withheld"
+	}
+	return "Not recorded"
+}
+
+type answerGroups struct {
+	list  []AnswerGroup
+	index map[[2]string]int
+}
+
+func (g *answerGroups) add(m *Material, code fault.Code, text string) {
+	if g.index == nil {
+		g.index = map[[2]string]int{}
+	}
+	key := [2]string{m.Name, text}
+	if _, ok := g.index[key]; !ok {
+		g.index[key] = len(g.list)
+		g.list = append(g.list, AnswerGroup{Code: code, Text: text})
+	}
+	group := &g.list[g.index[key]]
+	group.Materials = append(group.Materials, m)
+}
+
+// ChangeGroups returns the changes, by material and origin.
+func (a *Answer) ChangeGroups() []AnswerGroup {
+	var groups answerGroups
+	for _, st := range a.Changes {
+		groups.add(st.Material, "", st.Origin)
+	}
+	return groups.list
+}
+
+// WarningGroups returns the changes that differ from earlier documents, by material and warning.
+func (a *Answer) WarningGroups() []AnswerGroup {
+	var groups answerGroups
+	for _, st := range a.Changes {
+		for _, c := range st.Raises {
+			groups.add(st.Material, ContraryFinding,
+				telling.Clause(c.Concern)+". Once this is recorded, every buyer sees that warning")
+		}
+	}
+	return groups.list
+}
+
+// NatureUnknown reports whether the record leaves open what the group's stones are.
+func (g AnswerGroup) NatureUnknown() bool { return g.Materials[0].nature == 0 }
+
+// WithheldGroups returns what is withheld, by material and reason.
+func (a *Answer) WithheldGroups() []AnswerGroup {
+	var groups answerGroups
+	for _, w := range a.Withheld {
+		groups.add(w.Material, w.Code, w.Message)
+	}
+	return groups.list
+}
+
+// Counts sums the answer up, in materials.
+func (a *Answer) Counts() string {
+	gone := ""
+	if a.Gone > 0 {
+		gone = fmt.Sprintf("no longer in your stock from this supplier %d (%s)", a.Gone, words.Some(a.GoneItems, labelsShown, "and"))
+	}
+	return words.Join(", ", fmt.Sprintf("new %d, already recorded %d, supplier does not know %d", len(a.Changes), a.Unchanged, a.Unknown),
+		gone, fmt.Sprintf("still open %d", a.Open))
+}
+
+// Outcome says what CommitAnswer did.
+func (a *Answer) Outcome() string {
+	if a.Recorded == 0 {
+		return "Nothing new to record, so nothing was signed. The answer is in your private book."
+	}
+	return fmt.Sprintf("Recorded %s as reported by your supplier. Its name and its answer stay in your private book.",
+		telling.Count(a.Recorded, "origin"))
+}

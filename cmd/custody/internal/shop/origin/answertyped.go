@@ -1,0 +1,137 @@
+package origin
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// TypedAnswer is what a supplier's letter or e-mail says of one material.
+type TypedAnswer struct {
+	Supplier string
+	Material string          // such as gold; may be empty if the goods have only one
+	Invoice  string          // empty for all
+	Items    []ledger.ItemID // empty for all
+	inquiry.Reply
+	File book.File
+	// Standing says that it also holds for later deliveries.
+	Standing bool
+}
+
+// PlanTypedAnswer compares a typed answer with the stock. Call Sync first.
+func (s *Suppliers) PlanTypedAnswer(t TypedAnswer) (*Answer, error) {
+	if err := t.check(); err != nil {
+		return nil, err
+	}
+	materials, supplier, err := s.materialsFrom(t.Supplier)
+	if err != nil {
+		return nil, err
+	}
+	chosen, err := t.choose(materials, supplier, s.core.ItemName)
+	if err != nil {
+		return nil, err
+	}
+	origin, err := t.Reply.Parse(chosen[0].Name)
+	if err := cmp.Or(err, checkFits(origin, chosen[0])); err != nil {
+		return nil, err
+	}
+	a := newAnswer(supplier, t.File)
+	if err := s.loadParts(chosen); err != nil {
+		return nil, err
+	}
+	t.addStatements(a, origin, chosen)
+	if t.Standing {
+		standing := s.newStanding(supplier, t.File)
+		standing.Material = chosen[0].Name
+		standing.Origin = origin
+		if !standing.usable() {
+			return nil, fault.New(fault.Invalid, "standing", "an answer for later deliveries needs a country of mining, farming or growing, or recycled")
+		}
+		a.Standing = append(a.Standing, standing)
+	}
+	return a, a.compare(s, materials)
+}
+
+// addStatements applies the answer to the materials that it means. Without an invoice or items those are the gaps and
+// the goods that agree with it, so that exceptions can be typed first. If there are none, it is a second answer on all.
+func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*Material) {
+	file := sha256.Sum256(t.File.Data)
+	public, _ := withoutName(origin, a.Supplier)
+	var others []*Statement
+	var answered []*Material
+	for _, m := range chosen {
+		st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: origin, file: file}
+		effect := summary.Preview((&Statement{Material: m, origin: public}).body(), *m.part)
+		isOpen := m.gap && (m.Said == "" || m.Said == book.SaidUnknown) // what the supplier has disputed is answered only by name
+		switch {
+		case isOpen || t.Invoice != "" || len(t.Items) > 0:
+			a.statements = append(a.statements, st)
+		case len(effect.Concerns)+len(effect.Widens) > 0, m.hasOtherOwners(origin):
+			others = append(others, st)
+			answered = append(answered, m)
+		case !m.gap:
+			a.statements = append(a.statements, st)
+		}
+	}
+	if len(a.statements) == 0 && !t.Standing {
+		a.statements = others
+	} else if len(others) > 0 {
+		const text = "another origin is on record, and stays. If this answer is about them too, name them or their invoice"
+		a.Remarks = append(a.Remarks, AnswerGroup{Text: text, Materials: answered}.String())
+	}
+}
+
+func (t TypedAnswer) check() error {
+	switch {
+	case t.Supplier == "":
+		return fault.New(fault.Missing, "supplier", "expected the supplier's name")
+	case t.Reply == inquiry.Reply{}:
+		return fault.New(fault.Missing, "countries",
+			"expected what the supplier says: countries of mining, a source such as recycled, a refiner, or earlier owners")
+	case t.File.Name == "" && t.File.Data == nil:
+		return fault.New(fault.Missing, "file",
+			"expected the supplier's letter or saved e-mail: an origin is recorded only with its document")
+	}
+	return book.CheckFile(t.File)
+}
+
+// choose returns the materials that the answer is about, at least one and all of one name.
+func (t TypedAnswer) choose(materials []*Material, supplier string, itemName func(ledger.ItemID) string) (chosen []*Material, err error) {
+	var names []string
+	found := map[ledger.ItemID]bool{}
+	for _, m := range materials {
+		named := len(t.Items) == 0 || slices.Contains(t.Items, m.Item) || slices.Contains(t.Items, m.Part)
+		meant := !m.needsNewRules || t.Material != "" || t.GrownIn != ""
+		if !named || !meant || t.Invoice != "" && !equalNames(t.Invoice, m.Invoice) {
+			continue
+		}
+		names = append(names, m.Name)
+		if t.Material == "" || equalNames(t.Material, m.Name) || equalNames(t.Material, m.Name+"s") {
+			chosen = append(chosen, m)
+			found[m.Item], found[m.Part] = true, true
+		}
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	source := supplier + words.After(" on invoice ", words.OneLine(t.Invoice))
+	for _, item := range t.Items {
+		if !found[item] {
+			return nil, fault.New(fault.Invalid, "item", "%s has no %.40s from %s: leave it out%s",
+				itemName(item), cmp.Or(t.Material, "material"), source, words.After(", or name ", words.Some(names, 8, "or")))
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return nil, fault.New(UnknownInvoice, "", "you have no metals, stones or pearls from %s", source)
+	case len(chosen) == 0 || t.Material == "" && len(names) > 1:
+		return nil, fault.New(fault.Invalid, "material", "expected the material that the answer is about: %s", telling.List(names, "or"))
+	}
+	return chosen, nil
+}

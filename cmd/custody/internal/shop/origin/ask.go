@@ -1,0 +1,160 @@
+package origin
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"net/mail"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Inquiry is a request to one supplier, ready to be sent by the user.
+type Inquiry struct {
+	Supplier string
+	Items    int
+	FileName string // without an extension
+	Draft    []byte // an .eml file with the workbook attached
+	Workbook []byte
+
+	id     string
+	email  string
+	stored storedRequest
+}
+
+// storedRequest says what each row of a request was about. The book stores it as JSON.
+type storedRequest struct {
+	Supplier string      `json:"supplier"`
+	Asked    time.Time   `json:"asked"`
+	Rows     []storedRow `json:"rows"`
+	Size     uint64      `json:"ledger_size,omitzero"` // that the book knew of when it was asked
+	AskedBy  string      `json:"asked_by,omitzero"`    // the self-kept party, if the request was carried over
+}
+
+// shopCode returns the code in the request's references, given the business's own.
+func (r storedRequest) shopCode(own string) string {
+	return cmp.Or(r.AskedBy[:min(len(r.AskedBy), inquiry.ShopChars)], own)
+}
+
+// storedRow is about one material, or about all that follow it up to the next such row.
+type storedRow struct {
+	About    dealer.PartPlace `json:"about,omitzero"` // zero for a whole invoice
+	Material string           `json:"material"`
+	Invoice  string           `json:"invoice,omitzero"`
+	Stock    string           `json:"stock,omitzero"`
+}
+
+type supplierEmail struct {
+	Supplier string `json:"supplier"`
+	Address  string `json:"address"`
+}
+
+// PlanInquiry writes the request for one supplier's gaps. email may be empty, for the remembered address or none.
+// An answer can be imported only after KeepInquiries.
+func (s *Suppliers) PlanInquiry(g *SupplierGaps, email string) (*Inquiry, error) {
+	if g.Supplier == "" {
+		return nil, fault.New(fault.Missing, "supplier", "these goods have no supplier to ask")
+	}
+	q := &Inquiry{Supplier: g.Supplier, Items: g.Items, email: cmp.Or(email, g.Email)}
+	var to *mail.Address
+	if q.email != "" {
+		var err error
+		if to, err = mail.ParseAddress(q.email); err != nil {
+			return nil, fault.New(fault.Invalid, "to", "%.60q: expected one e-mail address, such as sales@example.org", q.email)
+		}
+	}
+	own, err := s.core.Book.Business()
+	if err != nil {
+		return nil, err
+	}
+	request := inquiry.Request{Shop: words.OneLine(own.Name), Supplier: g.Supplier}
+	q.stored = storedRequest{Supplier: g.Supplier}
+	request.Rows, q.stored.Rows = requestRows(g.Gaps)
+	// The same question has the same id, so asking again stores nothing more.
+	content, err := json.Marshal(q.stored)
+	if err != nil {
+		return nil, err
+	}
+	q.id = fmt.Sprintf("%X", sha256.Sum256(content))[:inquiry.RequestChars]
+	for i := range request.Rows {
+		request.Rows[i].Reference = inquiry.Reference{Shop: s.shopCode(), Request: q.id, Row: i + 1}
+	}
+	if q.Workbook, err = request.Workbook(); err != nil {
+		return nil, err
+	}
+	q.FileName = request.FileName()
+	q.Draft = request.Draft(to, q.Workbook)
+	return q, nil
+}
+
+// GapsOf is Gaps for one supplier, and fails if it has none.
+func (s *Suppliers) GapsOf(supplier string) (*SupplierGaps, error) {
+	if supplier == "" {
+		return nil, fault.New(fault.Missing, "supplier", "expected the supplier's name")
+	}
+	all, err := s.Gaps(supplier)
+	if len(all) == 0 {
+		return nil, cmp.Or[error](err, fault.New(NoGaps, "", "every material that you have from %.60q has an origin", supplier))
+	}
+	return all[0], nil
+}
+
+// KeepInquiries notes that suppliers are asked, and remembers their addresses.
+func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
+	size, err := s.core.Book.Synced()
+	if err != nil {
+		return err
+	}
+	return s.core.Book.Update(func(tx *book.Tx) (err error) {
+		for _, q := range all {
+			q.stored.Asked = s.core.Now()
+			q.stored.Size = size
+			err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored))
+			if q.email != "" {
+				err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierEmail, book.SupplierID(q.Supplier), supplierEmail{q.Supplier, q.email}))
+			}
+		}
+		return err
+	})
+}
+
+func (s *Suppliers) shopCode() string { return s.core.Book.Party.String()[:inquiry.ShopChars] }
+
+// requestRows puts before the gaps of each invoice and material a row that answers for them all.
+func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {
+	order := func(a, b *Material) int {
+		return cmp.Or(strings.Compare(parse.Key(a.Invoice), parse.Key(b.Invoice)), strings.Compare(a.Name, b.Name))
+	}
+	for gaps = slices.SortedStableFunc(slices.Values(gaps), order); len(gaps) > 0; {
+		first := gaps[0]
+		count := slices.IndexFunc(gaps, func(m *Material) bool { return order(first, m) != 0 })
+		if count < 0 {
+			count = len(gaps)
+		}
+		goods := inquiry.WholeInvoice + ": all " + first.Name
+		if first.Invoice == "" {
+			goods = "Goods without an invoice number: all " + first.Name
+		}
+		rows = append(rows, inquiry.Row{Invoice: first.Invoice, Goods: goods, Material: first.Name, Quantity: telling.Count(count, "row")})
+		stored = append(stored, storedRow{Material: first.Name, Invoice: first.Invoice})
+		for _, m := range gaps[:count] {
+			rows = append(rows, inquiry.Row{
+				Invoice: m.Invoice, Date: m.Day, SupplierStock: m.SupplierStock, Stock: m.Stock,
+				Goods: m.goods, Material: m.Name, Quantity: m.Quantity,
+			})
+			stored = append(stored, storedRow{About: m.id(), Material: m.Name, Invoice: m.Invoice, Stock: m.Stock})
+		}
+		gaps = gaps[count:]
+	}
+	return rows, stored
+}

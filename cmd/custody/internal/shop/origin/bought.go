@@ -1,0 +1,224 @@
+package origin
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Bought is what is known of a purchase from a non-member. An empty value changes nothing.
+type Bought struct {
+	Supplier, Invoice string
+	Day               string // 2027-01-31
+	Files             []book.File
+	// Action is the one that the edit is a part of; nil for one of its own.
+	Action *book.Action
+}
+
+// IsZero reports whether it would change nothing.
+func (b Bought) IsZero() bool {
+	return words.OneLine(b.Supplier+b.Invoice+b.Day) == "" && len(b.Files) == 0
+}
+
+// CheckBought returns the error that SetBought would give for the values, whatever the items.
+func (s *Suppliers) CheckBought(b Bought) error {
+	if b.IsZero() {
+		return fault.New(fault.Missing, "supplier", "expected a supplier, an invoice, a date or a file")
+	}
+	if b.Supplier != "" {
+		if err := checkSupplierName(b.Supplier); err != nil {
+			return err
+		}
+	}
+	for _, f := range b.Files {
+		if err := book.CheckFile(f); err != nil {
+			return err
+		}
+	}
+	_, err := s.PastDay(b.Day)
+	return err
+}
+
+// SetBought records in the book from whom items were bought, for all of them or none. Nothing is signed or sent.
+func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
+	if len(items) == 0 {
+		return fault.New(fault.Missing, "item", "no goods are chosen: expected at least one item")
+	}
+	if err := s.CheckBought(b); err != nil {
+		return err
+	}
+	at, _ := s.PastDay(b.Day) // checked
+	rows, rowsErr := s.rowsByID(book.WithID(items...))
+	purchases, err := s.supplierPurchases()
+	if err := cmp.Or(rowsErr, err); err != nil {
+		return err
+	}
+	for _, item := range items {
+		switch p := purchases[item]; {
+		case rows[item] == nil:
+			return fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, item)
+		case p.WithMember() && b.Supplier+b.Day != "":
+			return fault.New(fault.Invalid, "",
+				"%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
+				s.core.ItemName(item), p.Name)
+		}
+	}
+	supplier := words.OneLine(b.Supplier)
+	if b.Action == nil {
+		_, b.Action = s.core.BeginAction(context.Background(), book.EditAction, "")
+	}
+	edited := slices.Clone(items)
+	for _, item := range items {
+		edited = append(edited, purchases[item].Item) // a part shares the purchase of its lot
+	}
+	change := func(tx *book.Tx) {
+		for _, item := range items {
+			p, ok := purchases[item]
+			if !ok {
+				p.Event = tx.StartPurchase(item, rows[item].View.RegisteredIndex)
+			}
+			tx.CorrectPurchase(p.Event, supplier, words.OneLine(b.Invoice), at)
+		}
+		for _, f := range b.Files {
+			tx.AddFile(book.BaseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
+		}
+	}
+	return s.core.Book.Update(func(tx *book.Tx) error {
+		tx.LogEdits(b.Action, edited, func() { change(tx) })
+		return nil
+	})
+}
+
+// Overwrites is the code of the warning that an edit replaces values.
+const Overwrites fault.Code = "overwrites"
+
+// Overwritten returns a warning for each supplier, invoice and date that SetBought would replace.
+func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []dealer.Warning, err error) {
+	purchases, err := s.supplierPurchases()
+	counts := map[string]int{}
+	count := func(field, was, now string) {
+		if was != "" && now != "" && !equalNames(was, now) {
+			counts[field+" "+words.OneLine(was)]++
+		}
+	}
+	for _, item := range items {
+		p := purchases[item]
+		count("supplier", p.Name, b.Supplier)
+		count("invoice", p.Invoice, b.Invoice)
+		count("date", format.ISODay(p.At), b.Day)
+	}
+	for _, value := range slices.Backward(slices.Sorted(maps.Keys(counts))) {
+		text := "This replaces the " + value + " on " + telling.Count(counts[value], "item") + "."
+		warnings = append(warnings, dealer.Warning{Code: Overwrites, Message: text})
+	}
+	return warnings, err
+}
+
+// BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,
+// and leaves out what was split off them, which shares their purchase.
+func (s *Suppliers) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
+	purchases, err := s.supplierPurchases()
+	if err != nil {
+		return nil, err
+	}
+	if supplier != "" {
+		if supplier, err = findSupplier(supplier, purchases); err != nil {
+			return nil, err
+		}
+	}
+	suppliers := map[string]bool{}
+	for item, p := range purchases {
+		if p.Item == item && (supplier == "" || equalNames(p.Name, supplier)) && (invoice == "" || equalNames(p.Invoice, invoice)) {
+			items = append(items, item)
+			suppliers[parse.Key(p.Name)] = true
+		}
+	}
+	switch {
+	case len(items) == 0:
+		return nil, fault.New(UnknownInvoice, "", "your book has no invoice %.40q%s", invoice, words.After(" from ", supplier))
+	case len(suppliers) > 1:
+		return nil, fault.New(fault.Invalid, "", "several suppliers have an invoice %.40q: name the supplier too", invoice)
+	}
+	return items, nil
+}
+
+// supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
+// Taking back what a customer bought is none.
+func (s *Suppliers) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
+	return s.changedSupplierPurchases(book.Changes{All: true})
+}
+
+func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.ItemID]book.Trade, error) {
+	all, err := s.core.Book.ChangedTrades(changes, book.AllTrades)
+	if err != nil {
+		return nil, err
+	}
+	purchases := map[ledger.ItemID]book.Trade{}
+	withCustomer := map[ledger.ItemID]bool{}
+	n := s.core.Namer()
+	for _, t := range all {
+		switch {
+		case !t.Purchase:
+			withCustomer[t.Item] = !t.WithMember()
+		case t.WithMember():
+			t.Name = n.PartyName(t.Partner)
+			purchases[t.Item] = t
+		case !withCustomer[t.Item]:
+			t.Name = words.OneLine(t.Name)
+			purchases[t.Item] = t
+		}
+	}
+	inherited, err := s.core.InheritedPurchases(purchases)
+	if len(inherited) == 0 || err != nil {
+		return purchases, err
+	}
+	var wholes []ledger.ItemID
+	for _, p := range inherited {
+		wholes = append(wholes, p.Item)
+	}
+	rows, err := s.rowsByID(book.WithID(wholes...))
+	for item, p := range inherited {
+		if whole := rows[p.Item]; whole == nil || !isTradeIn(whole) { // a part does not show that it came from a customer
+			purchases[item] = p
+		}
+	}
+	return purchases, err
+}
+
+func isTradeIn(row *book.Row) bool {
+	return row.View.GetRegistration().GetAcquisition() == custodyv1.Acquisition_ACQUISITION_TRADE_IN
+}
+
+func (s *Suppliers) rowsByID(selection book.Selection) (map[ledger.ItemID]*book.Row, error) {
+	rows, err := s.core.Book.Rows(selection)
+	byID := make(map[ledger.ItemID]*book.Row, len(rows))
+	for _, row := range rows {
+		byID[row.ID] = row
+	}
+	return byID, err
+}
+
+// PastDay returns noon of a day that has begun, or the zero time for "".
+func (s *Suppliers) PastDay(text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	at, err := time.ParseInLocation(time.DateOnly, text, s.core.Now().Location())
+	if err != nil || at.After(s.core.Now()) {
+		return at, fault.New(fault.Invalid, "date", "%.40q: expected today or an earlier day, such as %s",
+			text, format.ISODay(s.core.Now()))
+	}
+	return at.Add(12 * time.Hour), nil // the same day in most other zones
+}

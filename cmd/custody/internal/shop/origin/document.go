@@ -1,0 +1,393 @@
+package origin
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// SupplierPublished is the code of the warning that a commercial document names a supplier.
+const SupplierPublished fault.Code = "supplier-published"
+
+// Document is a paper about an item. The ledger gets its hash, never its content.
+type Document struct {
+	Kind   custodyv1.DocumentKind
+	SHA256 []byte
+	// File, if set, is kept in the book, from where it can go with the goods. It must have that hash.
+	File *book.File
+	// Claims are what it supports: "origin" at the highest level for its kind, or "origin:documented".
+	Claims              []string
+	Own                 bool // the business issued it
+	Issuer, Number      string
+	Country             string // of the issuing authority, by name or code
+	IssuedMs, ExpiresMs uint64 // as parse.DayStart and parse.DayEnd return them
+
+	Countries       string // of mining, by name or code: BW/ZA; or "farmed in JP"
+	Producer        string
+	Quantity, Drawn *custodyv1.Portion // all that it covers, and this item's part
+	FoundCount      uint32             // pieces that are of FoundNature
+	FoundNature     custodyv1.Nature
+	Treatments      *custodyv1.Treatments
+
+	// Publish records the issuer and number of a commercial document in clear. Before rules version 3,
+	// and with a Quantity, they always are.
+	Publish bool
+
+	// The fields below need rules version 3.
+	Part               ledger.ItemID // an item set in the piece, if the document is about that alone
+	Line               uint32        // of the bill, from 1, if it is about that alone
+	OriginKind         custodyv1.OriginKind
+	Refiner, RefinerID string
+}
+
+// PlanDocument plans the attestation of a document.
+func (s *Documents) PlanDocument(ctx context.Context, t dealer.Target, d Document) (*dealer.Plan, error) {
+	claims, err := d.ParseClaims()
+	if err != nil {
+		return nil, err
+	}
+	if len(d.SHA256) != sha256.Size {
+		return nil, fault.New(fault.Missing, "file", "the document is missing: choose its file")
+	}
+	if [sha256.Size]byte(d.SHA256) == sha256.Sum256(nil) {
+		return nil, fault.New(fault.Invalid, "file", "the file is empty: choose the document itself")
+	}
+	for _, name := range [][2]string{{"producer", d.Producer}, {"refiner", d.Refiner}} {
+		if telling.NamesNobody(name[1]) {
+			return nil, fault.New(fault.Invalid, name[0], "%q is no name: if the document names no %s, leave that out", name[1], name[0])
+		}
+	}
+	p, err := s.core.StartPlanAbout(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if d.Part == (ledger.ItemID{}) {
+		if err := p.CheckLine(d.Line); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.readCultivation(ctx, p, &d); err != nil {
+		return nil, err
+	}
+	body := d.body(p, claims)
+	p.SetBody(body)
+	if d.File != nil && p.Fetched() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
+		p.Change().File = new(book.BaseNamed(*d.File))
+	}
+	if err := s.core.FitRules(ctx, body); err != nil {
+		return nil, err
+	}
+	if err := s.hideSupplier(ctx, p, d, body); err != nil {
+		return nil, err
+	}
+	if err := s.core.NeedRulesOf(ctx, body, d.novelty(body)); err != nil {
+		return nil, err
+	}
+	if err := s.checkFinding(ctx, p, body); err != nil {
+		return nil, err
+	}
+	checkDrawn(p, d, subjectOf(p.Fetched(), d.Part, d.Line))
+	s.warnIfFiled(ctx, p, body)
+	s.describeDocument(p, d, body)
+	s.noteIfStranger(ctx, p, d.Kind)
+	return p, s.fileOnPiece(ctx, p, body)
+}
+
+// noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
+func (s *Documents) noteIfStranger(ctx context.Context, p *dealer.Plan, kind custodyv1.DocumentKind) {
+	view := p.Line.View
+	if len(view.GetWithin()) > 0 {
+		piece, err := s.core.FetchWhole(ctx, p.Item, view)
+		if err != nil {
+			return
+		}
+		view = piece.View
+	}
+	if s.core.Owns(view) || s.core.IsMe(view.GetCustody().GetParty()) {
+		return
+	}
+	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
+	if err != nil {
+		return
+	}
+	if a := own.Party.GetAccreditation(); a.GetRevokedIndex() != 0 || !slices.Contains(a.GetKinds(), kind) {
+		p.Note("It does not count as evidence: you neither own nor hold these goods, and are not accredited for this kind of document.")
+	}
+}
+
+// FiledBefore is the code of the warning that the business has filed the same document on the same goods.
+const FiledBefore fault.Code = "filed-before"
+
+func (s *Documents) warnIfFiled(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) {
+	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
+	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
+		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
+		if same && f.By == s.core.Book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
+			p.Warn(dealer.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
+				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
+			return
+		}
+	}
+}
+
+func withdrew(f *dealer.Fetched, attestation ledger.EventID) bool {
+	return slices.ContainsFunc(f.History, func(entry client.Entry) bool {
+		body, _ := entry.Event.Body.(*custodyv1.AttestWithdraw)
+		return slices.Equal(body.GetAttestation(), attestation[:])
+	})
+}
+
+func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
+	item := p.Item
+	body := &custodyv1.Attest{
+		Item: item[:], BillLine: d.Line, Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
+		Own: d.Own, Issuer: d.Issuer, Number: DocumentNumber(d.Number), Country: p.Country("country", d.Country),
+		IssuedMs: d.IssuedMs, ExpiresMs: d.ExpiresMs, Producer: d.Producer, Quantity: d.Quantity, Drawn: d.Drawn,
+		FoundCount: d.FoundCount, FoundNature: d.FoundNature, Treatments: proto.CloneOf(d.Treatments),
+		OriginKind: d.OriginKind, Refiner: d.Refiner, RefinerId: d.RefinerID,
+	}
+	if d.Part != (ledger.ItemID{}) {
+		body.Part = d.Part[:]
+	}
+	if d.Countries != "" {
+		for name := range strings.SplitSeq(d.Countries, "/") {
+			body.Countries = append(body.Countries, p.Country("countries", name))
+		}
+		slices.Sort(body.Countries)
+	}
+	return body
+}
+
+// readCultivation takes "farmed in" or "grown in" off the countries. Those of cultured pearls need no such words.
+func (s *Documents) readCultivation(ctx context.Context, p *dealer.Plan, d *Document) error {
+	kind, countries := stocklist.CutCultivation(d.Countries)
+	if kind != 0 && d.OriginKind != 0 && kind != d.OriginKind {
+		return fault.New(fault.Invalid, "countries", "the kind of origin is given twice; name only the countries here")
+	}
+	d.OriginKind = cmp.Or(kind, d.OriginKind)
+	d.Countries = countries
+	m := p.Line.View.GetMatter()
+	if m == nil || d.OriginKind != 0 || countries == "" || d.Part != (ledger.ItemID{}) {
+		return nil
+	}
+	nature := m.Nature
+	if d.Line > 0 {
+		nature = m.Bill[d.Line-1].Nature
+	}
+	if nature == custodyv1.Nature_NATURE_CULTURED && s.core.NeedRules(ctx, ledger.RulesVersion4, stocklist.CultivationText) == nil {
+		d.OriginKind = stocklist.CultivationOf(nature)
+	}
+	return nil
+}
+
+// shortNumberMax is the longest number of a document before rules version 4.
+const shortNumberMax = 32
+
+// novelty names what may make the document need later rules.
+func (d Document) novelty(body *custodyv1.Attest) string {
+	switch {
+	case provenance.Cultivated(d.OriginKind):
+		return stocklist.CultivationText
+	case len(body.Number) > shortNumberMax:
+		return fmt.Sprintf("a document number of more than %d characters", shortNumberMax)
+	case d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:
+		return "a supplier declaration"
+	case d.Line != 0 || d.Part != (ledger.ItemID{}):
+		return "a document about one part of a piece"
+	}
+	return "a document that names a refiner or a kind of origin"
+}
+
+// DocumentNumber returns a printed number in the ledger's form: in capitals, without spaces and punctuation.
+func DocumentNumber(text string) string {
+	number := strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.IsPunct(r) {
+			return -1
+		}
+		return unicode.ToUpper(r)
+	}, text)
+	return cmp.Or(number, text) // punctuation alone is refused, not dropped
+}
+
+func (s *Documents) describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
+	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + dealer.OnLine(d.Line)
+	p.Claims = format.ClaimsText(body.Claims)
+	p.Say("File the "+kind, "Filed the "+kind, "for", p.Claims)
+	if body.Number != "" && body.Number != d.Number {
+		p.Note("Its number is recorded as " + body.Number + ".")
+	}
+	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER) {
+		p.Note("Issuer and number stay in your private book, so it counts only as stated.")
+	}
+	if published := words.Join(", ", body.Issuer, body.Number); vocabulary.IsCommercial(d.Kind) && published != "" {
+		remedy := "leave out this document"
+		switch {
+		case d.Quantity != nil:
+		case d.Publish:
+			remedy = "do not ask to publish it"
+		default:
+			remedy += " until the associations have voted for rules version 3"
+		}
+		readers := dealer.ReaderOf(s.core).Choose(
+			"Every association, every later owner and whoever downloads the record behind a QR code", "Whoever gets a proof")
+		p.Warn(dealer.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
+			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, %s.", published, readers, remedy)})
+	}
+}
+
+// fileOnPiece moves a document about a set item to the outermost piece around it, whose later owners then see it.
+func (s *Documents) fileOnPiece(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) error {
+	if len(p.Line.View.GetWithin()) == 0 {
+		return nil
+	}
+	if possible, err := s.core.OnVersion3(ctx); !possible {
+		return err
+	}
+	piece, err := s.core.FetchWhole(ctx, p.Item, p.Line.View)
+	if err != nil || piece.ID == p.Item {
+		return err
+	}
+	if body.Part == nil {
+		body.Part = body.Item
+	}
+	body.Item = piece.ID[:]
+	p.Note("It is filed on " + s.core.ItemName(piece.ID) + ", in which this is set.")
+	return nil
+}
+
+// checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
+func checkDrawn(p *dealer.Plan, d Document, subject documentSubject) {
+	drawn := d.Drawn.GetMicrograms()
+	weight := func(micrograms uint64) string { return telling.Weight(micrograms, subject.material) }
+	switch own := subject.micrograms; {
+	case d.Quantity != nil && drawn > d.Quantity.Micrograms:
+		p.Refuse(ledger.FormInvalid, fault.New(fault.Invalid, "drawn",
+			"the whole document covers only %s: type that weight or less", weight(d.Quantity.Micrograms)))
+	case own > 0 && drawn > own:
+		p.Refuse(ledger.PaperMismatch, fault.New(fault.Invalid, "drawn",
+			"these goods weigh %s, not %s: check that the document is theirs, and type %[1]s or less", weight(own), weight(drawn)))
+	}
+}
+
+// ParseClaims returns the claims with their levels, in the ledger's order.
+func (d Document) ParseClaims() (claims []*custodyv1.ClaimMade, err error) {
+	if len(d.Claims) == 0 {
+		return nil, fault.New(fault.Missing, "claims", "say what the document shows")
+	}
+	for _, text := range d.Claims {
+		name, levelText, hasLevel := strings.Cut(text, ":")
+		claim, err := words.Parse[custodyv1.Claim](name)
+		if err != nil {
+			return nil, fault.At("claims", err)
+		}
+		level := vocabulary.HighestOf(d.Kind, claim, d.Own)
+		if hasLevel {
+			if level, err = words.Parse[custodyv1.Evidence](levelText); err != nil {
+				return nil, fault.At("claims", err)
+			}
+		}
+		if level == 0 {
+			return nil, fault.New(fault.Invalid, "claims", "%s: this %s is no evidence of that; leave it out", text, words.Of(d.Kind))
+		}
+		claims = append(claims, &custodyv1.ClaimMade{Claim: claim, Level: level})
+	}
+	slices.SortFunc(claims, func(x, y *custodyv1.ClaimMade) int { return cmp.Compare(x.Claim, y.Claim) })
+	return claims, nil
+}
+
+const theftCheckTimeout = 5 * time.Second
+
+// TheftWarning returns a warning if an item has the number of stolen goods, as it may once a document is filed.
+// It returns "" if not, or if no node shows the item.
+func (s *Documents) TheftWarning(ctx context.Context, item ledger.ItemID) string {
+	ctx, cancel := context.WithTimeout(ctx, theftCheckTimeout)
+	defer cancel()
+	for range wire.NestingMax + 1 { // the document may be filed on a piece around it
+		response, _ := s.core.Client.GetItem(ctx, item, client.Linearizable)
+		view := response.GetItem()
+		if len(view.GetStolenNumbers()) > 0 {
+			return "goods with the same number are reported stolen; " +
+				dealer.ReaderOf(s.core).Choose("call your association", "find out why") + " before you sell yours"
+		}
+		if len(view.GetWithin()) == 0 {
+			break
+		}
+		item = wire.ItemID(view.Within)
+	}
+	return ""
+}
+
+// DocumentWithdrawal takes an attestation back.
+type DocumentWithdrawal struct {
+	Attestation ledger.EventID
+	Reason      custodyv1.AttestWithdrawReason
+	Attestor    ledger.PartyID // zero unless an association acts for its member
+}
+
+// WithdrawnLate is the code of the warning that a withdrawn document is on goods that are used up.
+const WithdrawnLate fault.Code = "withdrawn-late"
+
+// findFiling returns the item that a document was filed on: the plan's own, a part, or what they were made of.
+func (s *Documents) findFiling(ctx context.Context, p *dealer.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
+	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
+		if f.ID == filing {
+			return wire.ItemID(f.Item), p.Line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+		}
+	}
+	if g, _ := dealer.Entries(ctx, s.core.Client, p.Item); g != nil {
+		if a := g.Attestation(filing); a != nil {
+			return a.Item.ID, a.Item.EndedBy != nil
+		}
+		return p.Item, false
+	}
+	for _, source := range s.core.SourcesOf(ctx, p.Fetched()) {
+		f, _ := s.core.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
+		if f != nil && slices.ContainsFunc(f.History, func(e client.Entry) bool { return e.Event.ID == filing }) {
+			return source, f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+		}
+	}
+	return p.Item, false
+}
+
+// PlanDocumentWithdrawal plans the withdrawal of an attestation.
+func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w DocumentWithdrawal) (*dealer.Plan, error) {
+	p, err := s.core.StartPlanAbout(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	p.Say("Take back an attestation of", "Took back an attestation of")
+	p.Text += " Whatever relied on it shows that."
+	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
+	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
+		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
+			"Readers of a proof file cannot see when it was withdrawn, so they get a warning" +
+			dealer.ReaderOf(s.core).Choose(" until the associations dismiss it.", ".")})
+	}
+	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
+	if w.Attestor != (ledger.PartyID{}) {
+		body.Attestor = w.Attestor[:]
+	}
+	p.SetBody(body)
+	return p, nil
+}

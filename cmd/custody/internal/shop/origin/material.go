@@ -1,0 +1,260 @@
+package origin
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// linesBatch bounds the summaries that are in memory at a time.
+const linesBatch = 4_096
+
+// Material is one metal or stone in the business's own goods: a line of a bill, a set stone, or loose goods.
+type Material struct {
+	Item     ledger.ItemID `json:"item"`          // the loose goods, or the outermost piece
+	Part     ledger.ItemID `json:"part,omitzero"` // an item set in the piece
+	Line     uint32        `json:"line,omitzero"` // of the bill, from 1
+	Stock    string        `json:"stock"`         // the item's label
+	Name     string        `json:"material"`      // gold, diamond, ruby
+	Quantity string        `json:"quantity"`      // 8 stones, 1.00 ct
+	Supplier string        `json:"-"`
+	Invoice  string        `json:"invoice,omitzero"`
+	Day      string        `json:"date,omitzero"`
+	// SupplierStock is the supplier's own number.
+	SupplierStock string `json:"supplier_stock,omitzero"`
+	// Said is why the supplier's last answer left the origin open, if one did.
+	Said string `json:"supplier_said,omitzero"`
+	// Concerns are the stops and warnings of the whole item.
+	Concerns []telling.Concern `json:"concerns,omitempty"`
+
+	stableLine    uint32 // see book.RemovedLines
+	goods         string // describes the item
+	kind          custodyv1.Material
+	nature        custodyv1.Nature
+	splits        []book.Split // that led to the item, the latest first
+	registered    uint64       // the item's first entry
+	asked         bool         // suppliers are asked about such matter
+	gap           bool         // the origin of some of it is unknown
+	current       bool         // its summary is
+	fromMember    bool
+	needsNewRules bool // its origin cannot be recorded yet, so it is no gap
+	shares        []declaration.Share
+	part          *summary.Part // nil until loadParts
+}
+
+// id identifies the material in notes and requests, also after an earlier line is removed.
+func (m *Material) id() dealer.PartPlace {
+	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.stableLine}
+}
+
+// place is where the summary has the material.
+func (m *Material) place() dealer.PartPlace {
+	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
+}
+
+// loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
+func (s *Suppliers) loadParts(materials []*Material) error {
+	var items []ledger.ItemID
+	for _, m := range materials {
+		items = append(items, m.Item)
+	}
+	summaries, err := s.core.Summaries(slices.Compact(items)...)
+	if err != nil {
+		return err
+	}
+	for _, m := range materials {
+		found := summaries[m.Item]
+		if found == nil || !slices.Contains(found.Places, m.place()) {
+			return errStockChanged
+		}
+		m.part = &found.Parts[slices.Index(found.Places, m.place())]
+	}
+	return nil
+}
+
+// materialsOf is like allMaterials for some items, whoever owns them now, and leaves out their purchases.
+func (s *Suppliers) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
+	lines, err := s.core.Lines(book.WithID(items...))
+	if len(lines) == 0 || err != nil {
+		return nil, err
+	}
+	return (&materialLister{Suppliers: s}).list(lines)
+}
+
+func (l *materialLister) list(lines []*dealer.Line) ([]*Material, error) {
+	slices.SortFunc(lines, dealer.ByNumber)
+	if err := l.load(lines); err != nil {
+		return nil, err
+	}
+	for batch := range slices.Chunk(lines, linesBatch) {
+		rows := make([]*book.Row, len(batch))
+		for i, line := range batch {
+			rows[i] = &line.Row
+		}
+		summaries, err := l.core.SummariesOf(rows)
+		if err != nil {
+			return nil, err
+		}
+		for _, line := range batch {
+			l.add(line, summaries[line.ID])
+		}
+	}
+	return l.found, nil
+}
+
+type materialLister struct {
+	*Suppliers
+	onVersion4    bool
+	parts         map[ledger.ItemID]*book.Row
+	purchases     map[ledger.ItemID]book.Trade
+	supplierStock map[string]string
+	said          map[string]string
+	splits        book.Splits
+	numbers       book.LineNumbers
+	noted         map[ledger.ItemID]summary.Concerns
+	found         []*Material
+}
+
+// load reads what the book has on lines, in a few queries.
+func (l *materialLister) load(lines []*dealer.Line) error {
+	var errs [5]error
+	l.splits, errs[0] = l.core.Book.Splits()
+	l.supplierStock, errs[1] = l.core.Book.Notes(book.SupplierStock)
+	l.said, errs[2] = l.core.Book.Notes(book.SupplierSaid)
+	l.noted, errs[3] = l.core.NotedConcerns()
+	l.numbers, errs[4] = l.core.Book.LineNumbers()
+	if err := cmp.Or(errs[:]...); err != nil {
+		return err
+	}
+	var children []ledger.ItemID
+	addChildren := func(row *book.Row) {
+		for _, child := range row.View.Matter.GetChildren() {
+			children = append(children, wire.ItemID(child))
+		}
+	}
+	for _, line := range lines {
+		addChildren(&line.Row)
+	}
+	l.parts = map[ledger.ItemID]*book.Row{}
+	for depth := 0; depth < wire.NestingMax && len(children) > 0; depth++ {
+		rows, err := l.core.Book.Rows(book.WithID(children...))
+		if err != nil {
+			return err
+		}
+		children = nil
+		for _, row := range rows {
+			l.parts[row.ID] = row
+			addChildren(row)
+		}
+	}
+	return nil
+}
+
+// add lists the materials of an item.
+func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
+	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
+	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
+	worded := telling.Concerns(concerns)
+	dealer.ApplyCorrections(found.Summary, concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.CorrectedInBook }))
+	for i, part := range found.Parts {
+		place := found.Places[i]
+		m := &Material{
+			Item: line.ID, Line: place.Line, Stock: line.Label, Name: askedName(part.Matter), Quantity: quantityOf(part.Matter),
+			Concerns: worded, stableLine: l.numbers.Removed(place.Item).Stable(place.Line),
+			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
+			asked: isAsked(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
+		}
+		m.needsNewRules = declaration.MayBeCultivated(part.Matter) && !l.onVersion4
+		m.gap = lacksOrigin(part) && !m.needsNewRules
+		if place.Item != line.ID {
+			m.Part = place.Item
+		}
+		m.Said = l.said[m.id().String()]
+		for _, split := range m.splits {
+			m.Said = cmp.Or(m.Said, l.said[dealer.PartPlace{Item: split.From, Line: m.stableLine}.String()])
+		}
+		if m.Said == book.SaidGrown && m.nature == custodyv1.Nature_NATURE_LAB_GROWN { // it was corrected since
+			m.Said = ""
+		}
+		l.addPurchase(m, &line.Row)
+		l.found = append(l.found, m)
+	}
+}
+
+// addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
+func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
+	row := cmp.Or(l.parts[m.Part], outermost)
+	for range wire.NestingMax + 1 {
+		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
+			m.Supplier = p.Name
+			m.Invoice = words.OneLine(p.Invoice)
+			m.Day = format.ISODay(p.At)
+			m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
+			m.fromMember = p.WithMember()
+			m.registered = p.Entry
+			return
+		}
+		row = cmp.Or(l.parts[wire.ItemID(row.View.Within)], outermost)
+	}
+}
+
+// askedName returns the name that requests to suppliers and standing answers use.
+// An answer about mined stones must never cover grown ones.
+func askedName(m rules.Matter) string {
+	switch m.Nature {
+	case custodyv1.Nature_NATURE_LAB_GROWN:
+		return inquiry.LabGrown + materialName(m)
+	case custodyv1.Nature_NATURE_CULTURED:
+		return inquiry.Cultured + materialName(m)
+	}
+	return materialName(m)
+}
+
+func materialName(m rules.Matter) string {
+	switch {
+	case m.Material == custodyv1.Material_MATERIAL_PEARL:
+		return words.Join(" ", m.Species, "pearl")
+	case m.Species == "other":
+		return "other gem"
+	}
+	return summary.MaterialOf(m)
+}
+
+// isAsked reports whether matter is precious.
+func isAsked(m rules.Matter) bool {
+	switch m.Material {
+	case custodyv1.Material_MATERIAL_METAL:
+		main := provenance.MainMetal(m)
+		return main != 0 && main <= custodyv1.Metal_METAL_RUTHENIUM
+	case custodyv1.Material_MATERIAL_DIAMOND, custodyv1.Material_MATERIAL_GEM, custodyv1.Material_MATERIAL_PEARL:
+		return m.Nature != custodyv1.Nature_NATURE_IMITATION
+	}
+	return false
+}
+
+// lacksOrigin is also true of laboratory-grown stones without a country.
+func lacksOrigin(p summary.Part) bool {
+	return p.HasGap() || p.Matter.Nature == custodyv1.Nature_NATURE_LAB_GROWN &&
+		slices.ContainsFunc(p.Origins, func(o summary.Origin) bool { return o.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN })
+}
+
+func quantityOf(m rules.Matter) string {
+	count := ""
+	if m.Count > 1 && telling.IsStone(m.Material) {
+		count = telling.Count(int(m.Count), "stone")
+	}
+	return words.Join(", ", count, telling.GoodsWeight(m.Mass, m.Material))
+}

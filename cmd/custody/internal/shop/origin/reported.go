@@ -1,0 +1,97 @@
+package origin
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// ReportedOrigin is what later documents say of a material that was registered without an origin.
+type ReportedOrigin struct {
+	Part     ledger.ItemID `json:"part,omitzero"`
+	Line     uint32        `json:"line,omitzero"`
+	Material string        `json:"material"`
+	Origin   string        `json:"origin"`
+}
+
+// ReportedOrigins returns those of an item and of what is set in it.
+func ReportedOrigins(item ledger.ItemID, found *dealer.ItemSummary) (all []ReportedOrigin) {
+	for i, part := range found.Parts {
+		at := slices.IndexFunc(part.Origins, func(o summary.Origin) bool { return o.Recorded != nil })
+		if at < 0 {
+			continue
+		}
+		o, place := part.Origins[at], found.Places[i]
+		said := inquiry.Origin{Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
+		if !o.Unknown() {
+			said.Kind = o.Kind
+			said.Countries = strings.Fields(o.Countries)
+		}
+		if place.Item == item {
+			place.Item = ledger.ItemID{}
+		}
+		all = append(all, ReportedOrigin{place.Item, place.Line, materialName(part.Matter), said.Of(materialName(part.Matter))})
+	}
+	return all
+}
+
+// Objection is an answer of a supplier that is at odds with the record, and that only the book has.
+type Objection struct {
+	Code    string   `json:"code"` // SaysGrown or SaysContrary
+	Message string   `json:"message"`
+	Items   []string `json:"items"` // by their labels
+}
+
+func isObjection(said string) bool { return said == book.SaidGrown || said == book.SaidContrary }
+
+// Objections returns those to some items, by material and kind.
+func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
+	all := []Objection{}
+	said, err := s.core.Book.Notes(book.SupplierSaid)
+	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
+		return all, err
+	}
+	materials, err := s.materialsOf(ids...)
+	var groups answerGroups
+	for _, m := range materials {
+		switch m.Said {
+		case book.SaidGrown:
+			groups.add(m, SaysGrown, "A supplier said that the "+m.Name+" is laboratory-grown, and your record does not.")
+		case book.SaidContrary:
+			groups.add(m, SaysContrary, "A supplier's answer on the origin of the "+m.Name+" contradicts your record or an earlier answer.")
+		}
+	}
+	for _, g := range groups.list {
+		all = append(all, Objection{string(g.Code), g.Text, g.labels()})
+	}
+	return all, err
+}
+
+// LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
+// and of the lots that they were split off.
+func (s *Suppliers) LotsSaidUnknown() (map[string]bool, error) {
+	said, err := s.core.Book.Notes(book.SupplierSaid)
+	if len(said) == 0 {
+		return nil, err
+	}
+	lots := map[string]bool{}
+	splits, err := s.core.Book.Splits()
+	for subject, reply := range said {
+		text, _, _ := strings.Cut(subject, " ") // see PartPlace.String
+		item, idErr := ledger.ParseItemID(text)
+		if reply != book.SaidUnknown || idErr != nil {
+			continue
+		}
+		lots[text] = true
+		for _, split := range splits.Of(item) {
+			lots[split.From.String()] = true
+		}
+	}
+	return lots, err
+}

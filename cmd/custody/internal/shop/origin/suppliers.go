@@ -1,0 +1,17 @@
+// Package origin finds the gaps in the origin of goods, asks suppliers about them and records their answers, and files,
+// withdraws and reviews documents.
+package origin
+
+import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+
+// Suppliers deals with suppliers that are no members.
+type Suppliers struct {
+	core *dealer.Service
+
+	materialCache materialCache
+}
+
+// NewSuppliers returns the service of a business.
+func NewSuppliers(core *dealer.Service) *Suppliers {
+	return &Suppliers{core: core}
+}

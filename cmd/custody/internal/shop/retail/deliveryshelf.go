@@ -1,0 +1,174 @@
+package retail
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// This file handles products that were stocked more than once under one stock number.
+//
+// Each delivery is an item with its own supplier and origin. A piece that is sold by stock number is recorded against
+// the oldest one, but may be from any, so its papers state only what all candidates have in common.
+
+// Further is the code of the warning that goods share their stock number with earlier ones.
+const Further fault.Code = "further-delivery"
+
+// Deliveries answers questions about deliveries from one reading of the book.
+type Deliveries struct {
+	*book.Deliveries
+	core  *dealer.Service
+	sales map[ledger.ItemID][]ledger.ItemID
+}
+
+// LoadDeliveries reads the book. It is cheap while no product is restocked.
+func LoadDeliveries(core *dealer.Service) (*Deliveries, error) {
+	x := &Deliveries{Deliveries: &book.Deliveries{}, core: core}
+	found, err := core.Book.HasDeliveries()
+	if !found {
+		return x, err
+	}
+	if x.Deliveries, err = core.Book.Deliveries(); err != nil {
+		return nil, err
+	}
+	recorded, recordedErr := core.Book.SalesByNumber()
+	queued, err := core.Namer().Reservations()
+	x.sales = map[ledger.ItemID][]ledger.ItemID{}
+	maps.Copy(x.sales, recorded)
+	for item, r := range queued {
+		x.sales[item] = append(x.sales[item], r.MayBeFrom...)
+	}
+	return x, cmp.Or(recordedErr, err)
+}
+
+// Shelf returns the stock of a restocked number in the order of sale, and nil for any other text.
+func (x *Deliveries) Shelf(number string) ([]*dealer.Line, error) {
+	number = strings.TrimPrefix(strings.TrimSpace(number), "stock:")
+	if number == "" {
+		return nil, nil
+	}
+	selection := book.WithStock(number)
+	rows, err := x.core.Book.Rows(selection)
+	at := slices.IndexFunc(rows, func(r *book.Row) bool { return x.IsRestocked(r.ID) })
+	if err != nil || at < 0 {
+		return nil, err
+	}
+	lines, err := x.core.Lines(selection.Or(book.WithID(x.Items(x.Product(rows[at].ID))...)))
+	lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool { return l.State != dealer.InStock || !book.IsNumberOf(l.Stock, number) })
+	if len(lines) == 0 {
+		return nil, err
+	}
+	slices.SortFunc(lines, x.SaleOrder)
+	return lines, err
+}
+
+// ShelfOf is Load followed by Shelf.
+func ShelfOf(core *dealer.Service, number string) ([]*dealer.Line, error) {
+	x, err := LoadDeliveries(core)
+	if err != nil {
+		return nil, err
+	}
+	return x.Shelf(number)
+}
+
+// SaleOrder puts the oldest delivery first, and goods that the ledger would refuse to sell last.
+func (x *Deliveries) SaleOrder(a, b *dealer.Line) int {
+	return cmp.Or(cmp.Compare(dealer.Blocked(a.View, dealer.Selling), dealer.Blocked(b.View, dealer.Selling)),
+		x.Compare(a.ID, b.ID), dealer.ByNumber(a, b))
+}
+
+// Pieces counts the unsold pieces of lines.
+func Pieces(lines ...*dealer.Line) (count uint32) {
+	for _, l := range lines {
+		count += max(l.View.GetMatter().GetCount(), 1, l.Queued) - l.Queued
+	}
+	return count
+}
+
+// OnShelf returns the deliveries that an unscanned piece may be from. One that is sold out on the ledger still counts
+// if it was sold by number beside these, since the customers may have taken the other pieces.
+func (x *Deliveries) OnShelf(shelf []*dealer.Line) (candidates []ledger.ItemID) {
+	for _, l := range shelf {
+		own := x.Of(l.ID)
+		candidates = append(candidates, own)
+		for _, mixed := range x.sales {
+			if slices.Contains(mixed, own) {
+				candidates = append(candidates, mixed...)
+			}
+		}
+	}
+	return distinct(candidates)
+}
+
+// OfPiece returns the deliveries that an item may be from, or nil if it was never sold by number.
+func (x *Deliveries) OfPiece(item ledger.ItemID) []ledger.ItemID {
+	candidates := slices.Clone(x.sales[item])
+	for _, split := range x.Splits.Of(item) {
+		candidates = append(candidates, x.sales[split.From]...)
+	}
+	return distinct(candidates)
+}
+
+func distinct(ids []ledger.ItemID) []ledger.ItemID {
+	slices.SortFunc(ids, func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
+	return slices.Compact(ids)
+}
+
+// Samples returns a live item of each candidate other than the item's own delivery. If one is canceled, or has no
+// item whose record the shop still gets, complete is false.
+func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (samples []ledger.ItemID, complete bool, _ error) {
+	complete = true
+	for _, candidate := range candidates {
+		if candidate == x.Of(item) {
+			continue
+		}
+		lines, err := x.core.Lines(book.WithID(x.Splits.From(candidate)...))
+		if err != nil {
+			return nil, false, err
+		}
+		lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool {
+			return l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || x.Of(l.ID) != candidate ||
+				!x.core.Owns(l.View) && !x.core.IsCustomers(l.View)
+		})
+		if len(lines) == 0 {
+			complete = false
+			continue
+		}
+		slices.SortFunc(lines, x.SaleOrder)
+		unsold := slices.IndexFunc(lines, func(l *dealer.Line) bool { return l.State == dealer.InStock })
+		samples = append(samples, lines[max(unsold, 0)].ID)
+	}
+	return samples, complete, nil
+}
+
+// ProductNumbered returns the jewelry or metal that has or had a stock number, or zero.
+func ProductNumbered(core *dealer.Service, number string) (none ledger.ItemID, _ error) {
+	if number == "" {
+		return none, nil
+	}
+	rows, err := core.Book.Rows(book.WithStock(number))
+	rows = slices.DeleteFunc(rows, func(r *book.Row) bool {
+		return r.Stock != number || r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID || !format.IsJewelryOrMetal(r.Goods)
+	})
+	if err != nil || len(rows) == 0 {
+		return none, err
+	}
+	all, err := core.Book.Deliveries()
+	return all.Product(slices.MaxFunc(rows, func(a, b *book.Row) int { return cmp.Compare(a.Entry, b.Entry) }).ID), err
+}
+
+// MixedWarning asks whether goods are meant to share a stock number.
+func MixedWarning(number string) dealer.Warning {
+	return dealer.Warning{Code: Further, Field: "stock", Message: fmt.Sprintf(
+		"You have stocked %.60q before. These goods become a further delivery of it, with their own supplier and origin.", number)}
+}

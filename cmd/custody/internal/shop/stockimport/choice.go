@@ -1,0 +1,219 @@
+package stockimport
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Choice is a way to record a row that differs from its item.
+type Choice string
+
+// The choices.
+const (
+	Correction Choice = "correction" // the record was wrong
+	Delivery   Choice = "delivery"   // the pieces beyond the stock are new
+	Addition   Choice = "addition"   // all pieces of the row are new
+	Nothing    Choice = "nothing"
+)
+
+// Choices lists them all.
+var Choices = []Choice{Correction, Delivery, Addition, Nothing}
+
+func (p *Plan) all() []*Change { return slices.Concat(p.Changes(), p.Outdated) }
+
+// Choosable returns the rows that have Choices.
+func (p *Plan) Choosable() []*Change {
+	return slices.DeleteFunc(p.all(), func(c *Change) bool { return c.Choices == nil || c.Decision == Another || c.Decision == Skip })
+}
+
+// Choose sets the Choice if the row offers it, and reports that. It settles a doubt.
+func (c *Change) Choose(choice Choice) bool {
+	if choice != Nothing && !slices.Contains(c.Choices, choice) {
+		return false
+	}
+	c.Choice = choice
+	if c.Doubt != "" && choice != Nothing {
+		c.Decision = Same
+	}
+	return true
+}
+
+// IsUsual reports whether a choice for all rows applies to this one.
+func (c *Change) IsUsual(choice Choice) bool {
+	return slices.Contains(c.usual, choice) && (c.match.by != byLikeness || c.IsItem())
+}
+
+// ChooseForAll gives each undecided row one of the choices that are usual for it. New pieces come first, since they
+// say nothing about the old ones.
+func (p *Plan) ChooseForAll(choices ...Choice) {
+	for _, c := range p.Choosable() {
+		for _, choice := range []Choice{Delivery, Addition, Correction} {
+			if c.Choice == "" && slices.Contains(choices, choice) && c.IsUsual(choice) {
+				c.Choose(choice)
+			}
+		}
+	}
+}
+
+// Label words a choice for the row.
+func (c *Change) Label(choice Choice) string {
+	switch choice {
+	case Correction:
+		return "correct the record"
+	case Delivery:
+		return "a delivery of " + telling.Count(int(c.Surplus), "piece")
+	case Addition:
+		return "a delivery of the whole line, beside the stock"
+	}
+	return "record nothing"
+}
+
+// Fix returns the item and the values of a Correction. There are none if only the purchase differs.
+func (c *Change) Fix() (ledger.ItemID, stocklist.Values) { return c.match.item.ID, c.fix }
+
+func (c *Change) delivers() bool { return c != nil && (c.Choice == Delivery || c.Choice == Addition) }
+
+func (c *Change) registers() bool { return c.delivers() || c != nil && c.Decision == Another }
+
+func (c *Change) offer(choice Choice, usual bool) {
+	c.Choices = append(c.Choices, choice)
+	if usual {
+		c.usual = append(c.usual, choice)
+	}
+}
+
+// offerChoices compares the quantity and sets the Choices. It reports whether these pieces were listed and recorded before.
+func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
+	k, row := c.match.item, c.row
+	if c.match.by == byTakenReport || c.Shortfall != nil {
+		return false
+	}
+	if k.lot != nil && format.IsJewelryOrMetal(row.Register) {
+		repeated = p.offerDelivery(c, stock)
+	}
+	has := func(fits func(Difference) bool) bool { return slices.ContainsFunc(c.Differences, fits) }
+	bought := has(Difference.isOfPurchase)
+	// The row may be about other pieces than those in stock.
+	ofOthers := bought && c.match.open > 0 || has(func(d Difference) bool { return d.Field == Invoice && d.Was != "" }) ||
+		k.lot.agreed(func(l listing) bool {
+			return l.delivery != k.delivery && l.repeats(p.listingOf(row)) && row.Wording.SameGoods(l.Wording)
+		})
+	usual := !ofOthers && !c.match.outdated
+	switch {
+	case k.State != book.InStock:
+	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
+		c.fix = compareParts(row, k.goods(), k.lot.isReworded(row)).fix
+		if k.sealed {
+			maps.DeleteFunc(c.fix, func(name, _ string) bool {
+				return slices.Contains(stocklist.GradeNames, name) || slices.Contains(stocklist.NumberNames, name)
+			})
+		}
+		if len(c.fix) > 0 {
+			c.offer(Correction, usual)
+		}
+	case bought:
+		c.offer(Correction, usual)
+	case len(stock) == 1 && !repeated && row.Register.Form == custodyv1.Form_FORM_PIECE && k.count != max(row.Register.Count, 1):
+		c.fix = stocklist.Values{"count": fmt.Sprint(max(row.Register.Count, 1))}
+		c.offer(Correction, false) // missing pieces were more likely sold
+	}
+	return repeated
+}
+
+func (p *Plan) offerDelivery(c *Change, stock []*known) (repeated bool) {
+	k, now := c.match.item, p.listingOf(c.row)
+	var onHand uint32
+	for _, item := range stock {
+		onHand += item.count
+	}
+	if onHand != now.Count {
+		c.Differences = append(c.Differences, Difference{Field: Quantity, Was: fmt.Sprint(onHand), Now: fmt.Sprint(now.Count)})
+	}
+	surplus := now.Count - min(onHand, now.Count)
+	open := surplus // sales since the row was first seen add nothing to it
+	var sameFile, delivered bool
+	for _, l := range k.lot.listings {
+		if l.repeats(now) {
+			open = min(open, l.Open)
+			repeated = repeated || l.Open == 0 && !l.Differs
+			sameFile = sameFile || l.Source == now.Source && l.Open == 0 && !l.Differs
+		}
+	}
+	for _, item := range k.lot.items {
+		sameFile = sameFile || item.Source == now.Source
+		delivered = delivered || item == item.delivery && item.count == now.Count && purchaseDifferences(c.row, item) == nil &&
+			!slices.ContainsFunc(k.lot.listings, func(l listing) bool { return l.delivery == item && l.Source == item.Source })
+	}
+	if sameFile || delivered || c.row.Item == k.ID { // delivered: by hand, or by a version without listings
+		open = 0
+		repeated = true
+	}
+	c.match.open = open
+	if !sameFile && !c.match.outdated && !k.lot.wasFixedFrom(c.row) && len(c.row.Register.OutsideIds) == 0 {
+		if surplus > 0 {
+			c.Surplus = cmp.Or(open, surplus)
+			c.offer(Delivery, open > 0)
+		}
+		c.offer(Addition, !repeated)
+		p.list.Preview.NoteDeliveries()
+	}
+	return repeated && surplus > 0
+}
+
+// delivered returns the row of the new pieces.
+func (c *Change) delivered(row *stocklist.Row) (_ *stocklist.Row, err error) {
+	if row.AcquisitionAssumed { // a further delivery is not the stock that the shop joined with
+		row.Register.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
+	}
+	if c.Choice != Delivery || c.Surplus == max(row.Register.Count, 1) {
+		return row, nil
+	}
+	values := stocklist.Values{"count": fmt.Sprint(c.Surplus)}
+	if row.Register.Form != custodyv1.Form_FORM_PIECE {
+		values["weight"] = vocabulary.Decimal(weightOfOne(row.Register)*uint64(c.Surplus), custodyv1.Unit_UNIT_GRAM) + " g"
+	}
+	part := *row
+	part.Price = priceFor(row.Price, row, c.Surplus)
+	part.Purchase.Cost = priceFor(row.Purchase.Cost, row, c.Surplus)
+	part.Register, err = stocklist.Edit(row.Register, values, false)
+	return &part, err
+}
+
+// NoteCorrection gives a corrected item the row's words and purchase, and logs them with the step, if that has a verb.
+func (p *Plan) NoteCorrection(t *book.Tx, action *book.Action, c *Change, step book.Step) {
+	k, row := c.match.item, c.row
+	items := []ledger.ItemID{k.ID}
+	if k.purchase != nil {
+		items = append(items, k.purchase.Item)
+	}
+	notes := p.private(row)
+	steps := t.Edits(items, func() {
+		t.SetPrivate(k.ID, book.Private{Name: notes.Name, Details: notes.Details})
+		if slices.ContainsFunc(c.Differences, Difference.isOfPurchase) {
+			t.CorrectPurchase(k.purchase.Event, row.Purchase.Supplier, row.Purchase.Invoice, row.Purchase.Day)
+		}
+	})
+	if step.Verb != "" {
+		if len(steps) > 0 && steps[0].Item == k.ID { // the old words return only with the old record
+			step.Edits = steps[0].Edits
+			steps = steps[1:]
+		}
+		steps = append(steps, step)
+	}
+	t.Log(action, steps...)
+}
+
+// NeedsChoice reports whether the row has a difference that no Update covers.
+func (c *Change) NeedsChoice() bool {
+	return slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Update == "" })
+}

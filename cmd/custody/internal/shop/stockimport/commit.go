@@ -1,0 +1,200 @@
+package stockimport
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// ImportOptions are optional for PlanImport and CommitImport.
+type ImportOptions struct {
+	// OpeningsFile receives a copy of the private values and their salts.
+	OpeningsFile string
+	// OnWait is called before waiting for another import.
+	OnWait func()
+	// OnRow is called for each row that is an item on the ledger, in no particular order.
+	OnRow func(*stocklist.Row, ledger.ItemID)
+}
+
+// ImportResult is what became of a list.
+type ImportResult struct {
+	Result
+	NumberCheck
+}
+
+// PlanImport compares a list with the stock on the ledger and sets i.Plan. It needs the key, to recognize
+// stock numbers. An unattended import keeps other imports waiting until Close; an attended one does not.
+func (s *Service) PlanImport(ctx context.Context, i *Import, o ImportOptions) error {
+	signer, err := s.lockImport(ctx, i, o)
+	if err != nil {
+		return err
+	}
+	if i.Attended {
+		defer i.Close()
+	}
+	return s.compareImport(ctx, i, signer)
+}
+
+// Close lets other imports run.
+func (i *Import) Close() {
+	if i.unlock != nil {
+		_ = i.unlock() // the lock also ends with the process
+		i.unlock = nil
+	}
+}
+
+func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (dealer.Signer, error) {
+	if err := cmp.Or(dealer.CheckNotCarried(s.core, ledger.ItemID{}), i.Refusal()); err != nil {
+		return dealer.Signer{}, err
+	}
+	signer, err := s.core.Signer() // before the lock: it may wait for a person
+	switch {
+	case err != nil || i.unlock != nil:
+		return signer, err
+	case signer.Secret == nil:
+		return signer, fault.New(dealer.NoSecret, "", "your key has no secret to hide stock numbers with")
+	case s.core.Book.Absent():
+		return signer, s.core.Book.Update(func(*book.Tx) error { return nil }) // says why
+	}
+	if o.OnWait == nil {
+		o.OnWait = func() {}
+	}
+	unlock, err := s.core.Book.LockImports(ctx, o.OnWait)
+	if err == nil {
+		i.book = s.core.Book
+		i.unlock = unlock
+	}
+	return signer, err
+}
+
+func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Signer) error {
+	// Refresh would take lost goods for goods that have left.
+	if err := s.core.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+		return err
+	}
+	fresh, err := Refresh(ctx, s.core.Client, s.core.Book, i.List)
+	if err != nil {
+		return err
+	}
+	i.BookOnly = !fresh
+	if i.bookVersion, err = s.core.Book.Version(); err != nil {
+		return err
+	}
+	i.Plan, err = Compare(i.List, s.core.Book, signer.Secret)
+	if err != nil {
+		return err
+	}
+	return s.warnOfVoided(i)
+}
+
+// warnOfVoided sets i.Voided, and adds it to the preview.
+func (s *Service) warnOfVoided(i *Import) error {
+	i.Voided = nil
+	voided, err := s.core.Book.VoidedNumbers()
+	if len(voided) == 0 || i.Plan.New == 0 {
+		return err
+	}
+	p := i.List.Preview
+	for row := range i.List.Rows() {
+		text := voided.Warning(row.Stock)
+		if text == "" {
+			continue
+		}
+		i.Voided = append(i.Voided, text)
+		if !slices.ContainsFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Text == text }) {
+			p.Warnings = append(p.Warnings, &stocklist.Warning{Text: text, Count: 1})
+		}
+	}
+	return err
+}
+
+// checkImportPlan fails if the plan that a person has read no longer holds.
+func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer dealer.Signer) error {
+	if version, err := s.core.Book.Version(); err != nil || version == i.bookVersion || !i.Attended {
+		return err
+	}
+	shown := i.Plan
+	if err := s.compareImport(ctx, i, signer); err != nil {
+		return err
+	}
+	if !i.Plan.Adopt(shown) {
+		return fault.New(dealer.StockChanged, "", "your stock has changed since this list was compared with it, so nothing was signed")
+	}
+	return nil
+}
+
+// CommitImport carries out i.Plan and remembers the answers. The result is valid even with an error.
+func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) (r ImportResult, err error) {
+	defer i.Close()
+	signer, err := s.lockImport(ctx, i, o)
+	if err != nil {
+		return r, err
+	}
+	if err := s.checkImportPlan(ctx, i, signer); err != nil {
+		return r, err
+	}
+	if i.Plan.ToRegister() > 0 {
+		if err := s.core.CheckKey(ledger.ScopeRegister); err != nil {
+			return r, err
+		}
+	}
+	if err := i.remember(); err != nil {
+		return r, err
+	}
+	numbered := map[ledger.ItemID]int{}
+	run := Importer{Client: s.core.Client, Author: signer.Author, Book: s.core.Book, OpeningsFile: o.OpeningsFile}
+	_, run.Action = s.core.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
+	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
+	defer step.End()
+	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
+		step.Add(1)
+		s.core.NoteWrite()
+		if o.OnRow != nil {
+			o.OnRow(row, item)
+		}
+		if isNew && len(row.Register.OutsideIds) > 0 && len(numbered) <= claimsItemsMax {
+			numbered[item] = row.Line
+		}
+	}
+	r.Result, err = run.Run(ctx, i.Plan)
+	if err == nil {
+		err = s.commitCorrections(ctx, i, run.Action, &r.Result)
+	}
+	if err == nil && r.Corrected+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
+		err = s.core.Book.Refresh(ctx, s.core.Client) // for the next Compare
+	}
+	r.NumberCheck = s.CheckNumbers(ctx, numbered)
+	return r, err
+}
+
+// MigrateImports copies into the book what earlier versions kept for a list and for others in its folder,
+// and returns the files that are no longer needed. Empty journal and openings mean those beside the list.
+func (s *Service) MigrateImports(list, journal, openings string) ([]string, error) {
+	migrated, err := s.core.Book.MigrateImport(cmp.Or(journal, list+".journal"), cmp.Or(openings, list+".openings"))
+	if err != nil && (journal != "" || !errors.Is(err, book.ErrForeignJournal)) {
+		return nil, err
+	}
+	// What cannot be read here may be another program's file, and stays where it is.
+	beside, _ := os.ReadDir(filepath.Dir(list))
+	for _, file := range beside {
+		if list, ok := strings.CutSuffix(filepath.Join(filepath.Dir(list), file.Name()), ".journal"); ok && file.Type().IsRegular() {
+			if taken, err := s.core.Book.MigrateImport(list+".journal", list+".openings"); err == nil {
+				migrated = append(migrated, taken...)
+			}
+		}
+	}
+	return slices.DeleteFunc(migrated, func(path string) bool { return path == openings }), nil // it is still in use
+}

@@ -1,0 +1,141 @@
+package stockimport
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Corrections is what the rows that were chosen for a correction would sign.
+type Corrections struct {
+	Questions  []string // one for each row
+	Warnings   []dealer.Warning
+	Impossible []Uncorrected
+
+	planned map[stocklist.Place]correction
+}
+
+type correction struct {
+	batch  *dealer.Batch // nil if only the book changes
+	before stocklist.Values
+}
+
+// PlanCorrections plans the chosen corrections as fixes. CommitImport signs them, which accepts their warnings.
+func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections, error) {
+	all := &Corrections{planned: map[stocklist.Place]correction{}}
+	i.corrections = all
+	for _, c := range i.Plan.Choosable() {
+		if c.Choice != Correction {
+			continue
+		}
+		one, err := s.planCorrection(ctx, c)
+		if err != nil {
+			if err := all.refuse(c, err); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		all.planned[c.Place] = one
+		if one.batch == nil {
+			continue
+		}
+		all.Questions = append(all.Questions, one.batch.Action.Question)
+		for _, w := range one.batch.Warnings {
+			if w.Code != dealer.Irreversible {
+				all.Warnings = append(all.Warnings, w)
+			}
+		}
+	}
+	return all, nil
+}
+
+func (s *Service) planCorrection(ctx context.Context, c *Change) (one correction, err error) {
+	item, values := c.Fix()
+	if len(values) == 0 {
+		return one, nil
+	}
+	if one.before, err = s.registry.Values(ctx, dealer.Target{Item: item}); err != nil {
+		return one, err
+	}
+	if one.batch, err = s.registry.PlanFix(ctx, dealer.Target{Item: item}, registry.Fix{Values: values, Lot: true}); err != nil {
+		return one, err
+	}
+	return one, dealer.Operation{Decide: dealer.AcceptAll}.Approve(s.core, one.batch)
+}
+
+// refuse notes an error that concerns one row, and returns any other.
+func (all *Corrections) refuse(c *Change, err error) error {
+	general := dealer.IsUnavailable(err) || errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrTampered)
+	if general || fault.CodeOf(err) == "" && !errors.Is(err, client.ErrRefused) {
+		return err
+	}
+	text := err.Error()
+	if fault.CodeOf(err) == registry.NeedsNewID {
+		text += "; fix the item by itself to allow that"
+	}
+	all.Impossible = append(all.Impossible, Uncorrected{
+		Place: c.Place, Stock: c.Stock, Code: cmp.Or(fault.CodeOf(err), registry.NotFixable), Message: text,
+	})
+	return nil
+}
+
+func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book.Action, r *Result) error {
+	all := i.corrections
+	if all == nil {
+		return nil
+	}
+	defer func() { r.NotCorrected = all.Impossible }()
+	for _, c := range i.Plan.Choosable() {
+		one, planned := all.planned[c.Place]
+		if !planned {
+			continue
+		}
+		steps, err := s.signCorrection(ctx, c, one)
+		if err != nil {
+			if err := all.refuse(c, err); err != nil {
+				return err
+			}
+			continue
+		}
+		r.Corrected++
+		if err := s.core.Book.Update(func(t *book.Tx) error {
+			i.Plan.NoteCorrection(t, action, c, steps[0])
+			t.Log(action, steps[1:]...)
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// signCorrection returns the step of the row's item, which is zero if nothing is signed, then those of its lot.
+func (s *Service) signCorrection(ctx context.Context, c *Change, one correction) ([]book.Step, error) {
+	steps := make([]book.Step, 1)
+	if one.batch == nil {
+		return steps, nil
+	}
+	done, err := s.core.Execute(ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return one.batch, nil }, Decide: dealer.AcceptAll})
+	if err != nil {
+		return nil, err
+	}
+	item, _ := c.Fix()
+	steps[0] = book.Step{Verb: book.Corrected, Item: item}
+	if f, err := s.core.Fetch(ctx, item, nil, 0); err == nil { // else undo says to correct it by hand
+		steps[0].Entry = f.Entry
+		steps[0].Before = one.before
+	}
+	for _, result := range done.Results {
+		if result.Item != item {
+			steps = append(steps, book.Step{Verb: book.Corrected, Item: result.Item})
+		}
+	}
+	return steps, nil
+}

@@ -1,0 +1,80 @@
+package stockimport
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// byWrongGoods gives rows without a stock number to the items that were fixed since this list described them.
+func (m *matcher) byWrongGoods(items []*known, equal buckets[traits]) {
+	fixed := fixedOnes(items)
+	m.pass(func(r *openRow) bool {
+		fits := func(k *known) bool {
+			return slices.ContainsFunc(k.wrong, func(g *custodyv1.ItemRegister) bool {
+				was := traitsOf(g, "")
+				was.name = k.traits.name
+				return was == r.traits || was.name != 0 && was.isPartOf(r.traits)
+			})
+		}
+		isEqual := func(k *known) bool { return k.State == book.InStock && m.counts(r, k) }
+		return !r.hasStock && slices.ContainsFunc(fixed, fits) &&
+			(m.claim(r, equal.free(r.traits), byTraits, isEqual) || m.claim(r, fixed, byTraits, fits))
+	})
+}
+
+// byFixedLot doubts the corrected row of a lot that is partly sold, which equals neither the lot nor its rest.
+func (m *matcher) byFixedLot(items []*known) {
+	fixed := fixedOnes(items)
+	m.pass(func(r *openRow) bool {
+		return !r.hasStock && m.claim(r, fixed, byLikeness, func(k *known) bool { return k.traits.isPartOf(r.traits) })
+	})
+}
+
+func fixedOnes(items []*known) []*known {
+	return slices.DeleteFunc(slices.Clone(items), func(k *known) bool { return k.wrong == nil })
+}
+
+// isPartOf reports whether a lot has more pieces of the same kind.
+func (t traits) isPartOf(lot traits) bool {
+	const count = 2 // its index
+	fewer := t.others[count] < lot.others[count]
+	t.others[count] = lot.others[count]
+	return fewer && t.weightless() == lot.weightless()
+}
+
+// differences compares a row with its item. What the item had until a fix is marked, so that no import brings it back.
+func differences(row *stocklist.Row, k *known) []Difference {
+	found := differencesFrom(row, k, k.goods())
+	for _, wrong := range k.wrong {
+		before := differencesFrom(row, k, wrong)
+		for i, d := range found {
+			if !slices.ContainsFunc(before, func(old Difference) bool { return old.Field == d.Field }) {
+				found[i].Fixed = true
+				found[i].Update = ""
+			}
+		}
+	}
+	// A correction restates all grades of the row, the wrong ones too.
+	for i, d := range found {
+		if d.Update == Correct && slices.ContainsFunc(found, func(d Difference) bool { return d.Fixed && updateOf[d.Field] == Correct }) {
+			found[i].Update = ""
+		}
+	}
+	return found
+}
+
+// wasFixedFrom reports whether any delivery was registered as a row has it, and fixed since.
+func (l *lot) wasFixedFrom(row *stocklist.Row) bool {
+	return slices.ContainsFunc(l.items, func(k *known) bool {
+		return k.wrong != nil && slices.ContainsFunc(differences(row, k), func(d Difference) bool { return d.Fixed })
+	})
+}
+
+// isRestored reports whether the latest fix was undone.
+func (k *known) isRestored() bool {
+	return k.wrong != nil && len(summary.Compare(k.wrong[len(k.wrong)-1], k.goods())) == 0
+}

@@ -1,0 +1,336 @@
+package stockimport
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes of the errors of an import.
+const (
+	ListHasErrors   fault.Code = "list-has-errors"
+	ListUnclear     fault.Code = "list-unclear"
+	ListUnconfirmed fault.Code = "list-unconfirmed"
+)
+
+// ImportRequest is a stock list with what is known about it.
+type ImportRequest struct {
+	File         *stocklist.File
+	Answers      stocklist.Answers
+	SkipBadLines bool
+	// Recall uses the answers for the last list with these headers. Set it only if somebody sees or has
+	// approved them: natural and laboratory-grown stock often come with the same headers.
+	Recall bool
+	// Attended says that a person answers questions and reads the plan.
+	Attended bool
+	// IgnoreEdits reads the list without the saved answers for rows. Those do not need Recall.
+	IgnoreEdits bool
+	// Mapped are those of Answers that come from a saved file. Its corrections of groups hold for one list.
+	Mapped stocklist.Answers
+}
+
+// Import is a stock list on its way to the ledger. It is not safe for concurrent use.
+//
+//	ReadImport → Question, Answer → Refusal → PlanImport → CommitImport → Close
+//
+// It streams its rows and bypasses the outbox: importing the list again finishes an interrupted import.
+type Import struct {
+	ImportRequest
+	List *stocklist.List
+	// Plan is nil until the list is compared with the book. The caller records its decisions in it.
+	Plan *Plan
+
+	Remembered []string // keys of the recalled answers
+	Dropped    []string // recalled answers that do not cover this list, as "key = value"
+	HasMemory  bool     // the book has answers that the request lacks
+	BookOnly   bool     // the node does not show the stock
+	// Voided warns of rows with the stock number of goods that were voided despite a concern.
+	Voided []string
+
+	book *book.Book // nil if there is none yet
+	interview
+	corrections *Corrections
+	bookVersion string       // that Plan was made from
+	unlock      func() error // nil unless the import lock is held
+}
+
+// OpenImport is ReadImport with the account's book, if it has one. It needs no ledger. Call closeBook once the
+// list's questions are answered and Compare has run.
+func OpenImport(a *account.Account, r ImportRequest) (_ *Import, closeBook func() error, err error) {
+	var b *book.Book
+	closeBook = func() error { return nil }
+	if a.BookPath() != "" {
+		if b, err = a.Book(); err != nil {
+			return nil, nil, err
+		}
+		closeBook = b.Close
+	}
+	i, err := ReadImport(b, r)
+	if err != nil {
+		_ = closeBook() // nothing was written
+	}
+	return i, closeBook, err
+}
+
+// Read is ReadImport with a service's book.
+func (r ImportRequest) Read(s *Service) (*Import, error) { return ReadImport(s.core.Book, r) }
+
+// ReadImport reads a list. It needs neither key nor node, and b may be nil.
+func ReadImport(b *book.Book, r ImportRequest) (*Import, error) {
+	if IsWorkbook(r.File.Headers) {
+		return nil, fault.New(fault.Invalid, "", "%s has the edits for a stock list; import that list by command, with this file as its edits", r.File.Name)
+	}
+	i := &Import{ImportRequest: r, book: b}
+	i.Answers = stocklist.Answers{}
+	maps.Copy(i.Answers, r.Answers)
+	i.asked = map[string]*stocklist.Question{}
+	i.passed = map[string]bool{}
+	if err := i.recall(); err != nil {
+		return nil, err
+	}
+	return i, i.read()
+}
+
+func (i *Import) recall() error {
+	if i.book == nil {
+		return nil
+	}
+	last, err := i.book.Answers(i.File.Layout)
+	if err == nil {
+		err = i.recallRows(last)
+	}
+	if i.Attended {
+		delete(last, stocklist.KeyAcquired) // it changes from list to list
+	}
+	if i.Answers[stocklist.KeyMaterial]+i.Answers[stocklist.KeySpecies] != "" {
+		delete(last, stocklist.KeyMaterial)
+		delete(last, stocklist.KeySpecies)
+	}
+	for _, key := range slices.Sorted(maps.Keys(last)) {
+		if _, stated := i.Answers[key]; stated || key == stocklist.KeySeparator {
+			continue
+		}
+		i.HasMemory = true
+		if i.Recall {
+			i.Answers[key] = last[key]
+			i.Remembered = append(i.Remembered, key)
+		}
+	}
+	return err
+}
+
+// overruledSuffix follows a layout to name the book's record of what its answers were given for.
+const overruledSuffix = " overruled"
+
+// remember keeps the answers for the next list, with the words that they cover.
+func (i *Import) remember() error {
+	l := i.List
+	before, err := i.book.Answers(l.Layout + overruledSuffix)
+	if err != nil {
+		return err
+	}
+	covered := l.Overruled()
+	maps.Copy(covered, before)
+	if err := i.book.Remember(l.Layout+overruledSuffix, covered, l.Preview.Format); err != nil {
+		return err
+	}
+	if err := i.rememberRows(); err != nil {
+		return err
+	}
+	answers := i.generalAnswers()
+	delete(answers, stocklist.KeyConfirm)
+	return i.book.Remember(l.Layout, answers, l.Preview.Format)
+}
+
+// read reads the list without those recalled answers that would overrule words they were not given for.
+func (i *Import) read() error {
+	list, err := i.File.Read(i.Answers)
+	if err != nil {
+		return err
+	}
+	i.List = list
+	i.Plan = nil
+	i.queue = list.Preview.Questions
+	i.stale = false
+	if len(i.Remembered) == 0 {
+		return nil
+	}
+	covered, err := i.book.Answers(i.File.Layout + overruledSuffix)
+	if err != nil {
+		return err
+	}
+	for hash, key := range list.Overruled() {
+		if at := slices.Index(i.Remembered, key); at >= 0 && covered[hash] == "" {
+			i.Dropped = append(i.Dropped, key+" = "+i.Answers[key])
+			i.Remembered = slices.Delete(i.Remembered, at, at+1)
+			delete(i.Answers, key)
+			return i.read()
+		}
+	}
+	return nil
+}
+
+// Refusal returns why nothing of the list may be signed, or nil.
+func (i *Import) Refusal() error {
+	switch p := i.List.Preview; {
+	case p.BadCount > p.Unanswered && !i.SkipBadLines:
+		return fault.New(ListHasErrors, "", "%s; nothing was sent", telling.Count(p.BadCount-p.Unanswered, "bad line"))
+	case p.Blocked:
+		return fault.New(ListUnclear, "", "it cannot be read for certain; nothing was sent")
+	case p.Unanswered > 0 && !i.SkipBadLines:
+		return fault.New(ListUnconfirmed, "",
+			"the materials of %s are read from names and descriptions, and not confirmed; nothing was sent",
+			telling.Count(p.Unanswered, "line"))
+	}
+	return nil
+}
+
+// Compare sets Plan from the book alone, if there is one. Such a plan cannot be committed.
+func (i *Import) Compare() (err error) {
+	if i.book != nil {
+		i.Plan, err = Compare(i.List, i.book, nil)
+	}
+	return err
+}
+
+// ImportRow is a row as it would be registered.
+type ImportRow struct {
+	stocklist.Place
+	Stock string            `json:"stock,omitempty"`
+	Price string            `json:"price,omitempty"`
+	Goods map[string]string `json:"goods"`
+
+	Name     string `json:"name,omitempty"`
+	Supplier string `json:"supplier,omitempty"`
+	Invoice  string `json:"invoice,omitempty"`
+	Bought   string `json:"purchase_date,omitempty"`
+
+	shortBill string
+}
+
+// rowFacts are the keys of an ImportRow's goods.
+var rowFacts = slices.Concat(format.Facts, format.GoodsFacts, []format.Fact{
+	{Name: "stage", Of: func(g *custodyv1.ItemRegister) string { return words.Of(g.Stage) }},
+	{Name: "treatments", Of: func(g *custodyv1.ItemRegister) string { return strings.Join(g.Treatments.GetCodes(), " and ") }},
+	{Name: "acquired", Of: func(g *custodyv1.ItemRegister) string { return words.Of(g.Acquisition) }},
+	{Name: "mine", Of: func(g *custodyv1.ItemRegister) string { return firstOrigin(g).GetMine() }},
+	{Name: "producer", Of: func(g *custodyv1.ItemRegister) string { return firstOrigin(g).GetProducer() }},
+	{Name: "made in", Of: func(g *custodyv1.ItemRegister) string { return g.CustomsOrigin }},
+})
+
+func firstOrigin(g *custodyv1.ItemRegister) *custodyv1.OriginComponent {
+	if len(g.Origin) == 0 {
+		return nil
+	}
+	return g.Origin[0]
+}
+
+// Rows returns the first good rows, up to limit.
+func (i *Import) Rows(limit int) (rows []ImportRow) {
+	for row := range i.List.Rows() {
+		shown := ImportRow{
+			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
+			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(row.Register, telling.WeightUnknown),
+		}
+		if day := row.Purchase.Day; !day.IsZero() {
+			shown.Bought = day.Format(time.DateOnly)
+		}
+		for _, fact := range rowFacts {
+			if value := fact.Of(row.Register); value != "" {
+				shown.Goods[fact.Name] = value
+			}
+		}
+		if row.Plating != "" {
+			shown.Goods["plating"] = row.Plating
+		}
+		rows = append(rows, shown)
+		if len(rows) == limit {
+			break
+		}
+	}
+	return rows
+}
+
+// Stone describes the goods briefly: "rough natural sapphire 2.50 ct".
+func (r ImportRow) Stone() string {
+	g := r.Goods
+	if g["carat"] == "" {
+		what := cmp.Or(goodsNames[g["form"]], "metal")
+		return words.Join(", ", words.OneLine(r.Name), words.Join(" ", times(g["pieces"]), what), weightText(g["gross weight (g)"]))
+	}
+	return words.Join(" ", strings.TrimPrefix(g["stage"], "polished"), g["nature"], cmp.Or(g["species"], g["material"]), g["carat"], "ct")
+}
+
+var goodsNames = map[string]string{"piece": "piece", "part": "finding", "bulk": "loose metal"}
+
+func times(count string) string {
+	if count == "1" {
+		return ""
+	}
+	return count + " ×"
+}
+
+func weightText(grams string) string {
+	if grams == "" {
+		return "not weighed"
+	}
+	micrograms, _ := vocabulary.Exact(grams, 1e6) // Rows wrote it
+	return format.Weight(micrograms, custodyv1.Material_MATERIAL_METAL)
+}
+
+// Details lists the facts that Stone leaves out.
+func (r ImportRow) Details() string { return r.DetailsWithDay(r.Bought) }
+
+// DetailsWithDay is like Details, with the given text for the day of the purchase.
+func (r ImportRow) DetailsWithDay(day string) string {
+	var parts []string
+	omitted := []string{"nature", "species", "material", "carat", "form", "gross weight (g)", "bill", "stage", "treatments", "acquired"}
+	if r.Goods["carat"] == "" {
+		omitted = append(omitted, "pieces", "origin", "mine", "producer")
+	}
+	for _, fact := range rowFacts {
+		if value := r.Goods[fact.Name]; value != "" && value != "1" && !slices.Contains(omitted, fact.Name) {
+			parts = append(parts, strings.Replace(fact.Name, "colour", "color", 1)+" "+value)
+		}
+	}
+	bought := words.Join(", ", words.After("from ", r.Supplier), words.After("invoice ", r.Invoice), day)
+	return words.Join("; ", r.shortBill, words.After("plated with ", r.Goods["plating"]), strings.Join(parts, ", "), bought)
+}
+
+// UseAccount lets a list ask which rules the ledger follows and which currency the business has.
+// Without a ledger, any goods pass.
+func UseAccount(ctx context.Context, f *stocklist.File, a *account.Account) {
+	f.InDollars = sync.OnceValue(func() bool {
+		if a.BookPath() == "" {
+			return false
+		}
+		b, err := a.Book()
+		if err != nil {
+			return false
+		}
+		defer b.Close()
+		return book.LocaleOf(b).Currency() == "USD"
+	})
+	f.RulesVersion = sync.OnceValue(func() uint32 { return a.RulesVersion(ctx) })
+	f.NeedVersion3 = sync.OnceValue(func() error {
+		if err := a.NeedRules(ctx, ledger.RulesVersion3, "an unknown value or a refiner"); fault.CodeOf(err) == account.OldRules {
+			return err
+		}
+		return nil // what is wrong with profile or nodes shows when something is sent
+	})
+}

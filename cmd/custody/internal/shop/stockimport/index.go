@@ -1,0 +1,248 @@
+package stockimport
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// index has the items of the book by all that a row can be known by.
+type index struct {
+	secret      []byte
+	lastEntry   uint64
+	items       []*known
+	byStock     lookup // by stockKey; a number may have been used again
+	byReport    lookup
+	byReference lookup
+	byID        lookup
+}
+
+// known is what is held of an item of the book. A large stock has them all in memory.
+type known struct {
+	ID           ledger.ItemID
+	claimed      bool // by a row
+	archived     bool // it stayed in the records from before a move, so its id is not of this ledger
+	sealed       bool // its description is not on the ledger, and no list may put it there
+	Stock, Price string
+	*standing
+	encoded                     []byte // its goods
+	stockKey, report, reference string
+	notes                       uint64                    // see hashNotes
+	wrong                       []*custodyv1.ItemRegister // its goods before each fix
+	traits                      traits
+	count                       uint32
+	purchase                    *book.Trade
+	details                     string // only of jewelry, metal and goods with a purchase
+
+	// These are set for jewelry and metal.
+	name     string
+	lot      *lot
+	delivery *known // the item that it arrived as
+}
+
+// standing is shared by the many items that have the same.
+type standing struct {
+	State          book.State
+	Layout, Source string
+}
+
+func newIndex(b *book.Book, secret []byte) (*index, error) {
+	sealed, err := b.Notes(book.Sealed)
+	if err != nil {
+		return nil, err
+	}
+	wrong, err := b.WrongGoods()
+	if err != nil {
+		return nil, err
+	}
+	trades, err := b.Trades(book.Purchases)
+	if err != nil {
+		return nil, err
+	}
+	purchases := map[ledger.ItemID]*book.Trade{}
+	for i, t := range trades {
+		purchases[t.Item] = &trades[i]
+	}
+	var newer map[ledger.ItemID]book.Recorded
+	if secret == nil { // the book was not refreshed
+		if newer, err = sinceRefresh(b); err != nil {
+			return nil, err
+		}
+	}
+	x, shared := &index{secret: secret}, &standing{}
+	add := func(item book.Item) error {
+		if now, found := newer[item.ID]; found {
+			item.Recorded = now
+		}
+		goods, err := item.Decode()
+		if err != nil || item.State == book.Signed || item.State == book.Void {
+			return err
+		}
+		line := sealed[item.ID.String()]
+		if line != "" {
+			if said, err := stocklist.ParseGoods(line); err == nil {
+				goods.OutsideIds = said.OutsideIDs
+				proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
+			}
+		}
+		if own := (standing{item.State, item.Layout, item.Source}); own != *shared {
+			shared = new(own)
+		}
+		k := &known{
+			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
+			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
+			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: wrong[item.ID],
+			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name,
+		}
+		if k.traits.name != 0 || k.purchase != nil {
+			k.details = item.Details
+		}
+		x.items = append(x.items, k)
+		x.lastEntry = max(x.lastEntry, item.Entry)
+		return nil
+	}
+	archived, err := b.ArchivedItems()
+	for _, item := range archived {
+		item.Entry = 0
+		err = cmp.Or(err, add(item))
+	}
+	for _, k := range x.items {
+		k.archived = true
+		k.reference = ""
+	}
+	err = cmp.Or(err, b.Items(add))
+	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
+	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
+	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
+	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
+	return x, cmp.Or(err, x.addLots(b))
+}
+
+// sinceRefresh returns what syncs have learned since the last import, such as sales.
+func sinceRefresh(b *book.Book) (map[ledger.ItemID]book.Recorded, error) {
+	rows, err := b.Rows(book.SinceRefresh())
+	newer := map[ledger.ItemID]book.Recorded{}
+	for _, row := range rows {
+		goods, _ := proto.Marshal(row.Goods) // it was just decoded
+		newer[row.ID] = book.Recorded{State: b.StateOf(row.View), Entry: row.Entry, Goods: goods}
+	}
+	return newer, err
+}
+
+// lookup has items sorted by a key, which takes less memory than a map.
+type lookup struct {
+	items []*known
+	key   func(*known) string
+}
+
+func newLookup(items []*known, key func(*known) string) lookup {
+	items = slices.DeleteFunc(slices.Clone(items), func(k *known) bool { return key(k) == "" })
+	slices.SortStableFunc(items, func(a, b *known) int { return strings.Compare(key(a), key(b)) })
+	return lookup{items, key}
+}
+
+// find gives the items with a key, oldest first, or nil.
+func (l lookup) find(key string) (found []*known) {
+	at, _ := slices.BinarySearchFunc(l.items, key, func(k *known, key string) int { return strings.Compare(l.key(k), key) })
+	for ; at < len(l.items) && l.key(l.items[at]) == key; at++ {
+		found = append(found, l.items[at])
+	}
+	return found
+}
+
+// referenced gives the latest item that was registered under a reference, or nil.
+func (x *index) referenced(reference ledger.Reference) *known {
+	if found := x.byReference.find(string(reference[:])); found != nil {
+		return found[len(found)-1]
+	}
+	return nil
+}
+
+var seed = maphash.MakeSeed()
+
+// hashNotes covers what a list changes in the book unasked.
+func hashNotes(p book.Private) uint64 {
+	return maphash.Comparable(seed, [...]string{p.Name, p.Customer, p.Details, p.Layout})
+}
+
+// stockKey is a stock number without what spreadsheets and typists change: 007, 7 and 7.0 are one.
+func stockKey(number string) string {
+	if whole, err := parse.WholeNumber(number); err == nil {
+		number = whole
+	}
+	return cmp.Or(strings.TrimLeft(parse.Key(number), "0"), number)
+}
+
+func (k *known) goods() *custodyv1.ItemRegister {
+	goods, _ := book.Recorded{Goods: k.encoded}.Decode() // newIndex has decoded it
+	return goods
+}
+
+func (k *known) entry() Entry {
+	return Entry{Stock: k.Stock, Item: k.ID.String(), Goods: format.Brief(k.goods())}
+}
+
+// identity is what a row's reference is made of. It does not depend on the file, so the ledger
+// refuses the same stone from a second computer, or from a run that was killed a moment ago.
+func identity(row *stocklist.Row) string {
+	if row.Stock != "" {
+		return "stock\n" + row.Stock
+	}
+	if report := stocklist.ReportOf(row.Register); report != "" {
+		return "report\n" + report
+	}
+	g, d := row.Register, row.Register.Description
+	if format.IsJewelryOrMetal(g) {
+		return fmt.Sprintf("piece\n%d,%d,%s\n%s", g.Mass.GetMicrograms(), g.Count, format.Materials(g), cmp.Or(row.Category, row.Name))
+	}
+	return fmt.Sprintf("goods\n%d,%d,%d,%s,%s,%s,%s,%s,%d,%d,%d,%d,%d", g.Mass.Micrograms, g.Count, g.Nature, d.GetSpecies(), d.GetShape(), d.GetColour(), d.GetClarity(), d.GetCut(),
+		d.GetLengthUm(), d.GetWidthUm(), d.GetHeightUm(), d.GetDepthPermyriad(), d.GetTablePermyriad())
+}
+
+// reference gives that of the nth stone with an identity, from 0.
+func (x *index) reference(identity string, n uint32) ledger.Reference {
+	if n > 0 {
+		identity += fmt.Sprintf("\n%d", n)
+	}
+	return client.Reference(x.secret, identity)
+}
+
+// numbered gives the items that have, or were registered under, a row's stock number.
+func (x *index) numbered(row *stocklist.Row, list *stocklist.List) (exact, similar []*known) {
+	if row.Stock == "" { // earlier versions knew such a row by file and line
+		line := binary.BigEndian.AppendUint64(append([]byte("row\n"), list.SHA256[:]...), uint64(row.Line))
+		if k := x.referenced(x.reference(string(line), 0)); k != nil {
+			exact = append(exact, k)
+		}
+		return exact, nil
+	}
+	for _, k := range x.byStock.find(stockKey(row.Stock)) {
+		if k.Stock == row.Stock {
+			exact = append(exact, k)
+		} else {
+			similar = append(similar, k)
+		}
+	}
+	for n := uint32(0); ; n++ {
+		k := x.referenced(x.reference(identity(row), n))
+		if k == nil && n > 0 { // the first may be void
+			return exact, similar
+		}
+		if k != nil && k.Stock == "" {
+			exact = append(exact, k)
+		}
+	}
+}

@@ -1,0 +1,191 @@
+package stockimport
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// listed is a note by item and row: a listing as JSON.
+const listed book.Kind = "listed"
+
+// listing is what the book keeps of a row of jewelry or metal. It is noted on the item that the row made or matched,
+// and so ends when that item's registration is undone.
+type listing struct {
+	stocklist.Wording
+	Purchase string `json:"purchase"` // a hash
+	Count    uint32 `json:"count"`
+	Source   string `json:"source"`
+	Open     uint32 `json:"open,omitzero"`    // pieces beyond the stock that were not recorded
+	Differs  bool   `json:"differs,omitzero"` // from the record, which was left as it was
+
+	delivery *known
+}
+
+func (p *Plan) listingOf(row *stocklist.Row) listing {
+	if !format.IsJewelryOrMetal(row.Register) {
+		return listing{}
+	}
+	b := row.Purchase
+	return listing{
+		Wording: row.Wording, Count: max(row.Register.Count, 1), Source: sourceOf(p.list),
+		Purchase: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q %s", parse.Key(b.Supplier), b.Invoice, format.ISODay(b.Day)))),
+	}
+}
+
+// repeats reports whether two rows list the same pieces, however they word them.
+func (l listing) repeats(other listing) bool {
+	return l.Count == other.Count && l.Purchase == other.Purchase
+}
+
+func (l listing) write(t *book.Tx, item ledger.ItemID) {
+	if l.Goods != "" {
+		t.SetNote(listed, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), book.JSONText(l))
+	}
+}
+
+// lot is all that the book has of one product of jewelry or metal: its deliveries, their rests and the sold pieces.
+type lot struct {
+	product  ledger.ItemID
+	items    []*known // by delivery, oldest first
+	listings []listing
+}
+
+// addLots groups the items, and adds their purchases.
+func (x *index) addLots(b *book.Book) error {
+	deliveries, deliveriesErr := b.Deliveries()
+	listings, listingsErr := book.JSONNotes[listing](b, listed)
+	if err := cmp.Or(deliveriesErr, listingsErr); err != nil {
+		return err
+	}
+	lots := map[ledger.ItemID]*lot{}
+	for _, k := range x.items {
+		if k.traits.name == 0 {
+			continue
+		}
+		product := deliveries.Product(k.ID)
+		if lots[product] == nil {
+			lots[product] = &lot{product: product}
+		}
+		k.lot = lots[product]
+		k.lot.items = append(k.lot.items, k)
+		id := deliveries.Of(k.ID)
+		k.delivery = append(x.byID.find(string(id[:])), k)[0]
+		k.purchase = cmp.Or(k.purchase, k.delivery.purchase)
+	}
+	for _, l := range lots {
+		slices.SortStableFunc(l.items, func(a, b *known) int { return deliveries.Compare(a.delivery.ID, b.delivery.ID) })
+	}
+	for subject, l := range listings {
+		text, _, _ := strings.Cut(subject, " ")
+		id, _ := ledger.ParseItemID(text)
+		if found := x.byID.find(string(id[:])); found != nil && found[0].lot != nil {
+			l.delivery = found[0].delivery
+			found[0].lot.listings = append(found[0].lot.listings, l)
+		}
+	}
+	return nil
+}
+
+// agreed reports whether a row that fits was registered, or found to be as recorded.
+func (l *lot) agreed(fits func(listing) bool) bool {
+	return l != nil && slices.ContainsFunc(l.listings, func(one listing) bool { return !one.Differs && fits(one) })
+}
+
+func (l *lot) hadWords(row *stocklist.Row) bool {
+	return l.agreed(func(one listing) bool { return row.Wording.SameMaterials(one.Wording) })
+}
+
+// keptBytesMax is the length from which the notes of an item may lack a cell.
+const keptBytesMax = 200
+
+// isReworded reports whether a row has new words for its parts.
+func (l *lot) isReworded(row *stocklist.Row) bool {
+	return l != nil && !l.hadWords(row) && (row.Wording.Edit != "" || !l.hadCells(row))
+}
+
+// hadCells is like hadWords, but ignores edits. Earlier versions kept no listings, only the cells.
+func (l *lot) hadCells(row *stocklist.Row) bool {
+	if l.agreed(func(listing) bool { return true }) {
+		return l.agreed(func(one listing) bool { return one.Materials == row.Wording.Materials })
+	}
+	return slices.ContainsFunc(l.items, func(k *known) bool {
+		cells := k.cells()
+		return !slices.ContainsFunc(row.Materials.Source, func(c stocklist.SourceCell) bool {
+			return len(c.Text) < keptBytesMax && !slices.Contains(cells, c.Text)
+		})
+	})
+}
+
+// cells returns what an item's notes have of its row.
+func (k *known) cells() []string {
+	var details map[string]string
+	_ = json.Unmarshal([]byte(k.details), &details) // most items have none
+	cells := []string{k.name}
+	for _, text := range details {
+		cells = append(cells, words.OneLine(parse.HTMLText(text)))
+	}
+	return cells
+}
+
+// gather gives a matched row all items of its product that no other row has, and the one to compare it with:
+// the latest delivery in stock, unless the row fits an earlier one better.
+func gather(row *stocklist.Row, m *match) (stock []*known) {
+	first := m.item
+	if first.lot == nil {
+		return nil
+	}
+	for _, k := range first.lot.items {
+		if k != first && (k.claimed || row.Item == first.ID || !book.IsNumberOf(k.Stock, first.Stock)) {
+			continue
+		}
+		k.claimed = true
+		if k.State == book.InStock {
+			stock = append(stock, k)
+		} else { // the last has the latest values
+			m.item = k
+		}
+	}
+	if len(stock) == 1 {
+		m.item = stock[0]
+		return stock
+	}
+	least := math.MaxInt
+	for _, k := range stock {
+		found := slices.Concat(differences(row, k), purchaseDifferences(row, k))
+		distance := 2 * len(slices.DeleteFunc(found, func(d Difference) bool { return d.Update == Reprice }))
+		if k.Stock != first.Stock {
+			distance++
+		}
+		if distance <= least {
+			least = distance
+			m.item = k
+		}
+	}
+	return stock
+}
+
+func purchaseDifferences(row *stocklist.Row, k *known) (found []Difference) {
+	if k.purchase == nil || k.purchase.WithMember() {
+		return nil
+	}
+	for _, d := range []Difference{
+		{Field: Supplier, Was: k.purchase.Name, Now: row.Purchase.Supplier}, {Field: Invoice, Was: k.purchase.Invoice, Now: row.Purchase.Invoice},
+	} {
+		if d.Now != "" && parse.Key(d.Was) != parse.Key(d.Now) && !slices.Contains(k.cells(), d.Now) { // else the shop has edited it
+			found = append(found, d)
+		}
+	}
+	return found
+}

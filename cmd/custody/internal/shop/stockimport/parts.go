@@ -1,0 +1,163 @@
+package stockimport
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Fields of differences that concern no single part.
+const (
+	Quantity = "quantity"
+	Supplier = "supplier"
+	Invoice  = "invoice"
+
+	fieldMaterials = "materials"
+	fieldWeight    = "weight"
+	fieldPart      = "part" // one is added or gone
+	noPart         = "none"
+)
+
+var comparedValues = slices.Concat([]string{"material", "nature", "weight", "count", "treatments"}, stocklist.SourceNames)
+
+// comparison holds a row against a record, part by part.
+type comparison struct {
+	row      *stocklist.Row
+	was, now stocklist.Values
+	// reworded means that the row names its parts in other words than before, so that an omission counts.
+	reworded bool
+
+	found []Difference
+	fix   stocklist.Values // turns the record into the row
+}
+
+func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, reworded bool) *comparison {
+	listed := row.Register
+	c := &comparison{row: row, was: stocklist.ValuesOf(goods), now: stocklist.ValuesOf(listed), reworded: reworded, fix: stocklist.Values{}}
+	const piece = custodyv1.Form_FORM_PIECE
+	switch {
+	case goods.Form == piece && listed.Form == piece:
+		c.bill(goods.Bill, listed.Bill)
+	case goods.Form != piece && listed.Form != piece:
+		if format.IsJewelryOrMetal(goods) { // the quantity is compared by itself
+			delete(c.now, "count")
+			c.now["weight"] = ""
+			if each := weightOfOne(listed); each != weightOfOne(goods) {
+				c.fix["weight"] = vocabulary.Decimal(each*uint64(max(goods.Count, 1)), custodyv1.Unit_UNIT_GRAM) + " g"
+			}
+		}
+		c.line("", "", "")
+		for _, name := range slices.Concat(stocklist.GradeNames, stocklist.NumberNames) {
+			if c.now[name] != "" && c.now[name] != c.was[name] {
+				c.fix[name] = c.now[name]
+			}
+		}
+	}
+	return c
+}
+
+func weightOfOne(g *custodyv1.ItemRegister) uint64 {
+	return g.Mass.GetMicrograms() / uint64(max(g.Count, 1))
+}
+
+// pair returns the listed line for each recorded one, or -1. Lines may have moved, so the closest go first.
+func (c *comparison) pair(was, now []*custodyv1.BillLine) []int {
+	pairs := slices.Repeat([]int{-1}, len(was))
+	for _, names := range [][]string{comparedValues, {"material", "weight"}, {"material", "nature"}, {"material"}, nil} {
+		for i := range was {
+			for j := range now {
+				differs := func(name string) bool {
+					return c.was[stocklist.LinePrefix(i+1)+name] != c.now[stocklist.LinePrefix(j+1)+name]
+				}
+				if pairs[i] < 0 && !slices.Contains(pairs, j) && !slices.ContainsFunc(names, differs) && nounOf(was[i]) == nounOf(now[j]) {
+					pairs[i] = j
+				}
+			}
+		}
+	}
+	return pairs
+}
+
+// nounOf returns the metal or stone of a line, such as "gold".
+func nounOf(line *custodyv1.BillLine) string {
+	return format.Materials(&custodyv1.ItemRegister{Bill: []*custodyv1.BillLine{line}})[0]
+}
+
+func (c *comparison) bill(was, now []*custodyv1.BillLine) {
+	pairs := c.pair(was, now)
+	next := len(was)
+	for j, line := range now {
+		if slices.Contains(pairs, j) {
+			continue
+		}
+		next++
+		c.found = append(c.found, Difference{Field: fieldPart, Was: noPart, Now: c.now[stocklist.LinePrefix(j+1)+"material"], named: true})
+		for _, name := range stocklist.MatterNames {
+			if value := c.now[stocklist.LinePrefix(j+1)+name]; value != "" && (name != "stage" || telling.IsStone(line.Material)) {
+				c.fix[stocklist.LinePrefix(next)+name] = value
+			}
+		}
+	}
+	for i, j := range pairs {
+		own := stocklist.LinePrefix(i + 1)
+		if j >= 0 {
+			c.line(nounOf(was[i]), own, stocklist.LinePrefix(j+1))
+		} else if c.reworded || next > len(was) && !c.row.Register.BillIncomplete {
+			c.found = append(c.found, Difference{Field: fieldPart, Was: c.was[own+"material"], Now: noPart, named: true})
+			c.fix[own+"material"] = ""
+		}
+	}
+	otherParts := slices.ContainsFunc(c.found, func(d Difference) bool { return d.Field == fieldPart })
+	if otherParts {
+		c.fix["bill-incomplete"] = c.now["bill-incomplete"]
+	}
+	if c.now["weight"] == "" || len(c.fix) == 0 && c.now["weight"] == c.was["weight"] {
+		return
+	}
+	c.fix["weight"] = c.now["weight"]
+	for i, j := range pairs { // the weight of metal follows from the others
+		if own := stocklist.LinePrefix(i + 1); j >= 0 && otherParts && was[i].Material == custodyv1.Material_MATERIAL_METAL {
+			c.fix[own+"weight"] = c.now[stocklist.LinePrefix(j+1)+"weight"]
+		}
+	}
+	c.hideDerivedWeight(now)
+}
+
+// hideDerivedWeight omits the weight of the only metal if another weight explains it.
+func (c *comparison) hideDerivedWeight(bill []*custodyv1.BillLine) {
+	metals := slices.DeleteFunc(slices.Clone(bill), func(l *custodyv1.BillLine) bool { return l.Material != custodyv1.Material_MATERIAL_METAL })
+	if len(metals) == 1 && (len(c.found) > 1 || c.now["weight"] != c.was["weight"]) {
+		c.found = slices.DeleteFunc(c.found, func(d Difference) bool { return d.Field == nounOf(metals[0])+" weight" })
+	}
+}
+
+// line compares one part, given the prefixes of its values. An empty cell differs from nothing.
+func (c *comparison) line(noun, own, listed string) {
+	for _, name := range comparedValues {
+		was, now := c.was[own+name], c.now[listed+name]
+		lacksFineness := name == "material" && strings.HasPrefix(was, now+" ")
+		if was == now || now == "" && !c.doubts(name) || lacksFineness && !c.reworded {
+			continue
+		}
+		c.fix[own+name] = now
+		d := Difference{Field: words.Join(" ", noun, name), Was: was, Now: cmp.Or(now, "unknown"), named: name == "material"}
+		if name == "material" && noun != "" {
+			d.Field = "fineness"
+		}
+		c.found = append(c.found, d)
+	}
+}
+
+// doubts reports whether new words cast doubt on a value that the row leaves unknown.
+func (c *comparison) doubts(name string) bool {
+	return c.reworded && slices.ContainsFunc(c.row.Materials.Doubts, func(d stocklist.MaterialDoubt) bool {
+		return d.Code == stocklist.UnclearNature && name == "nature" || d.Code == stocklist.UnclearAmount && (name == "count" || name == "weight")
+	})
+}

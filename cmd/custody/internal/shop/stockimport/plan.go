@@ -1,0 +1,288 @@
+package stockimport
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+)
+
+// An Importer brings a stock list onto the ledger, and no stone of it twice.
+//
+// Compare holds a list against the private book and gives a Plan: what is new, changed, in doubt
+// and gone. The caller shows it and records the dealer's decisions in it. Importer.Run carries it
+// out. Nothing here prompts or prints.
+
+// Plan is what importing a list would do.
+type Plan struct {
+	New       int `json:"new"`
+	Unchanged int `json:"unchanged"`
+	// Changed rows are known items, or have the stock number of one.
+	Changed []*Change `json:"changed"`
+	// Doubtful rows resemble a known item, and no number says whether they are that item.
+	Doubtful []*Change `json:"doubtful,omitempty"`
+	// Gone items were in an earlier list of this kind, and are still in stock on the ledger.
+	Gone []Entry `json:"gone,omitempty"`
+	// Left rows are items that were sold, returned or cut since.
+	Left []Entry `json:"left,omitempty"`
+	// Outdated rows count as unchanged, but their goods were sold or fixed since.
+	Outdated []*Change `json:"outdated,omitempty"`
+
+	// Updates are the kinds of differences that the dealer wants applied.
+	Updates []Update `json:"-"`
+
+	list    *stocklist.List
+	index   *index
+	matches []match // by row; nil if nothing is known
+}
+
+// Entry names a known item.
+type Entry struct {
+	Stock string `json:"stock,omitempty"`
+	Item  string `json:"item"`
+	Goods string `json:"goods"`
+}
+
+// Change is a row beside the item that it is, or may be.
+type Change struct {
+	stocklist.Place
+	Entry
+	Differences []Difference `json:"differences"`
+	// Doubt says why the row may be another stone. Nothing is done with it without a Decision.
+	Doubt    string   `json:"doubt,omitempty"`
+	Decision Decision `json:"decision,omitempty"`
+	// Shortfall is set if the row is what remains of a parcel.
+	Shortfall *Shortfall `json:"shortfall,omitempty"`
+
+	// Choices are the ways to record the row, and Choice is the dealer's.
+	Choices []Choice `json:"choices,omitempty"`
+	Choice  Choice   `json:"choice,omitempty"`
+	// Surplus is the number of pieces that a Delivery registers.
+	Surplus uint32 `json:"surplus,omitempty"`
+
+	usual []Choice // those that a choice for all rows applies to
+	fix   stocklist.Values
+	row   *stocklist.Row
+	match *match
+}
+
+// Decision settles a doubt.
+type Decision string
+
+// The decisions.
+const (
+	Same    Decision = "same"
+	Another Decision = "new"
+	Skip    Decision = "skip"
+)
+
+// IsItem tells whether the row is taken for the known item.
+func (c *Change) IsItem() bool { return c.Doubt == "" || c.Decision == Same }
+
+// Changes gives the changed and the doubtful rows.
+func (p *Plan) Changes() []*Change { return slices.Concat(p.Changed, p.Doubtful) }
+
+// Adopt takes over the decisions of an earlier plan for the same list. It reports whether both plans do the same.
+func (p *Plan) Adopt(earlier *Plan) bool {
+	sameItem := func(a, b match) bool {
+		return a.item == nil && b.item == nil || a.item != nil && b.item != nil && a.item.ID == b.item.ID
+	}
+	sameChange := func(a, b *Change) bool {
+		return a.Place == b.Place && a.Doubt == b.Doubt && a.Surplus == b.Surplus && slices.Equal(a.Choices, b.Choices) &&
+			slices.Equal(a.Differences, b.Differences)
+	}
+	decided := earlier.all()
+	if p.New != earlier.New || !slices.EqualFunc(p.all(), decided, sameChange) ||
+		p.matches != nil && earlier.matches != nil && !slices.EqualFunc(p.matches, earlier.matches, sameItem) {
+		return false
+	}
+	for n, c := range p.all() {
+		c.Decision = decided[n].Decision
+		c.Choice = decided[n].Choice
+	}
+	p.Updates = earlier.Updates
+	return true
+}
+
+// ToRegister counts the rows that are new, by themselves or by decision.
+func (p *Plan) ToRegister() int {
+	count := p.New
+	for _, c := range p.all() {
+		if c.registers() {
+			count++
+		}
+	}
+	return count
+}
+
+// NewRows yields the rows that ToRegister counts.
+func (p *Plan) NewRows(yield func(*stocklist.Row) bool) {
+	for row, m := range p.rows {
+		if (m.item == nil || m.change.registers()) && !yield(row) {
+			return
+		}
+	}
+}
+
+// MayRegister reports whether any row is new, or may be decided to be.
+func (p *Plan) MayRegister() bool {
+	return p.New > 0 || slices.ContainsFunc(p.Changes(), func(c *Change) bool { return c.Doubt != "" || slices.Contains(c.usual, Delivery) })
+}
+
+// IsFirst reports whether the book knows no goods yet.
+func (p *Plan) IsFirst() bool { return len(p.index.items) == 0 }
+
+// Offered counts the rows that an update would change.
+func (p *Plan) Offered(update Update) (count int) {
+	for _, c := range p.Changes() {
+		if c.offers(update) {
+			count++
+		}
+	}
+	return count
+}
+
+func (c *Change) offers(update Update) bool {
+	return c != nil && c.IsItem() && !c.registers() && slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Update == update })
+}
+
+func (p *Plan) applies(c *Change, update Update) bool {
+	return slices.Contains(p.Updates, update) && c.offers(update)
+}
+
+// Compare holds a list against a book. To import, hold Book.LockImports and refresh the book
+// first. The key's reference secret finds stock numbers that another computer registered;
+// without it the plan is good for a look only.
+func Compare(list *stocklist.List, b *book.Book, secret []byte) (*Plan, error) {
+	x, err := newIndex(b, secret)
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{Changed: []*Change{}, list: list, index: x}
+	if len(x.items) == 0 {
+		p.New = list.Preview.Lines - list.Preview.BadCount
+		return p, nil
+	}
+	p.matches = x.match(list)
+	layouts := map[string]bool{list.Layout: true}
+	for _, m := range p.matches {
+		if m.item == nil {
+			p.New++
+		}
+	}
+	left := len(p.matches) - p.New
+	for row, m := range p.rows {
+		if left == 0 {
+			break // the rest is new, and need not be read again
+		}
+		if m.item == nil {
+			continue
+		}
+		left--
+		if m.by != byLikeness {
+			layouts[m.item.Layout] = true
+		}
+		p.compare(row, m)
+	}
+	for _, k := range x.items {
+		// A bad line may be any of them.
+		if !k.claimed && k.State == book.InStock && k.Layout != "" && layouts[k.Layout] && list.Preview.BadCount == 0 {
+			p.Gone = append(p.Gone, k.entry())
+		}
+	}
+	return p, nil
+}
+
+func (p *Plan) rows(yield func(*stocklist.Row, *match) bool) {
+	n := 0
+	for row := range p.list.Rows() {
+		m := &match{}
+		if p.matches != nil {
+			m = &p.matches[n]
+		}
+		if n++; !yield(row, m) {
+			return
+		}
+	}
+}
+
+func (p *Plan) compare(row *stocklist.Row, m *match) {
+	var stock []*known
+	if m.by != byTakenReport {
+		stock = gather(row, m)
+	}
+	k := m.item
+	found, explained := p.differencesSince(row, k)
+	m.outdated = explained
+	if k.lot == nil && len(found) == 0 && m.by != byLikeness { // most loose stones
+		p.countUnchanged(k)
+		return
+	}
+	c := &Change{Place: row.Place, Entry: k.entry(), Differences: found, row: row, match: m}
+	c.Stock = row.Stock
+	if m.by == byStock {
+		c.Shortfall = shortfall(row, k, found)
+	}
+	repeated := p.offerChoices(c, stock)
+	found = c.Differences
+	isNews := func(d Difference) bool { return !d.Fixed && (d.Field != Quantity || !repeated) }
+	if m.by != byLikeness && !slices.ContainsFunc(found, isNews) {
+		p.countUnchanged(k)
+		if len(found) > 0 {
+			m.change = c
+			p.Outdated = append(p.Outdated, c)
+		}
+		return
+	}
+	m.change = c
+	switch {
+	case m.by == byLikeness:
+		c.Doubt = "it resembles an item that is not otherwise in this list"
+		if k.State == book.Left {
+			c.Doubt = "it resembles an item that has left your stock"
+		}
+		if k.lot != nil {
+			c.Goods = words.Join(", ", words.OneLine(k.name), c.Goods)
+		}
+		p.Doubtful = append(p.Doubtful, c)
+		return
+	case m.by == byTakenReport:
+		c.Differences = []Difference{{Field: "report", Was: "on " + cmp.Or(k.Stock, c.Item) + ", which another line of this list is", Now: k.report}}
+	case m.by == byStock && c.Shortfall == nil && isAnotherStone(found):
+		c.Doubt = "its stock number may have been given to another stone"
+	case isAnotherStone(found): // under one report; nothing of such a row is believed
+		for i := range found {
+			found[i].Update = ""
+		}
+		c.usual = nil
+	}
+	p.Changed = append(p.Changed, c)
+}
+
+func (p *Plan) countUnchanged(k *known) {
+	p.Unchanged++
+	if k.State == book.Left {
+		p.Left = append(p.Left, k.entry())
+	}
+}
+
+// differencesSince omits the differences of cells that have not changed, and reports whether the record contradicts those.
+func (p *Plan) differencesSince(row *stocklist.Row, k *known) (found []Difference, contradicted bool) {
+	sameGoods := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameGoods(l.Wording) })
+	sameWords := k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && row.Wording.SameMaterials(l.Wording) })
+	for _, d := range differences(row, k) {
+		explained := (sameGoods && d.isOfGoods() || sameWords && d.named) && !k.isRestored()
+		if d.Fixed || explained && d.Was != "" && d.Update != Reweigh {
+			contradicted = true
+		}
+		if d.Fixed || !explained {
+			found = append(found, d)
+		}
+	}
+	if !k.lot.agreed(func(l listing) bool { return l.delivery == k.delivery && l.Purchase == p.listingOf(row).Purchase }) {
+		found = append(found, purchaseDifferences(row, k)...)
+	}
+	return found, contradicted
+}

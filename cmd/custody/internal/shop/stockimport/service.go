@@ -1,0 +1,19 @@
+// Package stockimport imports stock lists: the preview and its questions, the review of materials in a Grid, the
+// comparison with the stock, and the registration of new rows. See DESIGN.md.
+package stockimport
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+)
+
+// Service imports stock lists.
+type Service struct {
+	core     *dealer.Service
+	registry *registry.Service
+}
+
+// New returns the service of a business.
+func New(core *dealer.Service, fixes *registry.Service) *Service {
+	return &Service{core: core, registry: fixes}
+}

@@ -1,0 +1,175 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// planNews plans to file what a declaration adds to goods that were imported before: on them, or on what they became.
+func (r *planner) planNews(ctx context.Context, l *Line, known ledger.ItemID, goods *summary.Summary) error {
+	l.Outcome = Known
+	l.Item = known
+	if private, err := r.core.Book.PrivateOf(known); err == nil { // otherwise the supplier's number stands
+		l.Stock = cmp.Or(private.Stock, l.Stock)
+	}
+	first, err := r.recordOf(ctx, known)
+	if err != nil {
+		return err
+	}
+	now, err := Restate(goods, r.filer)
+	sameLines := err == nil && slices.Equal(materials(now.Registration, false), materials(first.goods, false))
+	if err == nil && !slices.Equal(materials(now.Registration, true), materials(first.goods, true)) {
+		l.Remarks = append(l.Remarks, "The supplier describes it differently this time. Compare it with your record, and correct that.")
+	}
+	news := first.lacks(Documents(goods, r.filer), sameLines)
+	if len(news) == 0 {
+		return nil
+	}
+	heirs, heirsErr := r.core.HeirsOf([]ledger.ItemID{known})
+	rows, err := r.core.Book.Rows(book.WithID(heirs[known]...))
+	if err := cmp.Or(heirsErr, err); err != nil {
+		return err
+	}
+	for _, row := range rows {
+		inHeir := slices.Contains(heirs[known], wire.ItemID(row.View.GetWithin()))
+		switch {
+		case row.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE, inHeir:
+		case !r.core.Owns(row.View):
+			l.Remarks = append(l.Remarks, r.core.RowLabel(row)+" is no longer yours, so its record cannot take the news. Tell its buyer.")
+		default:
+			if err := r.planFiling(ctx, l, row, news, sameLines && row.ID == known && !first.reworked); err != nil {
+				return err
+			}
+		}
+	}
+	if len(l.plans)+len(l.Remarks) == 0 {
+		l.Remarks = []string{"It was worked into other goods since. Check that these show what the supplier says."}
+	}
+	return nil
+}
+
+func (r *planner) planFiling(ctx context.Context, l *Line, row *book.Row, news []*custodyv1.Attest, sameLines bool) error {
+	present, err := r.recordOf(ctx, row.ID)
+	if news = present.lacks(news, sameLines); err != nil || len(news) == 0 {
+		return err
+	}
+	about := dealer.NewPlan(nil)
+	about.Line = &dealer.Line{Label: r.core.RowLabel(row), Row: *row}
+	about.Say("File the supplier declaration about", "Filed the supplier declaration about")
+	steps, err := r.filings(about, row.ID, news)
+	if err != nil {
+		return err
+	}
+	steps[0].Then(steps[1:]...)
+	l.Outcome = ToUpdate
+	l.plans = append(l.plans, steps[0])
+	return nil
+}
+
+// receivedRecord is what the business has signed about an item.
+type receivedRecord struct {
+	goods    *custodyv1.ItemRegister // as first registered
+	filed    []*custodyv1.Attest
+	reworked bool // the lines of its bill may have moved
+}
+
+func (r *planner) recordOf(ctx context.Context, item ledger.ItemID) (found receivedRecord, _ error) {
+	for entry, err := range r.core.Client.History(ctx, item, client.Linearizable) {
+		if errors.Is(err, client.ErrPartial) { // it ends at a sale
+			break
+		} else if err != nil {
+			return found, err
+		}
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.ItemRegister:
+			found.goods = body
+		case *custodyv1.Transform, *custodyv1.Amend:
+			found.reworked = true
+		case *custodyv1.Attest:
+			if entry.Event.Party == r.core.Book.Party {
+				found.filed = append(found.filed, body)
+			}
+		}
+	}
+	return found, nil
+}
+
+// lacks returns copies of the documents on each line of which they say something new, without known concerns.
+// Unless sameLines is set, they are about the whole item, and only name their origins.
+func (r receivedRecord) lacks(documents []*custodyv1.Attest, sameLines bool) (news []*custodyv1.Attest) {
+	hasNews := map[uint32]bool{}
+	for _, d := range documents {
+		var known []string
+		for _, filed := range r.filed {
+			if !sameLines || filed.BillLine == 0 || filed.BillLine == d.BillLine {
+				known = append(known, facts(filed)...)
+			}
+		}
+		if d = proto.CloneOf(d); !sameLines {
+			d = Mention(d)
+		}
+		isNew := slices.ContainsFunc(facts(d), func(fact string) bool { return !slices.Contains(known, fact) })
+		hasNews[d.BillLine] = hasNews[d.BillLine] || isNew
+		if d.Past != nil { // the associations may have dismissed one
+			d.Past.Concerns = slices.DeleteFunc(d.Past.Concerns, func(c *custodyv1.PastConcern) bool { return slices.Contains(known, c.String()) })
+		}
+		if proto.Size(d.Past) == 0 {
+			d.Past = nil
+		}
+		if isNew || sameLines {
+			news = append(news, d)
+		}
+	}
+	return slices.DeleteFunc(news, func(d *custodyv1.Attest) bool { return !hasNews[d.BillLine] })
+}
+
+// facts lists the countries, names and concerns of a document.
+func facts(d *custodyv1.Attest) (all []string) {
+	past := Mention(d).Past
+	for kind, values := range [][]string{
+		past.StatedCountries, past.StatedProducers, past.StatedRefiners, past.ProcessedIn, past.CustomsOrigin, past.ExportedFrom,
+	} {
+		for _, value := range values {
+			all = append(all, fmt.Sprint(kind, " ", value))
+		}
+	}
+	for _, owner := range d.Past.GetOwners() {
+		all = append(all, "owner "+owner.Country)
+	}
+	if d.OriginKind != 0 {
+		all = append(all, d.OriginKind.String())
+	}
+	for _, c := range past.Concerns {
+		all = append(all, c.String())
+	}
+	return all
+}
+
+// materials describes goods and each line of their bill, for comparison.
+func materials(goods *custodyv1.ItemRegister, inDetail bool) (all []string) {
+	if goods == nil {
+		return nil
+	}
+	for _, line := range append([]*custodyv1.BillLine{stocklist.AsLine(goods)}, goods.Bill...) {
+		text := fmt.Sprint(line.Material, line.Description.GetSpecies())
+		if inDetail {
+			text += fmt.Sprint(line.Nature, line.Mass, line.Count, line.Treatments.GetCodes(), line.Composition, line.Description)
+		}
+		all = append(all, text)
+	}
+	return all
+}

@@ -1,0 +1,144 @@
+package transfer
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Purchase is a declaration compared with the stock: a preview after Plan, a report after Commit.
+type Purchase struct {
+	Supplier    string `json:"supplier"`
+	Invoice     string `json:"invoice,omitempty"`
+	Day         string `json:"day,omitempty"`
+	LedgerName  string `json:"ledger_name"`
+	Fingerprint string `json:"fingerprint"`
+	Signed      bool   `json:"signed"`
+	// Notices say what the import does not show or do.
+	Notices []string `json:"notices"`
+	Lines   []*Line  `json:"lines"`
+
+	declaration *Declaration
+	files       []book.File
+	shown       bool // a preview was made before
+}
+
+// Outcome is what becomes of a line.
+type Outcome string
+
+// The outcomes.
+const (
+	ToRegister Outcome = "to-register"
+	Registered Outcome = "registered"
+	ToUpdate   Outcome = "to-update"
+	Updated    Outcome = "updated"
+	Known      Outcome = "imported-before"
+	Refused    Outcome = "refused"
+)
+
+// Text words the outcome.
+func (o Outcome) Text() string { return strings.ReplaceAll(string(o), "-", " ") }
+
+// Line is one declared item.
+type Line struct {
+	Stock    string            `json:"stock"`
+	Item     ledger.ItemID     `json:"item,omitzero"` // on this ledger
+	What     string            `json:"what"`
+	Origins  string            `json:"origins"`
+	Outcome  Outcome           `json:"outcome"`
+	Code     fault.Code        `json:"code,omitempty"` // why it is refused
+	Concerns []telling.Concern `json:"concerns"`
+	Remarks  []string          `json:"remarks,omitempty"`
+
+	identity string
+	plans    []*dealer.Plan
+	bytes    int // of the events of a registration
+}
+
+func originsOf(item *declaration.Item) string {
+	var all []string
+	for _, m := range item.Materials {
+		if !m.Alloying {
+			all = words.AppendOnce(all, m.Material+": "+m.OriginText())
+		}
+	}
+	return strings.Join(all, "; ")
+}
+
+func (d *Declaration) notices(isBuyer bool) []string {
+	all := []string{
+		"The declaration is of " + selfkept.Describe(d.LedgerName) + ". It was checked only against itself: " +
+			"that shows that it is whole, not who made it or that it is true.",
+		"Goods, origins and earlier owners are recorded as the supplier's word. " +
+			"Stops, warnings and sanctioned countries stay with the goods, and such a line cannot be undone.",
+		"News after " + d.ProofDay + ", such as a theft or a recall, will not reach you. Import a newer declaration to add it.",
+	}
+	if !d.Signed {
+		all = append(all, "It is unsigned, so anybody could have changed its names and its choice of goods.")
+	}
+	switch buyer := d.Declarant.Shipment.Buyer.Name; {
+	case buyer == "":
+		all = append(all, "It names no buyer. Go on only if you bought every line.")
+	case !isBuyer:
+		all = append(all, fmt.Sprintf("It names %.80q as the buyer. Go on only if you bought every line.", buyer))
+	}
+	return all
+}
+
+// Title names the supplier and the invoice.
+func (p *Purchase) Title() string {
+	return words.Join(", ", "Declaration of "+p.Supplier, words.After("invoice ", p.Invoice), p.Day)
+}
+
+// Count returns the number of lines with an outcome.
+func (p *Purchase) Count(outcome Outcome) (count int) {
+	for _, l := range p.Lines {
+		if l.Outcome == outcome {
+			count++
+		}
+	}
+	return count
+}
+
+// HasWork reports whether Commit would sign something.
+func (p *Purchase) HasWork() bool { return p.Count(ToRegister)+p.Count(ToUpdate) > 0 }
+
+// Summary counts the lines by outcome, as a sentence.
+func (p *Purchase) Summary() string {
+	var parts []string
+	for _, outcome := range []Outcome{Registered, Updated, ToRegister, ToUpdate, Known, Refused} {
+		if count := p.Count(outcome); count > 0 {
+			parts = append(parts, telling.Count(count, "item")+" "+outcome.Text())
+		}
+	}
+	return strings.Join(parts, ", ") + "."
+}
+
+// Excerpt returns the first count lines, and all later ones that have a concern, a remark or news.
+func (p *Purchase) Excerpt(count int) (lines []*Line) {
+	for i, l := range p.Lines {
+		if i < count || len(l.Concerns)+len(l.Remarks) > 0 || l.Outcome == ToUpdate {
+			lines = append(lines, l)
+		}
+	}
+	return lines
+}
+
+// Refusal returns the error of the first line that cannot be registered, or nil.
+func (p *Purchase) Refusal() error {
+	for _, l := range p.Lines {
+		if l.Outcome == Refused {
+			return fault.New(l.Code, "", "%s cannot be registered, so nothing was signed. %s: %s",
+				telling.Count(p.Count(Refused), "item"), l.Stock, strings.TrimSuffix(l.Remarks[0], "."))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,163 @@
+package transfer
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
+)
+
+// Declaration is a declaration that verifies under its own genesis.
+type Declaration struct {
+	*declaration.Proof
+	archive []byte
+	lent    map[ledger.ItemID]bool // the entries show that its owner does not hold it
+}
+
+// ReadDeclaration returns the declaration in an archive or a zipped folder, or nil if the file is something else.
+func ReadDeclaration(f book.File) (*Declaration, error) {
+	start := f.Data[:min(len(f.Data), 100)]
+	z, err := zip.NewReader(bytes.NewReader(f.Data), int64(len(f.Data)))
+	switch {
+	case err == nil && len(find(z, declaration.ArchiveFile, manifestFile)) > 0:
+		if find(z, declaration.ArchiveFile, manifestFile)[0] == manifestFile {
+			return verifyArchive(f.Data)
+		}
+		return ReadDeclarationFolder(z)
+	case bytes.HasPrefix(start, []byte("PK")) && bytes.Contains(start, []byte(manifestFile)):
+		return verifyArchive(f.Data) // it says what is damaged
+	case bytes.Contains(start, []byte(`"custody-declaration/`)), book.BaseNamed(f).Name == declaration.DocumentFile, err == nil && isWorkbook(z):
+		return nil, fault.New(NoDeclaration, "", "this is a declaration without its proof; import its %s instead", declaration.ArchiveFile)
+	}
+	if name := proof.LedgerNameOf(f.Data); name != "" {
+		return nil, fault.New(NoDeclaration, "", "this is a proof file of %s, and no declaration; ask the supplier for a declaration of the invoice",
+			selfkept.Describe(name))
+	}
+	return nil, nil
+}
+
+const manifestFile = "manifest.json"
+
+// isWorkbook reports whether an unpacked workbook is that of a declaration. As a stock list it would lose its concerns.
+func isWorkbook(files fs.FS) bool {
+	f, err := files.Open("xl/worksheets/sheet1.xml")
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	start, _ := io.ReadAll(io.LimitReader(f, 8<<10)) // the reader of lists reports damage
+	return bytes.Contains(start, []byte(">Declaration of origin<")) && bytes.Contains(start, []byte(">Declared by*<"))
+}
+
+// find returns the paths of the first of the names that the top three levels have.
+func find(files fs.FS, names ...string) []string {
+	for _, name := range names {
+		for _, folders := range []string{"", "*/", "*/*/"} {
+			if paths, _ := fs.Glob(files, folders+name); len(paths) > 0 { // the pattern is valid
+				return paths
+			}
+		}
+	}
+	return nil
+}
+
+// ReadDeclarationFolder returns the declaration in a folder. The documents beside its proof must fit that.
+func ReadDeclarationFolder(files fs.FS) (d *Declaration, err error) {
+	paths := find(files, declaration.ArchiveFile, manifestFile)
+	if len(paths) != 1 {
+		return nil, fault.New(NoDeclaration, "", "the folder has %d declarations: expected one, with its %s", len(paths), declaration.ArchiveFile)
+	}
+	folder := path.Dir(paths[0])
+	if path.Base(paths[0]) == manifestFile {
+		d, err = verifyUnpacked(files, folder)
+		folder = path.Dir(folder)
+	} else {
+		d, err = readArchive(files, paths[0])
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range []string{declaration.DocumentFile, declaration.WorkbookFile, declaration.JSONFile} {
+		f, err := openRegular(files, path.Join(folder, name))
+		if err == nil {
+			_, err = d.Compare(f, name)
+			f.Close()
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, altered(fmt.Errorf("%s %w", name, err))
+		}
+	}
+	return d, nil
+}
+
+// openRegular refuses a pipe or device, which could keep the program waiting.
+func openRegular(files fs.FS, name string) (fs.File, error) {
+	if info, err := fs.Stat(files, name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%q is not a file", name)
+	}
+	return files.Open(name)
+}
+
+func readArchive(files fs.FS, name string) (*Declaration, error) {
+	f, err := openRegular(files, name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	archive, err := io.ReadAll(io.LimitReader(f, book.FileBytesMax+1))
+	if err != nil {
+		return nil, altered(err)
+	}
+	return verifyArchive(archive)
+}
+
+func verifyArchive(archive []byte) (d *Declaration, err error) {
+	if err := book.CheckFile(book.File{Name: declaration.ArchiveFile, Data: archive}); err != nil {
+		return nil, err
+	}
+	d = &Declaration{archive: archive, lent: map[ledger.ItemID]bool{}}
+	if d.Proof, err = declaration.VerifyEach(bytes.NewReader(archive), int64(len(archive)), proof.UnderOwnGenesis(), d.visit); err != nil {
+		return nil, altered(err)
+	}
+	return d, nil
+}
+
+func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
+	unpacked, err := fs.Sub(files, folder)
+	if err != nil {
+		return nil, err
+	}
+	p, err := declaration.VerifyFolder(unpacked, proof.UnderOwnGenesis(), func(*provenance.Item) {})
+	if err != nil {
+		return nil, altered(err)
+	}
+	var archive bytes.Buffer
+	z := zip.NewWriter(&archive)
+	if err := cmp.Or(z.AddFS(unpacked), z.Close()); err != nil {
+		return nil, fmt.Errorf("packing declaration %.8s: %w", p.Fingerprint, err)
+	}
+	return verifyArchive(archive.Bytes())
+}
+
+func (d *Declaration) visit(item *provenance.Item) {
+	holds := func(s rules.Share) bool { return s.Owner.Equal(item.Custody) }
+	d.lent[item.ID] = !item.Set() && !slices.ContainsFunc(item.Title, holds)
+}
+
+func altered(cause error) error {
+	return fault.New(Altered, "", "the declaration does not verify (%w); nothing was registered, so ask the supplier for it again", cause)
+}

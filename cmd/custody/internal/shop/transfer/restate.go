@@ -1,0 +1,170 @@
+package transfer
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// This file turns the summary of goods on one ledger into the events that put them on another.
+//
+//	summary → what the rules can express → screened against the summary → registration + supplier's declarations
+//
+// Everything arrives as stated: no issuer, level of evidence or date carries over. Stops, warnings, and the countries
+// and names that were ever stated go into the declarations' past, which needs rules version 4.
+
+// CannotRestate is the code of the error for goods that a new record would misstate.
+const CannotRestate fault.Code = "cannot-restate"
+
+// Filer is the business that registers the goods.
+type Filer struct {
+	Acquisition custodyv1.Acquisition
+	Country     string
+	// IsLastOwner says that the summary's last owner is the filer, provided that the country fits.
+	IsLastOwner bool
+	// IsPrivate, if set, reports whether the name of a mine, producer or refiner must stay off the ledger.
+	IsPrivate func(name string) bool
+	// Rules, if set, count beside the built-in screening rules, as of Now in Unix milliseconds.
+	Rules *screen.Policy
+	Now   uint64
+}
+
+// Restated are the events of one item. They must be recorded in order, and in one group.
+type Restated struct {
+	Registration *custodyv1.ItemRegister
+	// Documents lack the item, the issuer and the file's hash.
+	Documents []*custodyv1.Attest
+	// Omitted has the numbers of set parts that a piece cannot have, such as inscriptions.
+	Omitted []string
+}
+
+// Restate restates goods. Items that are set in a piece become lines of its bill. Private concerns and notes are left out.
+//
+// No part screens better than before: one that would turn clear gets a warning, and one that would lose a flag is an error.
+func Restate(s *summary.Summary, by Filer) (*Restated, error) {
+	switch isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE; {
+	case len(s.Parts) == 0, !isPiece && (len(s.Parts) > 1 || s.Parts[0].Unlisted):
+		return nil, refuse("its record does not say what it is made of")
+	case !isPiece && s.Parts[0].Screening.Set:
+		return nil, refuse("it is set in a piece")
+	}
+	parts := make([]part, len(s.Parts))
+	for i := range s.Parts {
+		var losesFlag bool
+		if parts[i], losesFlag = by.restatePart(s, i); losesFlag {
+			return nil, refuse("screening flags it for something in its history that a new record cannot show")
+		}
+	}
+	g := &Restated{}
+	if err := g.register(s, parts, by.Acquisition); err != nil {
+		return nil, err
+	}
+	g.Documents = by.documentsOf(s, parts)
+	if slices.ContainsFunc(g.Documents, func(d *custodyv1.Attest) bool { return len(d.Past.GetOwners()) > ledger.PastValuesMax }) {
+		return nil, refuse("it had more than %d owners", ledger.PastValuesMax)
+	}
+	return g, nil
+}
+
+// Documents is like Of for goods that are registered already. A flag that would be lost becomes a stop.
+func Documents(s *summary.Summary, by Filer) []*custodyv1.Attest {
+	parts := make([]part, len(s.Parts))
+	for i := range parts {
+		parts[i], _ = by.restatePart(s, i)
+	}
+	return by.documentsOf(s, parts)
+}
+
+func (by Filer) documentsOf(s *summary.Summary, parts []part) (all []*custodyv1.Attest) {
+	var line uint32
+	for _, p := range parts {
+		if p.Unlisted { // a document on the whole piece comes first, so that each line keeps its own owners
+			all = append(by.documents(p, 0), all...)
+			continue
+		}
+		if s.Matter.Form == custodyv1.Form_FORM_PIECE {
+			line++
+		}
+		all = append(all, by.documents(p, line)...)
+	}
+	return all
+}
+
+func refuse(format string, args ...any) error { return fault.New(CannotRestate, "", format, args...) }
+
+// part is a part of a summary with the concerns that are about it.
+type part struct {
+	summary.Part
+	concerns summary.Concerns
+}
+
+func (by Filer) restatePart(s *summary.Summary, index int) (_ part, losesFlag bool) {
+	before := part{s.Parts[index], s.Concerns.OfPart(index + 1).Public()}
+	for i := range before.concerns {
+		before.concerns[i].Part = 0
+	}
+	after := by.reduce(before.apartFrom(s.Route()), false)
+	lost := by.lostVerdict(before, after)
+	if lost == screen.Flagged {
+		after = by.reduce(before, true)
+		lost = by.lostVerdict(before, after)
+	}
+	switch lost {
+	case screen.Flagged:
+		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherStop, Rank: summary.Stop})
+	case screen.Undetermined:
+		after.concerns = append(after.concerns, summary.Concern{Code: summary.OtherWarning, Rank: summary.Warning})
+	}
+	return after, lost == screen.Flagged
+}
+
+var builtIn = sync.OnceValue(func() (all []*screen.Screener) {
+	for _, policy := range watchlist.BuiltIn() {
+		all = append(all, screen.NewScreener(policy))
+	}
+	return all
+})
+
+// lostVerdict returns the worst verdict that some rules give before, and do not reach after.
+func (by Filer) lostVerdict(before, after part) (lost screen.Verdict) {
+	screeners := builtIn()
+	if by.Rules != nil {
+		screeners = append(slices.Clip(screeners), screen.NewScreener(by.Rules))
+	}
+	for _, screener := range screeners {
+		now := after.verdicts(screener, by.Now)
+		for i, was := range before.verdicts(screener, by.Now) {
+			if was > now[i] {
+				lost = max(lost, was)
+			}
+		}
+	}
+	return lost
+}
+
+// verdicts returns the verdict on the part as it is, and that which also counts the time before it was set.
+func (p part) verdicts(s *screen.Screener, now uint64) [2]screen.Verdict {
+	result := s.Summary(ledger.ItemID{}, &summary.Summary{Parts: []summary.Part{p.Part}, Concerns: p.concerns}, now, 0)
+	loose := result.Verdict
+	for _, c := range result.Components {
+		loose = max(loose, c.Loose)
+	}
+	return [2]screen.Verdict{result.Verdict, loose}
+}
+
+// set returns the distinct values of lists in ascending order, without "".
+func set(lists ...[]string) []string {
+	all := slices.Concat(lists...)
+	slices.Sort(all)
+	return without(slices.Compact(all), "")
+}
+
+func without(values []string, others ...string) []string {
+	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return slices.Contains(others, v) })
+}

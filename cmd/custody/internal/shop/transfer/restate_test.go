@@ -1,0 +1,126 @@
+package transfer
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// record puts goods on another ledger, and returns their summary there.
+func record(w *pt.World, shop *pt.Party, g *Restated) *summary.Summary {
+	id := w.Make(shop, g.Registration)[0]
+	for _, d := range g.Documents {
+		d.Item = id[:]
+		d.DocumentSha256 = bytes.Repeat(id[:16], 2)
+		w.FilePrivately(shop, d)
+	}
+	return summary.Of(w.Graph().Item(id))
+}
+
+func countries(p summary.Part) []string {
+	all := set(p.Route.Countries(), p.Screening.Voided)
+	for _, o := range p.Origins {
+		all = set(all, mentions(o).Countries)
+	}
+	return all
+}
+
+func listed(s *summary.Summary) (all []part) {
+	for i, p := range s.Parts {
+		concerns := s.Concerns.OfPart(i + 1).Public()
+		for n := range concerns {
+			concerns[n].Part = 0
+		}
+		if !p.Unlisted {
+			all = append(all, part{p, concerns})
+		}
+	}
+	return all
+}
+
+func TestRandomGoodsLookNoBetter(t *testing.T) {
+	var restated, refused int
+	for seed := range uint64(20) {
+		h := pt.NewHistoryVersion4(t, seed)
+		h.Steps(40)
+		graph, w := h.Graph(), pt.NewVersion4(t)
+		shop := w.Admit(custodyv1.Role_ROLE_RETAILER, "US")
+		by := Filer{Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER, Country: "US", Now: w.Now}
+		for _, id := range h.Items {
+			item := graph.Item(id)
+			if item.Status != rules.Live || item.Set() {
+				continue
+			}
+			before := summary.Of(item)
+			g, err := Restate(before, by)
+			if err != nil {
+				stops := func(d *custodyv1.Attest) bool { return strings.Contains(d.Past.String(), string(summary.OtherStop)) }
+				if refused++; !slices.ContainsFunc(Documents(before, by), stops) {
+					t.Errorf("seed %d: goods without a flag are refused: %v", seed, err)
+				}
+				continue
+			}
+			restated++
+			after := listed(record(w, shop, g))
+			for i, was := range listed(before) {
+				comparePart(t, seed, by, was, after[i])
+			}
+		}
+	}
+	t.Logf("%d restated, %d refused", restated, refused)
+	if restated <= 3*refused {
+		t.Error("too many goods are refused")
+	}
+}
+
+func comparePart(t *testing.T, seed uint64, by Filer, was, now part) {
+	if lost := by.lostVerdict(was, now); lost != screen.Clear {
+		t.Errorf("seed %d: the verdict %s is lost", seed, lost)
+	}
+	if lost := without(countries(was.Part), countries(now.Part)...); len(lost) > 0 {
+		t.Errorf("seed %d: %v are lost", seed, lost)
+	}
+	if was.Matter.Mass != now.Matter.Mass || was.Matter.Nature != now.Matter.Nature || !slices.Equal(was.Treatments(), now.Treatments()) {
+		t.Errorf("seed %d: %+v became %+v", seed, was.Matter, now.Matter)
+	}
+	for _, c := range was.concerns.Adverse() {
+		if !now.concerns.Adverse().Has(c.Code) {
+			t.Errorf("seed %d: %s is lost", seed, c.Code)
+		}
+	}
+	for _, o := range now.Origins {
+		same := func(old summary.Origin) bool { return old.Kind == o.Kind && old.Countries == o.Countries }
+		if o.Level > stated || o.Word.Basis == provenance.BasisIssuer || !o.Unknown() && !slices.ContainsFunc(was.Origins, same) {
+			t.Errorf("seed %d: the origin %+v says too much", seed, o)
+		}
+	}
+}
+
+func TestHonestRingStaysCalm(t *testing.T) {
+	w := pt.NewVersion4(t)
+	ring, shop := w.Ring()
+	before := summary.Of(w.Graph().Item(ring))
+	g, err := Restate(before, Filer{Acquisition: custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING, Country: "BE", IsLastOwner: true, Now: w.Now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.Registration.OutsideIds = nil // the first record has them
+	after := record(w, shop, g)
+	if adverse := after.Concerns.Adverse(); adverse != nil {
+		t.Errorf("concerns %+v", adverse)
+	}
+	for i, p := range after.Parts {
+		was, chain := before.Parts[i], p.Chains[0]
+		if !slices.Equal(slices.Concat(chain.Earlier.Owners, chain.Owners), was.Chains[0].Owners) || p.Origins[0].Source != was.Origins[0].Source {
+			t.Errorf("part %d: %+v, want %+v", i, p.Chains, was.Chains)
+		}
+	}
+}

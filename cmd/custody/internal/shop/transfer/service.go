@@ -1,0 +1,34 @@
+package transfer
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+)
+
+// The Service imports a declaration of origin from another ledger as a purchase.
+//
+//	archive → Read (under its own genesis) → Plan (restate, match with the stock) → Commit
+//
+// A registration's reference is made of the other ledger and the item's id there. So the ledger refuses a second
+// registration while the first is live. After that, a note in the synced book finds it.
+
+// Codes of errors, and of lines that are not registered.
+const (
+	NoDeclaration fault.Code = "no-declaration"
+	Altered       fault.Code = "declaration-altered"
+	SameLedger    fault.Code = "declaration-of-this-ledger"
+	NotBought     fault.Code = "not-bought"
+	InStock       fault.Code = "number-in-stock"
+)
+
+// Service imports declarations.
+type Service struct {
+	core     *dealer.Service
+	supplier *origin.Suppliers
+}
+
+// New returns the feature for a core.
+func New(core *dealer.Service, suppliers *origin.Suppliers) *Service {
+	return &Service{core, suppliers}
+}
