@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -235,7 +235,7 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
 var stopScripts = []fault.Code{
-	stocklist.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore, registry.DeliveredBefore, retail.Further,
+	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore, registry.DeliveredBefore, retail.Further,
 }
 
 func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {

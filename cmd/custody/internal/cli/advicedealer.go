@@ -2,9 +2,9 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 const checkTheStone = "Nothing was signed. Check the stone against its report; say --yes to go on all the same."
@@ -13,7 +13,7 @@ const sellFromMemo = "If it is on memo, you can sell it to a customer now: custo
 
 var dealerAdvice = advice{
 	dealer.DuplicateNumber: checkTheStone,
-	stocklist.GrownReport:  checkTheStone,
+	typedgoods.GrownReport: checkTheStone,
 	dealer.StolenNumber:    checkTheStone,
 	dealer.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
 

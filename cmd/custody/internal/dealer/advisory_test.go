@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -25,7 +25,7 @@ func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
 	}
 	healthy := serve(func(*api.Config) {})
 	first, second := w.Dealer(), w.Dealer()
-	number := stocklist.OutsideIDs("GIA", "2300000017", "")
+	number := typedgoods.OutsideIDs("GIA", "2300000017", "")
 	healthy.Open(first).Stone("A-1", number...)
 	s := healthy.Open(second)
 	copied := s.Stone("B-1", number...)

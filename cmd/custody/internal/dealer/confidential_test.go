@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -20,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -44,7 +44,7 @@ func sellLine(seller, buyer *Shop, line shipping.LineRequest) dealer.Target {
 	return dealer.Target{Item: Must(buyer.Book.OffersOf(id))[0].Received}
 }
 
-func fixValues(t *testing.T, s *Shop, item ledger.ItemID, values stocklist.Values) {
+func fixValues(t *testing.T, s *Shop, item ledger.ItemID, values typedgoods.Values) {
 	Must(s.Execute(t.Context(), dealer.Operation{Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) {
 		return s.Registry.PlanFix(t.Context(), dealer.Target{Item: item}, registry.Fix{Values: values})
 	}}))
@@ -62,13 +62,13 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 		ctx := t.Context()
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		lot := m.Melee(wholesaler, false)
-		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "BW"})
+		fixValues(t, wholesaler, lot, typedgoods.Values{"origin": "BW"})
 		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "1ct/50")), "gold 18k 4g")
 		kept := sellLine(wholesaler, shop, PartOf(lot, "0.4ct/20"))
 		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
 		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns.Adverse()), 0)
 
-		fixValues(t, wholesaler, lot, stocklist.Values{"origin": "NA"})
+		fixValues(t, wholesaler, lot, typedgoods.Values{"origin": "NA"})
 		Must(0, shop.SyncCopy(ctx))
 		WantText(t, dealer.WarningCodes(Must(shop.Retail.PlanSale(ctx, kept, Order))), string(dealer.GoodsInDoubt))
 		for _, item := range []ledger.ItemID{ring.Item, kept.Item} {
@@ -125,7 +125,7 @@ func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
 	m := NewMarket(t, ledgertest.Confidential)
 	seller, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 	stone := seller.Do(seller.PlanGoods("material=diamond nature=natural stage=polished mass=2ct origin=RU"))
-	fixValues(t, seller, stone.Item, stocklist.Values{"origin": "BW"})
+	fixValues(t, seller, stone.Item, typedgoods.Values{"origin": "BW"})
 	Must(0, shop.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	sellLine(seller, shop, shipping.LineRequest{Item: stone.Item})
 	WantEqual(t, "once Russian", Must(shop.Fresh().Item(stone.Item)).Concerns.Has(summary.ScreeningFlagged), true)

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -164,7 +165,7 @@ func (s *ItemSummary) restsOn(c summary.Change, items []ledger.ItemID) bool {
 
 // LinesWith returns the numbers of the lines that have the old countries of a change; 0 stands for loose goods.
 func LinesWith(g *custodyv1.ItemRegister, c summary.Change) (numbers []int) {
-	for n, l := range append([]*custodyv1.BillLine{stocklist.AsLine(g)}, g.Bill...) {
+	for n, l := range append([]*custodyv1.BillLine{typedgoods.AsLine(g)}, g.Bill...) {
 		if len(l.Origin) == 1 && strings.Join(l.Origin[0].Countries, " ") == c.Was && summary.MaterialOf(telling.MatterOf(l)) == c.Of {
 			numbers = append(numbers, n)
 		}

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -172,14 +172,14 @@ func ReportNumbers(text string) (numbers []*custodyv1.OutsideId) {
 	}
 	switch {
 	case parse.Key(lab) != "" && parse.Key(number) != "" && len(text) <= ledger.StringBytesMax:
-		numbers = stocklist.OutsideIDs(lab, number, "")
+		numbers = typedgoods.OutsideIDs(lab, number, "")
 	case bareReport.MatchString(text):
 		for _, lab := range []string{"GIA", "IGI", "HRD"} {
-			numbers = append(numbers, stocklist.OutsideIDs(lab, text, "")...)
+			numbers = append(numbers, typedgoods.OutsideIDs(lab, text, "")...)
 		}
 	}
 	for _, number := range numbers {
-		stocklist.Number(number)
+		typedgoods.Number(number)
 	}
 	return numbers
 }

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -157,7 +157,7 @@ func (p *Plan) Country(field, text string) string {
 	if text == "" {
 		return ""
 	}
-	code, err := stocklist.CountryCode(text)
+	code, err := typedgoods.CountryCode(text)
 	if err != nil {
 		invalid := fault.New(fault.Invalid, field, "%.60q: %w", text, err)
 		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, invalid}

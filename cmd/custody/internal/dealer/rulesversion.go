@@ -7,9 +7,9 @@ import (
 	"google.golang.org/protobuf/reflect/protopath"
 	"google.golang.org/protobuf/reflect/protorange"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -28,7 +28,7 @@ func (s *Service) FitRules(ctx context.Context, body proto.Message) error {
 		switch part := part.Interface().(type) {
 		case *custodyv1.Treatments:
 			var err error
-			part.Codes = stocklist.TreatmentCodes(part.Codes, func() (version uint32) {
+			part.Codes = typedgoods.TreatmentCodes(part.Codes, func() (version uint32) {
 				version, err = s.rulesInForce(ctx, ledger.RulesVersion2)
 				return version
 			})

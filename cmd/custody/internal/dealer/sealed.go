@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -22,7 +22,7 @@ func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) erro
 	if sealed == "" && err == nil {
 		sealed, err = s.Book.Note(book.Grades, item.String())
 	}
-	if said, parseErr := stocklist.ParseGoods(sealed); parseErr == nil && sealed != "" {
+	if said, parseErr := typedgoods.ParseGoods(sealed); parseErr == nil && sealed != "" {
 		goods.Description, goods.OutsideIds = proto.CloneOf(goods.Description), said.OutsideIDs
 		proto.Merge(goods.Description, said.Description)
 	}

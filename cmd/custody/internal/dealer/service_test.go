@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -40,7 +40,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 	for step := range suitetest.Size(200, 900) {
 		s, other := shops[random.IntN(3)], shops[random.IntN(3)]
 		if step%100 == 0 {
-			items = append(items, s.Stone("", stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+random.IntN(5)), "")...))
+			items = append(items, s.Stone("", typedgoods.OutsideIDs("GIA", fmt.Sprint(2300000000+random.IntN(5)), "")...))
 		}
 		item := items[random.IntN(len(items))]
 		var a *dealer.Plan
@@ -136,7 +136,7 @@ func BenchmarkLargeStock(b *testing.B) {
 	s := m.Open(author)
 	Must(0, s.Book.Update(func(t *book.Tx) error {
 		for i := range 20_000 {
-			event := m.Register(author, stocklist.OutsideIDs("GIA", fmt.Sprint(2300000000+i), "")...)
+			event := m.Register(author, typedgoods.OutsideIDs("GIA", fmt.Sprint(2300000000+i), "")...)
 			m.Record(event)
 			t.Add(book.Item{ID: client.RegisteredItem(event), Private: book.Private{
 				Stock: fmt.Sprint("A-", i), Price: money.Stored("900 EUR"),

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -16,6 +15,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -60,7 +60,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
 	ring := s.SetInPiece(ruby, UnweighedGold)
 	p := Must(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{
-		Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(stocklist.TypedTreatments("dyed")),
+		Nature: custodyv1.Nature_NATURE_LAB_GROWN, Treatments: Must(typedgoods.TypedTreatments("dyed")),
 	}))
 	WantWarnings(t, p, registry.LessValuable)
 	s.Do(p, nil)

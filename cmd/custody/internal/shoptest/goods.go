@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -56,7 +56,7 @@ const (
 // PlanGoods plans the registration of typed goods.
 func (s *Shop) PlanGoods(is string, bill ...string) (*dealer.Plan, error) {
 	return s.Registry.PlanRegistration(context.Background(),
-		Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...)))
+		Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "produced"}, bill...)))
 }
 
 // Matter syncs, and returns what an item is.

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -73,7 +73,7 @@ func (s *Shop) Lots(t *testing.T) (melee, chains ledger.ItemID) {
 	pieces := &custodyv1.ItemRegister{
 		Form: custodyv1.Form_FORM_PIECE, Count: 10, CountBasis: 1, Acquisition: parcel.Acquisition,
 		Mass: &custodyv1.Mass{Micrograms: 50_000_000, Basis: parcel.Mass.Basis},
-		Bill: Must(stocklist.ParseBill("bill", []string{"gold 585 50g form=part count=10"})),
+		Bill: Must(typedgoods.ParseBill("bill", []string{"gold 585 50g form=part count=10"})),
 	}
 	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M"}})).Item,
 		s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: pieces, Label: dealer.Label{Stock: "C"}})).Item
@@ -91,5 +91,5 @@ func (m Market) Melee(s *Shop, discreet bool) ledger.ItemID {
 
 // PartOf returns a line for a part of an item.
 func PartOf(item ledger.ItemID, part string) shipping.LineRequest {
-	return shipping.LineRequest{Item: item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("400 USD/ct")}
+	return shipping.LineRequest{Item: item, Part: Must(typedgoods.PortionOrCount(part)), Price: money.Stored("400 USD/ct")}
 }

@@ -9,10 +9,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
@@ -31,7 +31,7 @@ func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.
 	ctx := context.Background()
 	var plans []*dealer.Plan
 	for n := range count {
-		r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee))
+		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee))
 		r.Label.Stock = fmt.Sprintf("%s-%d", prefix, n+1)
 		plans = append(plans, Must(s.Registry.PlanRegistration(ctx, r)))
 	}

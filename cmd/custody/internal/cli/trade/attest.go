@@ -11,11 +11,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -91,16 +91,16 @@ that this kind of document allows.`,
 	cli.Parsed(cmd, &request.ExpiresMs, parse.DayEnd, "expires", "last `day` on which it is valid")
 	f.StringVar(&request.Countries, "countries", "", "claim origin: every mining country that it names, BW/ZA; or 'farmed in JP', 'grown in IN'")
 	f.StringVar(&request.Producer, "producer", "", "claim producer: whom it names")
-	cli.Parsed(cmd, &request.Quantity, stocklist.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
-	cli.Parsed(cmd, &request.Drawn, stocklist.Portion, "drawn", "how much of that this item takes")
+	cli.Parsed(cmd, &request.Quantity, typedgoods.Portion, "quantity", "all that it covers, such as 10ct or 10ct/300")
+	cli.Parsed(cmd, &request.Drawn, typedgoods.Portion, "drawn", "how much of that this item takes")
 	f.Uint32Var(&request.FoundCount, "found", 0, "number of pieces found to be of another nature")
 	cli.Choice(cmd, &request.FoundNature, "found-nature", "the nature of those pieces")
-	cli.Parsed(cmd, &request.Treatments, stocklist.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
+	cli.Parsed(cmd, &request.Treatments, typedgoods.Treatments, "treatments", "claim treatment: AGTA `codes` found, H+O@2020")
 	f.Uint32Var(&request.Line, "line", 0, "it is only about the line with this `number`, as 'custody show' prints it")
 	cli.Parsed(cmd, &request.Part, a.Item, "part", "it is only about this `item`, which is set in the piece")
 	cli.Choice(cmd, &request.OriginKind, "origin-kind", "claim origin: what it says, if not mined")
 	f.StringVar(&request.Refiner, "refiner", "", "claim origin: `name` of the metal's refiner")
-	cli.Parsed(cmd, &request.RefinerID, stocklist.RefinerID, "refiner-id", "the refiner's RMI `id`: CID and six digits")
+	cli.Parsed(cmd, &request.RefinerID, typedgoods.RefinerID, "refiner-id", "the refiner's RMI `id`: CID and six digits")
 	f.BoolVar(&request.Publish, "publish", false, "record the issuer and number of a commercial document in clear")
 	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask before a supplier's name or a contrary finding is recorded")
 	cli.Require(cmd, "kind", "file", "claims")

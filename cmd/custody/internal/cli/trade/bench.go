@@ -11,10 +11,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -30,8 +30,8 @@ type benchFlags struct {
 func (f *benchFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	cli.Parsed(cmd, &f.count, workshop.ParseStones, "count", "assemble: the `number` of equal pieces; replace-stone: of old stones, or all")
-	cli.Parsed(cmd, &f.mass, stocklist.Weighed, "mass", "the `weight` of the old stones, the sized piece, the length or the melt")
-	cli.Parsed(cmd, &f.less, stocklist.Weighed, "less", "size: the `weight` of the metal taken off")
+	cli.Parsed(cmd, &f.mass, typedgoods.Weighed, "mass", "the `weight` of the old stones, the sized piece, the length or the melt")
+	cli.Parsed(cmd, &f.less, typedgoods.Weighed, "less", "size: the `weight` of the metal taken off")
 	cli.Parsed(cmd, &f.length, workshop.ParseLength, "length", "cut-length: the `length` cut off, such as 18in")
 	cli.Parsed(cmd, &f.spool, workshop.ParseLength, "spool", "cut-length: the `length` on the spool before the cut")
 	flags.StringVar(&f.stone, "stone", "", "replace-stone: the line or stock `number` of the old stone, if the piece has several kinds")

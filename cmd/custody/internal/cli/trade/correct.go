@@ -5,9 +5,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -70,7 +70,7 @@ stay listed until you withdraw the offer, or it is accepted.`,
 	f.StringArrayVar(&request.Origins, "origin", nil, "`N=COUNTRIES` or N=unknown of origin component N, from 1")
 	cli.Choice(cmd, &request.Reason, "reason", "why")
 	cli.Choice(cmd, &downgrade.Nature, "nature", "what goods recorded as natural really are")
-	cli.Parsed(cmd, &downgrade.Treatments, stocklist.TypedTreatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
+	cli.Parsed(cmd, &downgrade.Treatments, typedgoods.TypedTreatments, "treatments", "`treatments` that were not disclosed: heated, or AGTA codes such as H+O@2020")
 	f.Uint32Var(&downgrade.Line, "line", 0, "with --nature or --treatments: the `number` of a line, as 'custody show' prints it")
 	fix.add(cmd)
 	action.AddDraftFlags(cmd)

@@ -12,10 +12,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // fixFlags are those of 'custody correct' that leave the choice of events to the service.
@@ -46,7 +46,7 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 	if f.list {
 		return showValues(a, item)
 	}
-	f.Values = stocklist.Values{}
+	f.Values = typedgoods.Values{}
 	for _, pair := range f.set {
 		name, value, ok := strings.Cut(pair, "=")
 		name = strings.Replace(name, "color", "colour", 1)
@@ -78,7 +78,7 @@ func showValues(a *cli.App, item string) error {
 }
 
 type presentValues struct {
-	Values stocklist.Values `json:"values"`
+	Values typedgoods.Values `json:"values"`
 }
 
 func (r presentValues) Text(w io.Writer) {

@@ -5,9 +5,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // FillIn is 'custody fill-in'.
@@ -31,7 +31,7 @@ with --bill-incomplete, in the words of 'custody register'.`,
 		},
 	}
 	f := cmd.Flags()
-	cli.Parsed(cmd, &request.Mass, stocklist.Weighed, "mass", "gross weight of the piece, with its unit")
+	cli.Parsed(cmd, &request.Mass, typedgoods.Weighed, "mass", "gross weight of the piece, with its unit")
 	f.StringArrayVar(&request.Lines, "line", nil, "a line's number and its `values`; may be repeated")
 	f.StringArrayVar(&request.Added, "bill", nil, "a `line` that describes a further part; may be repeated")
 	f.BoolVar(&request.Complete, "bill-complete", false, "all parts are now listed")

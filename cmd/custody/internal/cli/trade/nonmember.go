@@ -8,12 +8,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -31,7 +31,7 @@ func (f *receiverFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.Name, "to", "", "the `party` that receives: its name, card or id")
 	flags.BoolVar(&f.nonMember, "non-member", false, "the receiver is not on the ledger; its name stays in your book")
 	flags.StringVar(&f.Address, "address", "", "a non-member's `address`, for the invoice")
-	cli.Parsed(cmd, &f.Country, stocklist.CountryCode, "country", "a non-member's `country`; default: yours")
+	cli.Parsed(cmd, &f.Country, typedgoods.CountryCode, "country", "a non-member's `country`; default: yours")
 }
 
 // resolve returns the member, which is zero if none is named, or else the non-member. It takes an unknown name for a

@@ -5,11 +5,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -49,7 +49,7 @@ gets a warning and goes on. 'custody screen --incoming' only looks.`,
 	flags.screen.Add(cmd)
 	addPurchaseFlags(a, cmd, &flags.cost, &flags.invoice)
 	cmd.Flags().StringVar(&flags.From, "from", "", "the `party` that must be the sender; its card also goes into your address book")
-	cli.Parsed(cmd, &flags.received, stocklist.PortionOrCount, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
+	cli.Parsed(cmd, &flags.received, typedgoods.PortionOrCount, "received", "how much arrived, if not all: 2.5ct, or 2.5ct/10 with a count")
 	cmd.Flags().StringVar(&flags.disclosure, "disclosure", "", "`file` from the sender that opens a sealed description")
 	return flags.AddFlags(a, cmd)
 }

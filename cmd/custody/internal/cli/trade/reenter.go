@@ -5,9 +5,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // Reenter is 'custody reenter'.
@@ -35,7 +35,7 @@ type TakeBackFlags struct {
 // Add adds --identity and --mass.
 func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 	cli.Choice(cmd, &f.Identity, "identity", "how it was recognised")
-	cli.Parsed(cmd, &f.Mass, stocklist.Weighed, "mass", "what the scales show now, with its unit")
+	cli.Parsed(cmd, &f.Mass, typedgoods.Weighed, "mass", "what the scales show now, with its unit")
 }
 
 // Run takes the items back.

@@ -8,12 +8,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -40,7 +40,7 @@ With --stock running the same command again registers nothing twice. To stock a
 reordered product under its number, add --delivery.
 
 The words of --is and --bill:
-` + stocklist.GoodsKeys(),
+` + typedgoods.GoodsKeys(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return register(cmd.Context(), a, goodsFields(cmd), flags) },
 	}
 	addRegisterFlags(a, cmd, flags)
@@ -93,7 +93,7 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	cli.FlagAliases(cmd, "colour", "color")
 	cmd.MarkFlagsRequiredTogether("carat", "nature")
 	cmd.MarkFlagsRequiredTogether("state-ownership", "ownership-as-of")
-	for _, ofStones := range stocklist.StoneFields {
+	for _, ofStones := range typedgoods.StoneFields {
 		cmd.MarkFlagsMutuallyExclusive("is", ofStones)
 	}
 	flags.action.AddFlags(a, cmd)
@@ -110,9 +110,9 @@ type registerFlags struct {
 }
 
 // goodsFields returns the text of the flags that describe goods.
-func goodsFields(cmd *cobra.Command) stocklist.Fields {
-	fields := stocklist.Fields{}
-	for _, name := range slices.Concat([]string{"is"}, stocklist.StoneFields, stocklist.CommonFields) {
+func goodsFields(cmd *cobra.Command) typedgoods.Fields {
+	fields := typedgoods.Fields{}
+	for _, name := range slices.Concat([]string{"is"}, typedgoods.StoneFields, typedgoods.CommonFields) {
 		if cmd.Flags().Changed(name) {
 			fields[name] = cmd.Flag(name).Value.String()
 		}
@@ -120,7 +120,7 @@ func goodsFields(cmd *cobra.Command) stocklist.Fields {
 	return fields
 }
 
-func register(ctx context.Context, a *cli.App, fields stocklist.Fields, flags *registerFlags) error {
+func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *registerFlags) error {
 	r, err := registry.ParseRegistration(fields, flags.bill...)
 	if err != nil {
 		return err

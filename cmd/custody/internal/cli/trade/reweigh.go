@@ -4,9 +4,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 // Reweigh is 'custody reweigh'.
@@ -22,7 +22,7 @@ func Reweigh(a *cli.App) *cobra.Command {
 				"Item %s is weighed again.")
 		},
 	}
-	cli.Parsed(cmd, &request.Mass, stocklist.Weighed, "mass", "what the scales show, with its unit")
+	cli.Parsed(cmd, &request.Mass, typedgoods.Weighed, "mass", "what the scales show, with its unit")
 	cmd.Flags().Uint32Var(&request.Count, "pieces", 0, "how many pieces were counted; default: as before")
 	cli.Require(cmd, "mass")
 	action.Add(cmd)

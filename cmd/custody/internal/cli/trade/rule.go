@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -42,7 +42,7 @@ laboratory must be accredited for grading or origin reports.`,
 }
 
 func outsideID(text string) (*custodyv1.OutsideId, error) {
-	goods, err := stocklist.ParseGoods(text)
+	goods, err := typedgoods.ParseGoods(text)
 	if err != nil || len(goods.OutsideIDs) != 1 {
 		return nil, errors.Join(errors.New("expected one such as report=GIA:2141438167"), err)
 	}

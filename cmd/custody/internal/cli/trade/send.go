@@ -8,11 +8,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -69,7 +69,7 @@ func (flags *sendFlags) add(a *cli.App, cmd *cobra.Command) {
 	f := cmd.Flags()
 	flags.to.add(cmd)
 	cli.Parsed(cmd, &flags.terms.ExpiresAt, a.Deadline, "expires", "how long the receiver has for an answer: 36h, or a day such as 2027-01-31; default: 14d, or less if the term is shorter")
-	cli.Parsed(cmd, &flags.terms.Part, stocklist.PortionOrCount, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count; of equal pieces, their number")
+	cli.Parsed(cmd, &flags.terms.Part, typedgoods.PortionOrCount, "part", "only this much of a parcel: 2.5ct, or 2.5ct/10 with a count; of equal pieces, their number")
 	f.BoolVar(&flags.terms.GoodsLeft, "goods-left", false, "the goods have left already")
 	flags.Add(cmd)
 	flags.AddFlags(a, cmd)

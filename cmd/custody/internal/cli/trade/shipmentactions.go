@@ -12,10 +12,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -134,7 +134,7 @@ func (flags *shipmentSendFlags) addParts(a *cli.App, s *shop.Service, lines []sh
 		if err != nil || at < 0 || part == "" {
 			return fault.New(fault.Invalid, "part", "%.60q: expected one of the shipment's items and its part, such as M-7=2.5ct/10", text)
 		}
-		if lines[at].Part, err = stocklist.PortionOrCount(part); err != nil {
+		if lines[at].Part, err = typedgoods.PortionOrCount(part); err != nil {
 			return fault.At("part", err)
 		}
 	}

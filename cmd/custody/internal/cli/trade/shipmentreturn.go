@@ -7,10 +7,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -59,7 +59,7 @@ func creditRequest(sh *shipping.Shipment, only, parts []string) (r shipping.Cred
 		if len(items) != 1 {
 			return r, cmp.Or[error](err, fault.New(fault.Invalid, "part", "%.60q: expected a line and its part, such as M-7=2.5ct/10", text))
 		}
-		if r.Parts[items[0]], err = stocklist.PortionOrCount(part); err != nil {
+		if r.Parts[items[0]], err = typedgoods.PortionOrCount(part); err != nil {
 			return r, fault.At("part", err)
 		}
 		r.Items = append(r.Items, items...)

@@ -10,9 +10,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -56,7 +56,7 @@ difference is stated as one between scales instead; it may be small only.
 ` + fmt.Sprintf("One piece may have at most %d items set in it. One transformation may name at most\n%d items, inputs and outputs together.", ledger.ChildrenMax, ledger.ChangeItemsMax) + `
 
 A line of --out or --add is made of key=value words:
-` + stocklist.GoodsKeys(),
+` + typedgoods.GoodsKeys(),
 		Example: `  custody transform assemble AL-103 --add "gold 18k 4.2g" --stock R-1 --name ring --photo ring.jpg
   custody transform assemble AL-103 M-1 --take MEL=12 --stock R-2
   custody transform split MEL --take 0.24ct/12
@@ -103,7 +103,7 @@ A line of --out or --add is made of key=value words:
 	f.StringArrayVar(&flags.take, "take", nil, "`ITEM=PART` if only a part of a parcel or metal goes in: MEL=12, MEL=0.24ct/12 or G-1=4g; for split, the PART alone")
 	f.StringSliceVar(&flags.remove, "remove", nil, "rework: `items` taken out of the piece")
 	f.StringArrayVar(&flags.file, "file", nil, "rework: `ITEM=MASS` of metal taken off a part")
-	cli.Parsed(cmd, &flags.Treatments, stocklist.Treatments, "treatments", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
+	cli.Parsed(cmd, &flags.Treatments, typedgoods.Treatments, "treatments", "treat: AGTA `codes` with the year of their list, such as H+O@2020")
 	f.StringVar(&flags.Country, "country", "", "where it was done, ISO 3166-1 `code`")
 	f.BoolVar(&flags.Scales, "scales", false, "what does not add up is a difference between scales, not a loss")
 	flags.benchFlags.add(cmd)
@@ -177,7 +177,7 @@ func (f *transformFlags) resolve(a *cli.App, items []string) (err error) {
 		if err != nil {
 			return err
 		}
-		mass, err := stocklist.Weighed(massText)
+		mass, err := typedgoods.Weighed(massText)
 		if err != nil {
 			return fmt.Errorf("--file %q: %w", text, err)
 		}

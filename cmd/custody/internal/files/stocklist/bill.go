@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,7 +33,7 @@ type bill struct {
 type metalLine struct {
 	parse.Alloy
 	proposed, calculated bool
-	origin               *Origin
+	origin               *typedgoods.Origin
 }
 
 // metalsIn is parse.Metals for a cell. A number alone is a fineness.
@@ -160,9 +161,9 @@ func (b *bill) readExportedMetals() {
 			switch countries := parse.Annotation(rest).Countries; {
 			case isUnknown || isRecycled == (countries != nil): // a blend has no single origin
 			case isRecycled:
-				m.origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}
+				m.origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}
 			default:
-				m.origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
+				m.origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}
 			}
 			b.metals = append(b.metals, m)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -207,7 +208,7 @@ func (b *bill) readSources(metals []*metalLine, stones []*stoneLine) {
 			continue
 		}
 		switch {
-		case c.plays("origin") && (cultivationPrefix.MatchString(text) || cultivationPrefix.MatchString(c.text)):
+		case c.plays("origin") && (typedgoods.CultivationPrefix.MatchString(text) || typedgoods.CultivationPrefix.MatchString(c.text)):
 			b.describeStones(c, stones)
 		case c.plays("metal-origin"), c.plays("origin") && len(stones) == 0 && (b.isLong || c.role.mined && c.role.slot == ""):
 			b.readMetalOrigin(c, metals)
@@ -351,12 +352,12 @@ func (b *bill) readStoneReport(c *column, s *stoneLine) {
 	switch {
 	case err != nil || lab == "" || number == "":
 		b.keepPrivately(c, "this is not a laboratory and its report number")
-	case ReportOf(b.Register) == "":
-		b.Register.OutsideIds = OutsideIDs(lab, number, "")
+	case typedgoods.ReportOf(b.Register) == "":
+		b.Register.OutsideIds = typedgoods.OutsideIDs(lab, number, "")
 	}
-	if grownNumber.MatchString(number) && s.Nature == natural {
+	if typedgoods.GrownNumber.MatchString(number) && s.Nature == natural {
 		b.fail(c, "the report of a natural stone: numbers with LG are for laboratory-grown ones")
-	} else if grownNumber.MatchString(number) {
+	} else if typedgoods.GrownNumber.MatchString(number) {
 		s.Nature = cmp.Or(s.Nature, labGrown)
 	}
 }

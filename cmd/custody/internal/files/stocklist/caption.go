@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -24,14 +24,6 @@ type caption struct {
 // captionsMax limits the captions that a row gets from one source.
 const captionsMax = 50
 
-var (
-	firmName = lazyregexp.New(`(?i)^.*\b(inc|ltd|llc|gmbh|bv|nv|jewell?ers)\b|^.*\S\s+jewel(le)?ry\b`)
-	notAFirm = lazyregexp.New(`(?i)^(finished|estate|fine|diamond|gold|bridal) jewel`)
-	noteMark = lazyregexp.New(`\*+|†+|‡+|\^|[¹²³⁴]|[(\[][1-9a-d][)\]]`)
-	// grownCode matches within a stock number or a laboratory's name.
-	grownCode = lazyregexp.New(`(?i)(?:^|\PL)(lgd?|lab ?grown|cvd|hpht|syn|moiss?|cz)(?:\PL|$)|^(lab)[-_]?\d`)
-)
-
 func newCaption(source, text string) caption {
 	c := caption{source, words.OneLine(text), parse.Mentions(text), parse.TopicsOf(text)}
 	if c.kind.Nature == 0 && (c.topics.Has(parse.Growth) || parse.GrownCode(text)) {
@@ -44,8 +36,8 @@ func newCaption(source, text string) caption {
 // newTitle is newCaption for text that may have a firm's name, which says nothing of stones or jewelry.
 func newTitle(source, text string) caption {
 	c := newCaption(source, text)
-	if !notAFirm.MatchString(c.text) {
-		text = firmName.ReplaceAllString(c.text, "")
+	if !typedgoods.NotAFirm.MatchString(c.text) {
+		text = typedgoods.FirmName.ReplaceAllString(c.text, "")
 	}
 	rest := parse.Mentions(text)
 	c.kind.Material = rest.Material
@@ -99,7 +91,7 @@ func (t *table) findCaptions() {
 		text := rowText(row)
 		marks := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,;:", r) })
 		marks = slices.DeleteFunc(marks, func(word string) bool { return !hasDigit(word) || isWeight(word) })
-		if mark := noteMark.FindString(text); !strings.HasSuffix(text, mark) {
+		if mark := typedgoods.NoteMark.FindString(text); !strings.HasSuffix(text, mark) {
 			marks = append(marks, mark)
 		}
 		note := newCaption("the footnote", text)
@@ -127,7 +119,7 @@ func (t *table) marks(row sheet.Row) (marks []string) {
 	}
 	for _, text := range row.Cells {
 		if strings.ContainsAny(text, "*†‡^¹²³⁴([") && !isMeasurements(text) {
-			marks = append(marks, noteMark.FindAllString(text, captionsMax)...)
+			marks = append(marks, typedgoods.NoteMark.FindAllString(text, captionsMax)...)
 		}
 	}
 	return marks
@@ -156,13 +148,13 @@ func (r *reading) gatherCaptions() {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
 		if c.means("stock", "lab") && strings.ContainsAny(text, "LlVvHhYyMmZz") {
-			if found := grownCode.FindStringSubmatch(text); found != nil {
+			if found := typedgoods.GrownCode.FindStringSubmatch(text); found != nil {
 				code := strings.ToUpper(found[1] + found[2])
 				r.captions = append(r.captions, caption{source: "the " + c.name() + " code", text: code, kind: codeKind(code)})
 			}
 		}
 		if c.means("stock") {
-			if code := ownerCode(text); code != "" && !r.isExported() {
+			if code := typedgoods.OwnerCode(text); code != "" && !r.isExported() {
 				r.captions = append(r.captions, caption{source: "the " + c.name() + " code", text: code, topics: parse.Ownership})
 			}
 		}
@@ -265,15 +257,4 @@ func codeKind(code string) parse.Kind {
 		code = "moissanite"
 	}
 	return parse.Mentions(code).With(parse.Kind{Nature: labGrown})
-}
-
-// ownerCode returns the word of a stock number that speaks of ownership, as MEMO in MEMO-4, or "".
-func ownerCode(number string) string {
-	for _, word := range parse.Words(number) {
-		word = strings.Trim(word, "0123456789")
-		if word == "cons" || len(word) > 2 && parse.TopicsOf(word).Has(parse.Ownership) {
-			return strings.ToUpper(word)
-		}
-	}
-	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -157,7 +158,7 @@ func labelOf(row *Row) map[string][]string {
 	}
 	pieces := max(row.Register.Count, 1)
 	for name, lines := range stones {
-		if mass := BillMass(lines); mass != nil {
+		if mass := typedgoods.BillMass(lines); mass != nil {
 			facts[name] = append(facts[name], vocabulary.Decimal(mass.Micrograms/uint64(pieces), custodyv1.Unit_UNIT_CARAT)+"ct")
 		}
 		var count uint32

@@ -7,12 +7,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func editedPiece(t testing.TB) *custodyv1.ItemRegister {
-	g, err := Fields{"is": "form=piece", "acquired": "produced"}.Registration("gold 18k 4g origin=PE",
+	g, err := typedgoods.Fields{"is": "form=piece", "acquired": "produced"}.Registration("gold 18k 4g origin=PE",
 		"material=diamond nature=natural stage=polished mass=1ct origin=BW", "material=pearl nature=cultured mass=5ct origin=unknown")
 	if err != nil {
 		t.Fatal(err)
@@ -22,13 +23,13 @@ func editedPiece(t testing.TB) *custodyv1.ItemRegister {
 
 func TestEditKeepsLinesInPlace(t *testing.T) {
 	before := editedPiece(t)
-	g, err := Edit(before, Values{"1.material": "", "4.material": "steel", "4.weight": "2g"}, false)
-	if v := ValuesOf(g); err != nil || v["1.material"] != "base metal" || v["weight"] != "3.2 g" ||
+	g, err := typedgoods.Edit(before, typedgoods.Values{"1.material": "", "4.material": "steel", "4.weight": "2g"}, false)
+	if v := typedgoods.ValuesOf(g); err != nil || v["1.material"] != "base metal" || v["weight"] != "3.2 g" ||
 		!proto.Equal(g.Bill[1], before.Bill[1]) || !proto.Equal(g.Bill[2], before.Bill[2]) {
 		t.Errorf("got %v, %v", g, err)
 	}
-	for _, bad := range []Values{{"metal": "gold"}, {"4.weight": "1g"}, {"1.material": "gold plated"}, {"2.weight": "1"}, {"weight": "1g"}} {
-		if _, err := Edit(before, bad, false); err == nil {
+	for _, bad := range []typedgoods.Values{{"metal": "gold"}, {"4.weight": "1g"}, {"1.material": "gold plated"}, {"2.weight": "1"}, {"weight": "1g"}} {
+		if _, err := typedgoods.Edit(before, bad, false); err == nil {
 			t.Errorf("accepted %v", bad)
 		}
 	}
@@ -38,13 +39,13 @@ func FuzzEdit(f *testing.F) {
 	f.Add(uint8(3), "gold750/silver125", uint8(40), "BW: 0.5ct, CA: 0.5ct")
 	f.Add(uint8(9), "", uint8(21), "9000000kg")
 	g := editedPiece(f)
-	names := slices.Sorted(maps.Keys(ValuesOf(g)))
+	names := slices.Sorted(maps.Keys(typedgoods.ValuesOf(g)))
 	f.Fuzz(func(t *testing.T, a uint8, first string, b uint8, second string) {
-		edited, err := Edit(g, Values{names[int(a)%len(names)]: first, names[int(b)%len(names)]: second}, false)
-		if _, rejection := Rejection(edited); err != nil || rejection != nil {
+		edited, err := typedgoods.Edit(g, typedgoods.Values{names[int(a)%len(names)]: first, names[int(b)%len(names)]: second}, false)
+		if _, rejection := typedgoods.Rejection(edited); err != nil || rejection != nil {
 			return
 		}
-		if again, err := Edit(edited, ValuesOf(edited), false); err != nil || !proto.Equal(again, edited) {
+		if again, err := typedgoods.Edit(edited, typedgoods.ValuesOf(edited), false); err != nil || !proto.Equal(again, edited) {
 			t.Errorf("its own values change %v to %v: %v", edited, again, err)
 		}
 	})
@@ -68,7 +69,7 @@ func TestListsSayWhereGoodsWereCultivated(t *testing.T) {
 			l.RulesVersion = func() uint32 { return version }
 			var got []string
 			for row := range l.Rows() {
-				v := ValuesOf(row.Register)
+				v := typedgoods.ValuesOf(row.Register)
 				got = append(got, v["origin"]+v["1.origin"]+v["2.origin"])
 			}
 			if !slices.Equal(got, []string{want}) {

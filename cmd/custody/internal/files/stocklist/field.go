@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -152,17 +153,14 @@ func isMeasurements(text string) bool {
 	return err == nil && !isWeight(text)
 }
 
-// proportionMin tells depths apart: few stones are 25 mm deep, and few are flatter than 25 %.
-const proportionMin = 25
-
 func isHeight(text string) bool {
 	micrometres, err := parse.Length(text)
-	return err == nil && micrometres < proportionMin*1_000
+	return err == nil && micrometres < typedgoods.ProportionMin*1_000
 }
 
 func isProportion(text string) bool {
 	permyriad, err := parse.Percent(text)
-	return err == nil && permyriad >= proportionMin*100
+	return err == nil && permyriad >= typedgoods.ProportionMin*100
 }
 
 func isLab(text string) bool {

@@ -115,15 +115,6 @@ func (r *reading) hue() (hue string) {
 	return hue
 }
 
-// TreatmentCodes writes S, stabilised, as I, impregnated, under rules version 1, which has no S.
-func TreatmentCodes(codes []string, rulesVersion func() uint32) []string {
-	if at := slices.Index(codes, "S"); at >= 0 && rulesVersion() == ledger.RulesVersion1 {
-		codes[at] = "I"
-		slices.Sort(codes)
-	}
-	return slices.Compact(codes)
-}
-
 func overallGrade(text string) (custodyv1.Grade, error) {
 	return words.Parse[custodyv1.Grade](strings.ToLower(text))
 }

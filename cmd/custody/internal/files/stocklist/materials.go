@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -112,7 +113,7 @@ func (b *bill) noteSource() {
 const natureUnknown = "nature unknown"
 
 func (m *metalLine) text() string {
-	return words.Join(" ", alloyName(m.Alloy), exactWeight(m.Micrograms, metal))
+	return words.Join(" ", alloyName(m.Alloy), typedgoods.ExactWeight(m.Micrograms, metal))
 }
 
 func (s *stoneLine) text() string {
@@ -126,7 +127,7 @@ func (s *stoneLine) text() string {
 	if s.Nature == natural {
 		nature = "natural"
 	}
-	parts := []string{words.Join(" ", count, stage, nature, partName(s.Part), exactWeight(s.Micrograms, gem))}
+	parts := []string{words.Join(" ", count, stage, nature, partName(s.Part), typedgoods.ExactWeight(s.Micrograms, gem))}
 	if s.Nature == 0 && s.Doubtful {
 		parts = append(parts, natureUnknown)
 	}
@@ -139,9 +140,9 @@ func (s *stoneLine) text() string {
 // originText returns "from Canada" or "farmed in Japan" for an origin that a text gave, or "".
 func (s *stoneLine) originText() string {
 	if s.Cultivation != 0 {
-		return strings.TrimSuffix(words.Of(s.Cultivation), "-in") + " in " + countryNames(s.Countries)
+		return strings.TrimSuffix(words.Of(s.Cultivation), "-in") + " in " + typedgoods.CountryNames(s.Countries)
 	}
-	return words.After("from ", countryNames(s.Countries))
+	return words.After("from ", typedgoods.CountryNames(s.Countries))
 }
 
 // materialsText returns the bill as setMaterials reads it. Weights and counts are as listed.

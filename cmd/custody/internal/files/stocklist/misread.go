@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -31,7 +32,7 @@ const (
 func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]string) (found []Misreading) {
 	lines := goods.Bill
 	if goods.Form != finished && looseWord.MatchString(name) {
-		lines = []*custodyv1.BillLine{AsLine(goods)}
+		lines = []*custodyv1.BillLine{typedgoods.AsLine(goods)}
 	}
 	for _, l := range lines {
 		if !telling.IsStone(l.Material) || len(l.Origin) != 1 || details[originAsRead] != "" {
@@ -156,7 +157,7 @@ func (row *Row) vouchForOrigins() {
 	var origins []string
 	for _, name := range []string{row.Name, ""} { // the shop may rename it
 		for _, m := range Misreadings(row.Register, name, row.Details) {
-			origins = words.AppendOnce(origins, m.Of+" from "+countryNames(strings.Fields(m.Was)))
+			origins = words.AppendOnce(origins, m.Of+" from "+typedgoods.CountryNames(strings.Fields(m.Was)))
 		}
 	}
 	if origins != nil {

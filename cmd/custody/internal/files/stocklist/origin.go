@@ -8,80 +8,14 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Origin is where the whole of a row came from, as its registrant states it.
-type Origin struct {
-	Kind      custodyv1.OriginKind
-	Countries []string // ascending
-}
-
-// separators may stand between countries, beside spaces.
-const separators = "/;,"
-
-var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or every possible mining country as ISO 3166-1 codes such as BW or BW/ZA")
-
-// ParseOrigin reads one word, unknown, recycled, grandfathered or lab-grown, or
-// the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
-// the countries may stand by-product, farmed in or grown in. An error says what is expected.
-func ParseOrigin(text string) (*Origin, error) {
-	if kind, rest := CutCultivation(text); kind != 0 {
-		origin, err := ParseOrigin(rest)
-		if err != nil || origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
-			return nil, errors.New("every possible country, as in farmed in Japan or grown in IN/CN")
-		}
-		return &Origin{Kind: kind, Countries: origin.Countries}, nil
-	}
-	origin, err := parseOriginCodes(text)
-	if err == nil {
-		return origin, nil
-	}
-	names := strings.FieldsFunc(strings.ReplaceAll(text, " or ", "/"), func(r rune) bool { return strings.ContainsRune(separators, r) })
-	for i, name := range names {
-		var ok bool
-		if names[i], ok = parse.Country(name); !ok {
-			return nil, err
-		}
-	}
-	return parseOriginCodes(strings.Join(names, "/"))
-}
-
-func parseOriginCodes(text string) (*Origin, error) {
-	kind, rest := custodyv1.OriginKind_ORIGIN_KIND_MINED, text
-	if first, after, _ := strings.Cut(text, " "); len(first) > 2 && !strings.ContainsAny(first, separators) {
-		var err error
-		if kind, err = words.Parse[custodyv1.OriginKind](first); err != nil {
-			return nil, errOrigin
-		}
-		rest = after
-	}
-	countries := strings.FieldsFunc(strings.ToUpper(rest), func(r rune) bool { return strings.ContainsRune(separators+" ", r) })
-	slices.Sort(countries)
-	countries = slices.Compact(countries)
-	mined := kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
-	unknown := slices.ContainsFunc(countries, func(code string) bool { return !ledger.IsCountry(code) })
-	if unknown || mined != (len(countries) > 0) || len(countries) > ledger.CountriesMax {
-		return nil, errOrigin
-	}
-	return &Origin{Kind: kind, Countries: countries}, nil
-}
-
-// Component gives the origin as the one component of an item of that mass.
-func (o *Origin) Component(micrograms uint64) *custodyv1.OriginComponent {
-	return &custodyv1.OriginComponent{
-		Micrograms: micrograms,
-		Kind:       o.Kind,
-		Countries:  o.Countries,
-	}
-}
-
 func (r *reading) readOrigin() {
-	origin := &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
+	origin := &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
 	if r.Register.Nature == labGrown {
 		origin.Kind = custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN
 	}
@@ -97,7 +31,7 @@ func (r *reading) readOrigin() {
 }
 
 // statedOrigin gives nil where the cell names no origin that the ledger can hold.
-func (r *reading) statedOrigin(c *column) *Origin {
+func (r *reading) statedOrigin(c *column) *typedgoods.Origin {
 	if origin, says := r.cultivatedCell(c); says {
 		return origin
 	}
@@ -105,12 +39,12 @@ func (r *reading) statedOrigin(c *column) *Origin {
 	if c.isEmpty(text) && text != "NA" && text != "unknown" {
 		return nil
 	}
-	origin, err := ParseOrigin(text)
+	origin, err := typedgoods.ParseOrigin(text)
 	if kind, _ := c.kinds.read(text, parse.ReadKind); kind.Nature == labGrown {
-		return &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
+		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
 	if err != nil {
-		origin = &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
+		origin = &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED}
 		origin.Countries, err = parse.Countries(text)
 	}
 	switch {

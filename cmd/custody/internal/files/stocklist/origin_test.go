@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // countriesOf returns the countries of each stone or metal that has any: "CA BW/ZA".
 func countriesOf(g *custodyv1.ItemRegister) string {
 	var all []string
-	for _, l := range append([]*custodyv1.BillLine{AsLine(g)}, g.Bill...) {
+	for _, l := range append([]*custodyv1.BillLine{typedgoods.AsLine(g)}, g.Bill...) {
 		for _, c := range l.Origin {
 			if len(c.Countries) > 0 {
 				all = append(all, strings.Join(c.Countries, "/"))

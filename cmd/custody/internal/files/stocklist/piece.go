@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -199,7 +200,7 @@ func (b *bill) isMetal() bool {
 	switch {
 	case m.Micrograms == 0:
 		b.assume(KeyForm, "recorded as a piece", "metal alone needs its weight", nil)
-	case m.Fineness == 0 && isPrecious(m.Metal):
+	case m.Fineness == 0 && typedgoods.IsPrecious(m.Metal):
 		b.assume(KeyForm, "recorded as a piece of "+words.Of(m.Metal)+" of unknown fineness", "metal alone needs its fineness", b.unanswered(question))
 	default:
 		return true
@@ -239,7 +240,7 @@ func (b *bill) readSerial() {
 		b.keepPrivately(c, "a serial is registered with its brand, and for one bar")
 	default:
 		id := &custodyv1.OutsideId{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL, Issuer: brand, Number: number}
-		Number(id)
+		typedgoods.Number(id)
 		b.Register.OutsideIds = []*custodyv1.OutsideId{id}
 		if !b.isExported() && (b.Stock == "" || b.Stock == number) { // brands number their bars alike
 			b.Stock = id.Issuer + ":" + id.Number
@@ -291,17 +292,17 @@ func (b *bill) metalLine(m *metalLine, count uint32) *custodyv1.BillLine {
 		line.Count = count
 	}
 	switch {
-	case m.Micrograms == 0 || m.Fineness == 0 && isPrecious(m.Metal):
+	case m.Micrograms == 0 || m.Fineness == 0 && typedgoods.IsPrecious(m.Metal):
 		line.Metal, line.FinenessPermyriad = m.Metal, m.Fineness
 	case m.Fineness == 0 || m.Fineness == 10_000:
 		line.Composition = []*custodyv1.Constituent{{Metal: m.Metal, Micrograms: m.Micrograms}}
 	default:
-		line.Composition = Composition([]Share{{m.Metal, uint64(m.Fineness)}, {custodyv1.Metal_METAL_OTHER, uint64(10_000 - m.Fineness)}}, m.Micrograms)
+		line.Composition = typedgoods.Composition([]typedgoods.Share{{m.Metal, uint64(m.Fineness)}, {custodyv1.Metal_METAL_OTHER, uint64(10_000 - m.Fineness)}}, m.Micrograms)
 	}
 	for _, c := range line.Composition {
 		c.Micrograms = scale(c.Micrograms, uint64(count), 1)
 	}
-	if _, refiner := b.roleCell("refiner"); m.origin != nil || refiner != "" && isPrecious(m.Metal) {
+	if _, refiner := b.roleCell("refiner"); m.origin != nil || refiner != "" && typedgoods.IsPrecious(m.Metal) {
 		line.Origin = b.metalOrigin(m, line.Composition)
 	}
 	return line
@@ -312,10 +313,10 @@ func (b *bill) metalOrigin(m *metalLine, composition []*custodyv1.Constituent) (
 	if composition == nil {
 		composition = []*custodyv1.Constituent{{Metal: m.Metal}}
 	}
-	unknown := &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
+	unknown := &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}
 	for _, part := range composition {
 		c := unknown.Component(part.Micrograms)
-		if part.Metal == m.Metal && isPrecious(m.Metal) {
+		if part.Metal == m.Metal && typedgoods.IsPrecious(m.Metal) {
 			c = cmp.Or(m.origin, unknown).Component(part.Micrograms)
 			if len(b.stones) == 0 {
 				b.nameSource(c, b.label("mine"), b.label("producer"))
@@ -359,7 +360,7 @@ func (b *bill) stoneLine(s *stoneLine, count uint32) *custodyv1.BillLine {
 		s.Treatments = b.answeredTreatments(b.list.answers["treatment:"+name], "treatment:"+name, "that are listed as "+name)
 	}
 	if codes := slices.Sorted(slices.Values(s.Treatments)); len(codes) > 0 && (s.Nature == natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP")) {
-		line.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: TreatmentCodes(codes, b.list.RulesVersion)}
+		line.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, b.list.RulesVersion)}
 	}
 	if origin := b.stoneOrigin(s); origin != nil {
 		c := origin.Component(line.Mass.GetMicrograms())
@@ -421,9 +422,9 @@ func (b *bill) settleNature(s *stoneLine) {
 }
 
 // stoneOrigin returns nil if the origin is unknown.
-func (b *bill) stoneOrigin(s *stoneLine) (origin *Origin) {
+func (b *bill) stoneOrigin(s *stoneLine) (origin *typedgoods.Origin) {
 	if s.Countries != nil {
-		origin = &Origin{Kind: cmp.Or(s.Cultivation, custodyv1.OriginKind_ORIGIN_KIND_MINED), Countries: s.Countries}
+		origin = &typedgoods.Origin{Kind: cmp.Or(s.Cultivation, custodyv1.OriginKind_ORIGIN_KIND_MINED), Countries: s.Countries}
 		if s.Cultivation != 0 {
 			origin = b.cultivatedOrigin(origin, s.Nature)
 		}
@@ -440,14 +441,14 @@ func (b *bill) stoneOrigin(s *stoneLine) (origin *Origin) {
 		b.Register, b.cells.Cells = g, cells
 		isOther := func(code string) bool { return !slices.Contains(s.Countries, code) }
 		if origin != nil && s.Countries != nil && slices.ContainsFunc(origin.Countries, isOther) {
-			b.mark(Competing, countryNames(s.Countries), countryNames(origin.Countries))
+			b.mark(Competing, typedgoods.CountryNames(s.Countries), typedgoods.CountryNames(origin.Countries))
 		}
 	}
 	if origin != nil && provenance.Cultivated(origin.Kind) {
 		return origin
 	}
 	if s.Nature == labGrown {
-		return &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
+		return &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN}
 	}
 	if origin != nil && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_RECYCLED && s.Nature != natural && s.Nature != custodyv1.Nature_NATURE_COMPOSITE {
 		if origin.Countries != nil {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -245,7 +246,7 @@ func FuzzGoods(f *testing.F) {
 		}
 		count := 0
 		for row := range l.Rows() {
-			if _, rejection := Rejection(row.Register); rejection != nil {
+			if _, rejection := typedgoods.Rejection(row.Register); rejection != nil {
 				t.Fatalf("%s: %v", row.Place, rejection)
 			}
 			count++

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -49,14 +50,10 @@ func alloyName(a parse.Alloy) string {
 	case a.Metal == custodyv1.Metal_METAL_OTHER:
 		return "base metal"
 	case a.Fineness != 0:
-		return name + " " + finenessText(a.Fineness)
+		return name + " " + typedgoods.FinenessText(a.Fineness)
 	default:
 		return name
 	}
-}
-
-func finenessText(permyriad uint32) string {
-	return strings.TrimSuffix(fmt.Sprintf("%d.%d", permyriad/10, permyriad%10), ".0")
 }
 
 func partName(p parse.Part) string {

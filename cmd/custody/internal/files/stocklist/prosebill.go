@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -16,7 +17,7 @@ const (
 	otherMaterial = custodyv1.Material_MATERIAL_OTHER
 )
 
-func isCheap(a parse.Alloy) bool { return a.Plating || !isPrecious(a.Metal) }
+func isCheap(a parse.Alloy) bool { return a.Plating || !typedgoods.IsPrecious(a.Metal) }
 
 // propose adds what the row's texts assert, as far as no text of a higher rank says otherwise.
 func (b *bill) propose() {
@@ -160,7 +161,7 @@ func (b *bill) dropColors() {
 		})
 	}
 	hasPlating := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return m.Plating })
-	hasBase := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !isPrecious(m.Metal) })
+	hasBase := slices.ContainsFunc(b.metals, func(m *metalLine) bool { return !typedgoods.IsPrecious(m.Metal) })
 	isToned := b.anyClaim(func(k claim) bool { return k.Toned && k.rank < inAside }) && !b.isWatch()
 	isMixed := len(b.metals) > 1 && !hasPlating
 	b.metals = slices.DeleteFunc(b.metals, func(m *metalLine) bool {
@@ -262,7 +263,7 @@ func (b *bill) refineAmounts(s *stoneLine, part parse.Part, k claim) {
 		if s.amountsFrom != nil {
 			b.dropAmounts(s)
 		} else if part.Micrograms > s.Micrograms { // less may be the center stone alone
-			b.doubt(Competing, partName(part)+" "+exactWeight(part.Micrograms, gem))
+			b.doubt(Competing, partName(part)+" "+typedgoods.ExactWeight(part.Micrograms, gem))
 		}
 	case s.amountsFrom == nil:
 	case hasAmount(s.Part) && (s.Micrograms == 0 || part.Micrograms == 0) && (s.Count == 0 || part.Count == 0):
@@ -288,7 +289,7 @@ func (b *bill) annotate(k claim) {
 	case note.Countries != nil && len(stones) == 1:
 		stones[0].proposeOrigin(note)
 	case note.Countries != nil && len(stones) > 1:
-		b.mark(UnclearOrigin, countryNames(note.Countries))
+		b.mark(UnclearOrigin, typedgoods.CountryNames(note.Countries))
 	case note.Places == nil:
 	case s != nil && k.NoteIsOfStone && s.ComesFrom(note.Places):
 		s.proposeOrigin(parse.Part{Countries: parse.CountriesOf(note.Places)})
@@ -306,7 +307,7 @@ func (s *stoneLine) proposeOrigin(part parse.Part) {
 		s.Countries, s.Cultivation = part.Countries, part.Cultivation
 		s.proposed, s.originProposed = true, true
 	default:
-		s.rivals = append(s.rivals, countryNames(s.Countries), countryNames(part.Countries))
+		s.rivals = append(s.rivals, typedgoods.CountryNames(s.Countries), typedgoods.CountryNames(part.Countries))
 		s.dropProposedOrigin()
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -103,7 +104,7 @@ func (r *reading) readLoose() {
 		r.checkUnread()
 	}
 	r.readOwner()
-	setStage(r.Register)
+	typedgoods.SetStage(r.Register)
 	if proto.Size(r.Register.Description) == 0 {
 		r.Register.Description = nil
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
 var askLab = &Question{Key: KeyLab, Choices: []string{"GIA", "IGI", "HRD"}, Open: true, Optional: true,
@@ -38,7 +38,7 @@ func (r *reading) readReport() {
 	}
 	inscription := r.inscription(number)
 	_, inscribed := r.cell("inscription")
-	if grown := grownNumber.MatchString; r.Register.Nature == natural && (grown(number) || grown(strings.ToUpper(parse.Key(inscribed)))) {
+	if grown := typedgoods.GrownNumber.MatchString; r.Register.Nature == natural && (grown(number) || grown(strings.ToUpper(parse.Key(inscribed)))) {
 		r.fail(cmp.Or(c, r.column("inscription")), "the report of a natural stone: numbers with LG are for laboratory-grown ones; say so in a column nature")
 	}
 	if lab == "" && number != "" {
@@ -53,17 +53,12 @@ func (r *reading) readReport() {
 	case lab != "" && number == "" && inscription == "":
 		r.keepPrivately(cmp.Or(r.column("lab"), c), "a laboratory without a report number is not registered")
 	default:
-		r.Register.OutsideIds = OutsideIDs(lab, number, inscription)
+		r.Register.OutsideIds = typedgoods.OutsideIDs(lab, number, inscription)
 	}
-	if lab == "GIA" && number != "" && !giaNumber.MatchString(number) {
-		r.warn(notGIA, number)
+	if lab == "GIA" && number != "" && !typedgoods.GIANumber.MatchString(number) {
+		r.warn(typedgoods.NotGIA, number)
 	}
 }
-
-var (
-	grownNumber = lazyregexp.New(`^(LABGROWN)?(IGI)?LG\d`)
-	giaNumber   = lazyregexp.New(`^\d{7,10}$`)
-)
 
 // lab reads the laboratory, and the number if it stands in the same cell.
 func (r *reading) lab() (lab, number string) {
@@ -125,13 +120,3 @@ func (r *reading) inscription(report string) string {
 }
 
 var inscriptionForm = lazyregexp.New(`^[A-Z0-9]{0,28}\d{3}[A-Z]?$`)
-
-// ReportOf gives the laboratory and number of the goods' first report, such as "GIA 2141438171", or "".
-func ReportOf(goods *custodyv1.ItemRegister) string {
-	for _, id := range goods.GetOutsideIds() {
-		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT {
-			return id.Issuer + " " + id.Number
-		}
-	}
-	return ""
-}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -137,7 +138,7 @@ func (v *review) check(r *reading) {
 	if line := v.before("stock", r.Stock, r); line > 0 && !(r.goods && r.isExported()) { // deliveries share a number
 		r.fail(r.column("stock"), fmt.Sprintf("a stock number of its own; line %d has this one already", line))
 	}
-	if line := v.before("report", ReportOf(r.Register), r); line > 0 {
+	if line := v.before("report", typedgoods.ReportOf(r.Register), r); line > 0 {
 		c, _ := r.cell("report")
 		r.fail(c, fmt.Sprintf("a report of its own; line %d has this one already", line))
 	}
@@ -171,15 +172,15 @@ func (v *review) before(kind, number string, r *reading) int32 {
 // checkRules asks the ledger's own code, so that list and ledger cannot disagree.
 func (r *reading) checkRules() {
 	column := func(field string) *column { return r.column(strings.Replace(field, "colour", "color", 1)) }
-	if field, err := checkSense(r.Register); err != nil {
+	if field, err := typedgoods.CheckSense(r.Register); err != nil {
 		r.fail(column(field), err.Error())
-	} else if field, rejection := Rejection(r.Register); rejection != nil {
-		r.fail(column(field), expectedAt(field, rejection))
+	} else if field, rejection := typedgoods.Rejection(r.Register); rejection != nil {
+		r.fail(column(field), typedgoods.ExpectedAt(field, rejection))
 	}
 }
 
 func (r *reading) checkGoodsRules() {
-	if _, rejection := Rejection(r.Register); rejection != nil {
+	if _, rejection := typedgoods.Rejection(r.Register); rejection != nil {
 		r.fail(nil, "goods that the ledger takes: "+rejection.Message)
 	} else if r.list.NeedVersion3 != nil && needsVersion3(r.Register) {
 		if err := r.list.NeedVersion3(); err != nil {
@@ -243,8 +244,8 @@ func (v *review) file(r *reading) {
 
 // checkOdd warns of what is possible, but more often a slip.
 func (r *reading) checkOdd() {
-	for _, d := range sizeDoubts(r.Register) {
-		if d.Text == veryHeavy {
+	for _, d := range typedgoods.SizeDoubts(r.Register) {
+		if d.Text == typedgoods.VeryHeavy {
 			d.Text += "; a parcel needs a column pieces"
 		}
 		r.warn(d.Text, d.Value)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -39,8 +40,8 @@ func (b *bill) edit(text string) error {
 			return fmt.Errorf("solid metal in g or dwt, or stones in ct, in place of %s", quoted(part))
 		case origin == nil:
 		case stones != nil && origin.Countries != nil:
-			parts[i] = rest + verb + " " + countryNames(origin.Countries)
-		case len(metals) == 1 && isPrecious(metals[0].Metal):
+			parts[i] = rest + verb + " " + typedgoods.CountryNames(origin.Countries)
+		case len(metals) == 1 && typedgoods.IsPrecious(metals[0].Metal):
 			alloys = append(alloys, metalLine{Alloy: metals[0], origin: origin})
 			parts[i] = rest
 		default:
@@ -64,7 +65,7 @@ func (b *bill) edit(text string) error {
 }
 
 // cutOrigin takes "recycled" or "from Peru" out of one material. The origin is nil if there is none.
-func cutOrigin(part string) (rest, verb string, origin *Origin, err error) {
+func cutOrigin(part string) (rest, verb string, origin *typedgoods.Origin, err error) {
 	rest = typedSource.ReplaceAllString(part, "")
 	said := typedSource.FindAllStringSubmatch(part, -1)
 	switch {
@@ -73,11 +74,11 @@ func cutOrigin(part string) (rest, verb string, origin *Origin, err error) {
 	case len(said) > 1:
 		return "", "", nil, fmt.Errorf(`either "recycled" or a mining country in %s`, quoted(part))
 	case said[0][2] == "":
-		return rest, "", &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}, nil
+		return rest, "", &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_RECYCLED}, nil
 	}
 	countries, err := parse.Countries(said[0][2])
 	if err != nil || countries == nil {
 		return "", "", nil, fmt.Errorf("only a country at the end, in place of %s", quoted(said[0][2]))
 	}
-	return rest, said[0][1], &Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}, nil
+	return rest, said[0][1], &typedgoods.Origin{Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Countries: countries}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -70,7 +71,7 @@ func (r *reading) nameSource(c *custodyv1.OriginComponent, mine, producer string
 
 // isName reports whether the ledger takes a text as the name of a mine or producer.
 func isName(text string) bool {
-	_, rejection := formRejection(&custodyv1.ItemRegister{
+	_, rejection := typedgoods.FormRejection(&custodyv1.ItemRegister{
 		Form: single, Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED,
 		Origin: []*custodyv1.OriginComponent{{Micrograms: 1, Kind: custodyv1.OriginKind_ORIGIN_KIND_MINED, Mine: text}},
 	})

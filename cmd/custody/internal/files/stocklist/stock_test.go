@@ -14,8 +14,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -386,8 +386,8 @@ func FuzzRows(f *testing.F) {
 		}
 		count := l.Preview.BadCount
 		for row := range l.Rows() {
-			if _, err := checkForm(row.Register); err != nil || rules.CheckRegistration(row.Register) != nil {
-				t.Fatalf("%v: %v", row, err)
+			if _, rejection := typedgoods.Rejection(row.Register); rejection != nil {
+				t.Fatalf("%v: %v", row, rejection)
 			}
 			count++
 		}

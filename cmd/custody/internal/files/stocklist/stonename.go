@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -58,7 +59,7 @@ func (r *reading) unsignedWords(c *column, text string) string {
 	codes, err := parse.Treatments(left)
 	signed := r.Register.GetTreatments().GetCodes()
 	unsigned := func(code string) bool { return !slices.Contains(signed, code) }
-	if err == nil && codes != "" && !slices.ContainsFunc(TreatmentCodes(strings.Fields(codes), r.list.RulesVersion), unsigned) {
+	if err == nil && codes != "" && !slices.ContainsFunc(typedgoods.TreatmentCodes(strings.Fields(codes), r.list.RulesVersion), unsigned) {
 		return ""
 	}
 	return left

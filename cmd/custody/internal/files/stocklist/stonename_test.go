@@ -1,9 +1,6 @@
 package stocklist
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 func TestLeftoverWordsAreAskedAbout(t *testing.T) {
 	for _, header := range []string{"Stone", "Gem", "Type", "Material", "Description", "Xyz"} {
@@ -34,15 +31,4 @@ func TestNamesNotesAndStockNumbers(t *testing.T) {
 		{"sku,ct\nMEMO-4,1 @owner:MEMO=own", "MEMO-4 1.00", ""},
 		{"sku,ct\nA1,2\nmemo4,1 @owner:MEMO=not-own", "A1 2.00", "not your own"},
 	})
-}
-
-func TestTypedErrorsSayWhatToType(t *testing.T) {
-	for _, c := range [][3]string{
-		{"colour", "VS1", "D to Z"}, {"clarity", "G", "such as IF"}, {"species", "ruby", "from diamond to gem"},
-		{"is", "14k white gold", "gold 3.2g"},
-	} {
-		if _, err := typedStone(c[0], c[1]).Registration(); err == nil || !strings.Contains(err.Error(), c[2]) {
-			t.Errorf("%q: got %v", c, err)
-		}
-	}
 }

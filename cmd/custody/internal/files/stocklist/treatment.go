@@ -7,11 +7,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// treatmentList is the year that registrations name for the AGTA codes of ledger/vocabulary.
-const treatmentList = 2024
 
 var treatmentChoices = []string{"filled", "laser drilled", "heated", "irradiated", "HPHT", "unknown"}
 
@@ -35,7 +33,7 @@ func (r *reading) readTreatments() {
 	}
 	if len(all) > 0 {
 		slices.Sort(all)
-		r.Register.Treatments = &custodyv1.Treatments{List: treatmentList, Codes: TreatmentCodes(all, r.list.RulesVersion)}
+		r.Register.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(all, r.list.RulesVersion)}
 	}
 }
 

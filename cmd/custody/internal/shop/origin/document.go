@@ -13,10 +13,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -181,7 +181,7 @@ func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1
 
 // readCultivation takes "farmed in" or "grown in" off the countries. Those of cultured pearls need no such words.
 func (s *Documents) readCultivation(ctx context.Context, p *dealer.Plan, d *Document) error {
-	kind, countries := stocklist.CutCultivation(d.Countries)
+	kind, countries := typedgoods.CutCultivation(d.Countries)
 	if kind != 0 && d.OriginKind != 0 && kind != d.OriginKind {
 		return fault.New(fault.Invalid, "countries", "the kind of origin is given twice; name only the countries here")
 	}
@@ -195,8 +195,8 @@ func (s *Documents) readCultivation(ctx context.Context, p *dealer.Plan, d *Docu
 	if d.Line > 0 {
 		nature = m.Bill[d.Line-1].Nature
 	}
-	if nature == custodyv1.Nature_NATURE_CULTURED && s.core.NeedRules(ctx, ledger.RulesVersion4, stocklist.CultivationText) == nil {
-		d.OriginKind = stocklist.CultivationOf(nature)
+	if nature == custodyv1.Nature_NATURE_CULTURED && s.core.NeedRules(ctx, ledger.RulesVersion4, typedgoods.CultivationText) == nil {
+		d.OriginKind = typedgoods.CultivationOf(nature)
 	}
 	return nil
 }
@@ -208,7 +208,7 @@ const shortNumberMax = 32
 func (d Document) novelty(body *custodyv1.Attest) string {
 	switch {
 	case provenance.Cultivated(d.OriginKind):
-		return stocklist.CultivationText
+		return typedgoods.CultivationText
 	case len(body.Number) > shortNumberMax:
 		return fmt.Sprintf("a document number of more than %d characters", shortNumberMax)
 	case d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -79,7 +79,7 @@ func (s *Service) canVoid(f *dealer.Fetched) bool {
 }
 
 func (c Correction) parse() (*custodyv1.Correct, error) {
-	goods, err := stocklist.ParseGoods(c.Is)
+	goods, err := typedgoods.ParseGoods(c.Is)
 	if err != nil {
 		return nil, fault.At("is", err)
 	}
@@ -95,7 +95,7 @@ func (c Correction) parse() (*custodyv1.Correct, error) {
 		if err != nil || n == 0 {
 			return nil, fault.New(fault.Invalid, "origin", "%q: expected N=COUNTRIES", text)
 		}
-		origin, err := stocklist.ParseOrigin(originText)
+		origin, err := typedgoods.ParseOrigin(originText)
 		if err != nil {
 			return nil, fault.New(fault.Invalid, "origin", "%q: expected %w", text, err)
 		}

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -29,7 +29,7 @@ func (s *Service) PlanDetails(ctx context.Context, t dealer.Target, d Details) (
 	if d.Mass == nil && len(d.Lines)+len(d.Added) == 0 && !d.Complete {
 		return nil, fault.New(fault.Missing, "", "nothing is filled in; give the weight of the piece, a value of a line, or a further part")
 	}
-	added, err := stocklist.ParseBill("bill", d.Added)
+	added, err := typedgoods.ParseBill("bill", d.Added)
 	if err != nil {
 		return nil, err
 	}
@@ -97,9 +97,9 @@ func warnOfWeights(p *dealer.Plan, body *custodyv1.Specify) {
 
 func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*custodyv1.LineDetails, err error) {
 	for _, text := range texts {
-		d, err := stocklist.ParseLineDetails(text, bill)
+		d, err := typedgoods.ParseLineDetails(text, bill)
 		if err != nil {
-			return nil, stocklist.ValueError("line", text, err)
+			return nil, typedgoods.ValueError("line", text, err)
 		}
 		if slices.ContainsFunc(lines, func(other *custodyv1.LineDetails) bool { return other.Line == d.Line }) {
 			return nil, fault.New(fault.Invalid, "line", "line %d is named twice; give its values together", d.Line)

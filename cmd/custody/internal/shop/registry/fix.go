@@ -8,10 +8,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -34,9 +34,9 @@ const (
 
 // Fix says what an item really is.
 type Fix struct {
-	Values stocklist.Values // those that were wrong; see stocklist.Edit
-	Lot    bool             // also fix the unsold items that were split off the same goods
-	NewID  bool             // the item may be voided and registered anew, if the rules have no other way
+	Values typedgoods.Values // those that were wrong; see stocklist.Edit
+	Lot    bool              // also fix the unsold items that were split off the same goods
+	NewID  bool              // the item may be voided and registered anew, if the rules have no other way
 }
 
 // PlanFix plans the mildest events that give an item the wanted values: fill-in, downgrade and correction, else an
@@ -153,13 +153,13 @@ func (s *Service) prefersAmendment(ctx context.Context, x *itemFix, steps []prot
 func checkWanted(goods *custodyv1.ItemRegister) error {
 	goods = proto.CloneOf(goods)
 	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_TRADE_IN // any will do
-	field, rejection := stocklist.Rejection(goods)
+	field, rejection := typedgoods.Rejection(goods)
 	if rejection == nil {
 		return nil
 	}
 	if field == "hs_code" {
 		field = "hs"
-	} else if !slices.Contains(stocklist.MatterNames, field) {
+	} else if !slices.Contains(typedgoods.MatterNames, field) {
 		field = ""
 	}
 	return fault.New(fault.Invalid, field, "the goods cannot be recorded like that: %s", rejection.Message)

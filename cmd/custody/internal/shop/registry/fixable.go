@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Fixable is what a Fix can change of an item.
 type Fixable struct {
-	Values stocklist.Values // the present ones
+	Values typedgoods.Values // the present ones
 	// Limit says why only some values can change, and what to do about the others. It is empty if all can.
 	Limit string
 
@@ -29,7 +29,7 @@ func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) 
 	if err != nil {
 		return nil, err
 	}
-	f := &Fixable{Values: stocklist.ValuesOf(r.goods), names: map[string]bool{}}
+	f := &Fixable{Values: typedgoods.ValuesOf(r.goods), names: map[string]bool{}}
 	if err := s.checkRestatable(r); fault.CodeOf(err) == NotFixable {
 		f.Limit = err.Error() + "."
 	}
@@ -44,16 +44,16 @@ func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) 
 	allow(isOwn && g.Mass == nil, "", "weight")
 	allow(isOwn && g.BillIncomplete, "", "bill-incomplete")
 	allow(isOwn && s.mayCorrect(v), "",
-		slices.Concat(stocklist.GradeNames, stocklist.NumberNames, stocklist.PlaceNames, []string{"hs", "origin"})...)
+		slices.Concat(typedgoods.GradeNames, typedgoods.NumberNames, typedgoods.PlaceNames, []string{"hs", "origin"})...)
 	for i, line := range g.Bill {
-		prefix := stocklist.LinePrefix(i + 1)
+		prefix := typedgoods.LinePrefix(i + 1)
 		allow(telling.IsStone(line.Material), prefix, "nature", "treatments")
 		allow(isOwn && line.Mass == nil, prefix, "weight")
 		allow(isOwn && line.Form == custodyv1.Form_FORM_BULK, prefix, "count")
 		allow(isOwn && line.Metal != 0 && line.FinenessPermyriad == 0, prefix, "material")
 	}
 	for i := range addedLines {
-		allow(isOwn && g.BillIncomplete, stocklist.LinePrefix(len(g.Bill)+i+1), stocklist.MatterNames...)
+		allow(isOwn && g.BillIncomplete, typedgoods.LinePrefix(len(g.Bill)+i+1), typedgoods.MatterNames...)
 	}
 	return f, nil
 }

@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -49,9 +49,9 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 
 // fixLot plans the same fix for the other unsold items, and names the goods that keep the wrong values.
 func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []dealer.Warning, err error) {
-	f.Values = f.Values.Against(stocklist.ValuesOf(r.goods))
+	f.Values = f.Values.Against(typedgoods.ValuesOf(r.goods))
 	maps.DeleteFunc(f.Values, func(name, _ string) bool { // these are of one item
-		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(stocklist.NumberNames, name)
+		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(typedgoods.NumberNames, name)
 	})
 	if len(f.Values) == 0 {
 		return nil, nil, nil
@@ -87,7 +87,7 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 	if err != nil || len(lot.Sold) == 0 {
 		return nil, err
 	}
-	right := stocklist.ValuesOf(wanted)
+	right := typedgoods.ValuesOf(wanted)
 	mayDowngrade := s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
 	for _, sale := range lot.Sold {
 		what := s.core.ItemName(sale.Item)
@@ -117,8 +117,8 @@ func (s *Service) tellBuyer(sale book.Trade, what, advice string) dealer.Warning
 
 // hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value
 // proves nothing, since a copy lacks the grades of lines and the places of the lot.
-func hasValues(goods *custodyv1.ItemRegister, right, changed stocklist.Values) bool {
-	own := stocklist.ValuesOf(goods)
+func hasValues(goods *custodyv1.ItemRegister, right, changed typedgoods.Values) bool {
+	own := typedgoods.ValuesOf(goods)
 	for name := range changed {
 		if own[name] == "" || own[name] != right[name] {
 			return false
@@ -128,13 +128,13 @@ func hasValues(goods *custodyv1.ItemRegister, right, changed stocklist.Values) b
 }
 
 // isDowngrade reports whether downgrades alone make the changes.
-func isDowngrade(goods *custodyv1.ItemRegister, changes stocklist.Values) bool {
+func isDowngrade(goods *custodyv1.ItemRegister, changes typedgoods.Values) bool {
 	goods = proto.CloneOf(goods)
 	if goods.Mass.GetMicrograms() == 0 {
 		goods.Mass = nil
 	}
-	g, presentErr := stocklist.Edit(goods, nil, false)
-	wanted, err := stocklist.Edit(goods, changes, false)
+	g, presentErr := typedgoods.Edit(goods, nil, false)
+	wanted, err := typedgoods.Edit(goods, changes, false)
 	if presentErr != nil || err != nil || len(g.Bill) != len(wanted.Bill) {
 		return false
 	}
@@ -147,8 +147,8 @@ func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, l
 	if err != nil {
 		return nil, err
 	}
-	wrong, right, own := stocklist.ValuesOf(fixed.goods), stocklist.ValuesOf(wanted), stocklist.ValuesOf(other.goods)
-	isLike := func(values stocklist.Values) bool {
+	wrong, right, own := typedgoods.ValuesOf(fixed.goods), typedgoods.ValuesOf(wanted), typedgoods.ValuesOf(other.goods)
+	isLike := func(values typedgoods.Values) bool {
 		for name := range f.Values {
 			material := name[:strings.Index(name, ".")+1] + "material"
 			if own[name] != values[name] || own[material] != values[material] {

@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -25,7 +25,7 @@ import (
 
 func (x *itemFix) describe() {
 	clauses := inTradeWords(x.changes)
-	was, now := stocklist.ValuesOf(x.goods), stocklist.ValuesOf(x.wanted)
+	was, now := typedgoods.ValuesOf(x.goods), typedgoods.ValuesOf(x.wanted)
 	var unsaid []string
 	saysGross := slices.ContainsFunc(x.changes, func(c summary.Change) bool { return c.Field == summary.FieldWeight && c.Of == "" })
 	if len(clauses) == 0 {

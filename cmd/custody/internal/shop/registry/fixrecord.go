@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -35,12 +35,12 @@ type record struct {
 }
 
 // Values returns the present values of an item, for a Fix.
-func (s *Service) Values(ctx context.Context, t dealer.Target) (stocklist.Values, error) {
+func (s *Service) Values(ctx context.Context, t dealer.Target) (typedgoods.Values, error) {
 	r, err := s.readRecord(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	return stocklist.ValuesOf(r.goods), nil
+	return typedgoods.ValuesOf(r.goods), nil
 }
 
 func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, error) {
@@ -84,7 +84,7 @@ func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, err
 }
 
 func described(g *custodyv1.ItemRegister) string {
-	return stocklist.FormatGoods(g.Description, g.OutsideIds)
+	return typedgoods.FormatGoods(g.Description, g.OutsideIds)
 }
 
 // inheritedPlaces asks for the goods that an item was split off, unless its route has no such places.
@@ -114,13 +114,13 @@ func (s *Service) inheritedPlaces(ctx context.Context, l *dealer.Line) (*custody
 }
 
 func fillPlaces(g, from *custodyv1.ItemRegister) {
-	for i, place := range stocklist.Places(g) {
-		*place = cmp.Or(*place, *stocklist.Places(from)[i])
+	for i, place := range typedgoods.Places(g) {
+		*place = cmp.Or(*place, *typedgoods.Places(from)[i])
 	}
 }
 
-func (r *record) edit(goods *custodyv1.ItemRegister, changes stocklist.Values) (*custodyv1.ItemRegister, error) {
-	return stocklist.Edit(goods, changes, len(r.Line.View.Matter.GetChildren()) > 0)
+func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {
+	return typedgoods.Edit(goods, changes, len(r.Line.View.Matter.GetChildren()) > 0)
 }
 
 // toSign returns wanted without the discreet description and the lot's places, as far as those are unchanged.
@@ -130,11 +130,11 @@ func (r *record) toSign(wanted *custodyv1.ItemRegister) (*custodyv1.ItemRegister
 		g.Description = wire.SpeciesOnly(g.Description)
 		g.OutsideIds = nil
 	}
-	for i, place := range stocklist.Places(g) {
-		switch ofLot := *stocklist.Places(r.inherited)[i]; {
+	for i, place := range typedgoods.Places(g) {
+		switch ofLot := *typedgoods.Places(r.inherited)[i]; {
 		case *place == "" && ofLot != "":
-			return nil, fault.New(NotFixable, stocklist.PlaceNames[i], "this country is recorded for the whole lot; it can be replaced, but not removed")
-		case *place == ofLot && *stocklist.Places(r.public)[i] == "":
+			return nil, fault.New(NotFixable, typedgoods.PlaceNames[i], "this country is recorded for the whole lot; it can be replaced, but not removed")
+		case *place == ofLot && *typedgoods.Places(r.public)[i] == "":
 			*place = ""
 		}
 	}
@@ -143,14 +143,14 @@ func (r *record) toSign(wanted *custodyv1.ItemRegister) (*custodyv1.ItemRegister
 
 // sameGoods reports whether two descriptions state the same, however the goods were weighed and counted.
 func sameGoods(a, b *custodyv1.ItemRegister) bool {
-	return maps.Equal(stocklist.ValuesOf(derived(a)), stocklist.ValuesOf(derived(b))) && len(summary.Compare(a, b)) == 0
+	return maps.Equal(typedgoods.ValuesOf(derived(a)), typedgoods.ValuesOf(derived(b))) && len(summary.Compare(a, b)) == 0
 }
 
 // derived returns goods with the gross weight that the ledger would give them.
 func derived(g *custodyv1.ItemRegister) *custodyv1.ItemRegister {
 	if g.Mass == nil && !g.BillIncomplete {
 		g = proto.CloneOf(g)
-		g.Mass = stocklist.BillMass(g.Bill)
+		g.Mass = typedgoods.BillMass(g.Bill)
 	}
 	return g
 }

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -94,9 +94,9 @@ const unknownOrigin = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
 
 func downgrades(item *custodyv1.ItemRef, g, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
 	if g.Form != custodyv1.Form_FORM_PIECE {
-		line := stocklist.AsLine(g)
-		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item)}, line, stocklist.AsLine(wanted))
-		stocklist.SetLine(g, line)
+		line := typedgoods.AsLine(g)
+		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item)}, line, typedgoods.AsLine(wanted))
+		typedgoods.SetLine(g, line)
 	}
 	for i, line := range g.Bill {
 		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item), BillLine: uint32(i + 1)}, line, wanted.Bill[i])
@@ -108,7 +108,7 @@ func appendDowngrade(steps []proto.Message, body *custodyv1.Downgrade, l, wanted
 	if l.Nature == custodyv1.Nature_NATURE_NATURAL && wanted.Nature > l.Nature {
 		body.Nature = wanted.Nature
 		l.Nature = wanted.Nature
-		stocklist.FitNature(l)
+		typedgoods.FitNature(l)
 	}
 	untreated := []string{"N"}
 	had := without(l.Treatments.GetCodes(), untreated)
@@ -147,8 +147,8 @@ func correction(g, wanted, inherited *custodyv1.ItemRegister) *custodyv1.Correct
 	}
 	replace(&body.HsCode, &g.HsCode, wanted.HsCode)
 	for i, place := range []*string{&body.ProcessedIn, &body.CustomsOrigin, &body.ExportedFrom} {
-		if *stocklist.Places(inherited)[i] == "" { // only an amendment replaces the lot's
-			replace(place, stocklist.Places(g)[i], *stocklist.Places(wanted)[i])
+		if *typedgoods.Places(inherited)[i] == "" { // only an amendment replaces the lot's
+			replace(place, typedgoods.Places(g)[i], *typedgoods.Places(wanted)[i])
 		}
 	}
 	for i, c := range g.Origin[:min(len(g.Origin), len(wanted.Origin))] {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -177,7 +178,7 @@ func (x *misreadPlan) amend(ctx context.Context, l *dealer.Line, found []stockli
 	if err != nil {
 		return nil, err
 	}
-	fix := Fix{Values: stocklist.Values{}}
+	fix := Fix{Values: typedgoods.Values{}}
 	for _, m := range found {
 		numbers := dealer.LinesWith(r.goods, m.Change)
 		if numbers == nil { // it is in an item that is set in this one
@@ -186,7 +187,7 @@ func (x *misreadPlan) amend(ctx context.Context, l *dealer.Line, found []stockli
 		for _, n := range numbers {
 			name := "origin"
 			if n > 0 {
-				name = stocklist.LinePrefix(n) + name
+				name = typedgoods.LinePrefix(n) + name
 			}
 			fix.Values[name] = strings.ReplaceAll(m.Now, " ", "/")
 		}

@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -38,13 +38,13 @@ type Registration struct {
 	// MayBeDelivery asks that with a warning.
 	Delivery, MayBeDelivery bool
 
-	fields        stocklist.Fields // nil unless the goods were typed
-	earlierReport string           // names the earlier record of a trade-in
+	fields        typedgoods.Fields // nil unless the goods were typed
+	earlierReport string            // names the earlier record of a trade-in
 }
 
 // ParseRegistration parses goods as a person types them; an error names its field.
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
-func ParseRegistration(fields stocklist.Fields, bill ...string) (Registration, error) {
+func ParseRegistration(fields typedgoods.Fields, bill ...string) (Registration, error) {
 	r := Registration{fields: maps.Clone(fields)}
 	if text := fields["earlier"]; !strings.Contains(text, "/") && dealer.ReportNumbers(text) != nil && len(text) < reportBytesMax {
 		r.earlierReport = text
@@ -71,13 +71,13 @@ func (r Registration) goodsWithPhoto() *custodyv1.ItemRegister {
 
 // obstacle returns the refusal to expect for the description itself, at the field where it was typed.
 func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
-	field, rejection := stocklist.Rejection(public)
+	field, rejection := typedgoods.Rejection(public)
 	switch {
 	case rejection == nil:
 		return nil
 	case r.fields["is"] != "":
 		field = "is"
-	case !slices.Contains(stocklist.StoneFields, field):
+	case !slices.Contains(typedgoods.StoneFields, field):
 		field = ""
 	}
 	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
@@ -119,9 +119,9 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, r.Stock)
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
 	p.Obstacle = r.obstacle(public)
-	for _, d := range stocklist.Doubts(r.Goods, r.Stock) {
+	for _, d := range typedgoods.Doubts(r.Goods, r.Stock) {
 		p.Warn(dealer.Warning{
-			Code: d.Code, Field: d.Field, Routine: d.Code != stocklist.GrownReport,
+			Code: d.Code, Field: d.Field, Routine: d.Code != typedgoods.GrownReport,
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
 	}
@@ -151,8 +151,8 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 		return slices.ContainsFunc(origin, func(c *custodyv1.OriginComponent) bool { return c.Refiner+c.RefinerId != "" })
 	}
 	switch {
-	case stocklist.IsCultivated(goods):
-		return stocklist.CultivationText
+	case typedgoods.IsCultivated(goods):
+		return typedgoods.CultivationText
 	case len(goods.EarlierItem) > 0:
 		return "naming the earlier record of a trade-in"
 	case goods.BillIncomplete:

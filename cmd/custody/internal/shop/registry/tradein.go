@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -60,7 +60,7 @@ func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registrati
 			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
 		})
 	}
-	token := stocklist.LinkToken(r.fields["earlier"])
+	token := typedgoods.LinkToken(r.fields["earlier"])
 	if _, err := ledger.ParseShareLink(token); err == nil {
 		found, err := s.core.Client.FindLinked(ctx, token, client.Linearizable)
 		if err != nil && !errors.Is(err, client.ErrRefused) {

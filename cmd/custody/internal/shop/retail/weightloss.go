@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -159,7 +159,7 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	}
 	if metal.item != nil {
 		body.Filings = []*custodyv1.Filing{{Item: metal.item, Micrograms: lost}}
-		for _, c := range stocklist.Composition(stocklist.Proportions(metal.composition), lost) {
+		for _, c := range typedgoods.Composition(typedgoods.Proportions(metal.composition), lost) {
 			body.Balances = append(body.Balances, &custodyv1.Balance{
 				Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms,
 			})

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -60,7 +60,7 @@ func TestPartsAreCheckedWhenPlanned(t *testing.T) {
 		{melee, "M", "1ct/500", "5ct/250"}, {chains, "C", "11", "5"}, {chains, "C", "15g", "3"}, {chains, "C", "16g/3", "3"},
 	} {
 		plan := func(part string) (*shipping.ShipmentPlan, error) {
-			line := shipping.LineRequest{Item: c.item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("10 EUR")}
+			line := shipping.LineRequest{Item: c.item, Part: Must(typedgoods.PortionOrCount(part)), Price: money.Stored("10 EUR")}
 			return seller.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
 				Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line},
 			})
@@ -150,7 +150,7 @@ func TestPrintedShipment(t *testing.T) {
 	WantText(t, printed(buyer, withdrawn), "No goods remain on it: 2 lines that the sender withdrew.")
 
 	id := seller.Ship(shipping.SaleShipment, buyer,
-		shipping.LineRequest{Item: melee, Part: Must(stocklist.PortionOrCount("2.37ct/100")), Price: money.Stored("410 EUR/ct")},
+		shipping.LineRequest{Item: melee, Part: Must(typedgoods.PortionOrCount("2.37ct/100")), Price: money.Stored("410 EUR/ct")},
 		shipping.LineRequest{Item: chains, Part: &custodyv1.Portion{Count: 3}, Price: money.Stored("120 EUR each")})
 	buyer.AcceptAll(id)
 	for _, s := range []*Shop{seller, buyer} {
@@ -167,7 +167,7 @@ func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
 	grain := seller.Do(seller.PlanGoods("gold 18k 100g form=bulk")).Item
 	for item, part := range map[ledger.ItemID]string{grain: "25g", clasps: "25g/5"} {
 		Must(0, seller.Fresh().SetLabel(item, dealer.Label{Price: money.Stored("8000 USD")}))
-		line := shipping.LineRequest{Item: item, Part: Must(stocklist.PortionOrCount(part)), Price: money.Stored("90 USD/g")}
+		line := shipping.LineRequest{Item: item, Part: Must(typedgoods.PortionOrCount(part)), Price: money.Stored("90 USD/g")}
 		WantEqual(t, "agreed", buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, line)).Lines[0].Price.String(), "2250 USD")
 		rest := Must(seller.Fresh().Item(item))
 		WantEqual(t, "rest", strings.Join(dealer.Total([]*dealer.Line{rest}).Prices, ""), "6000 USD")

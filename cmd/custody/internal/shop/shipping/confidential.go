@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -69,9 +69,9 @@ func neutralName(f book.KeptFile, kind string) string {
 // owner and weighs the whole lot.
 func statedDescription(p *dealer.Plan) string {
 	if p.Body().(*custodyv1.Offer).Part != nil {
-		return stocklist.FormatGoods(p.Line.Goods.Description, nil)
+		return typedgoods.FormatGoods(p.Line.Goods.Description, nil)
 	}
-	return stocklist.FormatGoods(p.Line.Goods.Description, p.Line.Goods.OutsideIds)
+	return typedgoods.FormatGoods(p.Line.Goods.Description, p.Line.Goods.OutsideIds)
 }
 
 // takesDescription reports whether goods are confidential, and neither the ledger nor the book describes them.

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -20,7 +20,7 @@ import (
 func creditOf(s *Shop, invoice string, item ledger.ItemID, part string) (*shipping.ShipmentPlan, error) {
 	r := shipping.CreditRequest{Shipment: invoice, Items: []ledger.ItemID{item}}
 	if part != "" {
-		r.Parts = map[ledger.ItemID]*custodyv1.Portion{item: Must(stocklist.PortionOrCount(part))}
+		r.Parts = map[ledger.ItemID]*custodyv1.Portion{item: Must(typedgoods.PortionOrCount(part))}
 	}
 	return s.Shipping.PlanCredit(context.Background(), r)
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -122,7 +122,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	if private.Price.Is(money.Total) { // a total is not the price of a part
 		private.Price = money.Price{}
 	}
-	kind, grades := book.Grades, stocklist.FormatGoods(parcel.Goods.GetDescription(), nil)
+	kind, grades := book.Grades, typedgoods.FormatGoods(parcel.Goods.GetDescription(), nil)
 	if sealed != "" {
 		kind = book.Sealed
 	}

@@ -11,11 +11,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -191,7 +191,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 			lines[i].Item, errs[0] = s.core.ResolveItem(ctx, t.Item, dealer.InStock, dealer.Borrowed)
 		}
 		if t.Part != "" {
-			lines[i].Part, errs[1] = stocklist.PortionOrCount(t.Part)
+			lines[i].Part, errs[1] = typedgoods.PortionOrCount(t.Part)
 		}
 		lines[i].Price, errs[2] = money.Parse(locale.ResolveSign(t.Price))
 		switch err := cmp.Or(errs[:]...); {

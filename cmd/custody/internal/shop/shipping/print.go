@@ -9,12 +9,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
@@ -128,7 +128,7 @@ func totalWeight(lines []*ShipmentLine) string {
 	unknown := 0
 	for _, l := range lines {
 		stated := statedWeight.FindString(l.Goods)
-		switch mass, err := stocklist.Weighed(strings.Join(strings.Fields(stated), "")); {
+		switch mass, err := typedgoods.Weighed(strings.Join(strings.Fields(stated), "")); {
 		case err != nil:
 			unknown++
 		case strings.HasSuffix(stated, "ct"):

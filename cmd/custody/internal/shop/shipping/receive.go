@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -153,7 +153,7 @@ func (s *Service) answer(
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
 func (s *Service) passGrades(p *dealer.Plan) error {
 	discreet, err := s.core.IsDiscreet(p.Item)
-	if grades := stocklist.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
+	if grades := typedgoods.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
 		p.Change().Sealed = grades
 	} else {
 		p.Change().Grades = grades

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -24,6 +23,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -59,7 +59,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
 	melee := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
 	lines = append(lines, shipping.LineRequest{
-		Item: melee.Item, Part: Must(stocklist.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct"),
+		Item: melee.Item, Part: Must(typedgoods.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct"),
 	})
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
@@ -103,7 +103,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	first, second, third := m.Trader("First"), m.Trader("Second"), m.Trader("Third")
-	goods := apitest.Stone(stocklist.OutsideIDs("GIA", "2300000017", "")...)
+	goods := apitest.Stone(typedgoods.OutsideIDs("GIA", "2300000017", "")...)
 	line := shipping.LineRequest{Item: first.Do(first.Registry.PlanRegistration(ctx,
 		registry.Registration{Goods: goods, Discreet: true})).Item, Price: money.Stored("700 EUR")}
 	report, invoice := book.File{Name: `..\..\report.pdf`, Data: []byte("a made-up report")}, book.File{

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -79,7 +80,7 @@ func (c *Change) Label(choice Choice) string {
 }
 
 // Fix returns the item and the values of a Correction. There are none if only the purchase differs.
-func (c *Change) Fix() (ledger.ItemID, stocklist.Values) { return c.match.item.ID, c.fix }
+func (c *Change) Fix() (ledger.ItemID, typedgoods.Values) { return c.match.item.ID, c.fix }
 
 func (c *Change) delivers() bool { return c != nil && (c.Choice == Delivery || c.Choice == Addition) }
 
@@ -115,7 +116,7 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 		c.fix = compareParts(row, k.goods(), k.lot.isReworded(row)).fix
 		if k.sealed {
 			maps.DeleteFunc(c.fix, func(name, _ string) bool {
-				return slices.Contains(stocklist.GradeNames, name) || slices.Contains(stocklist.NumberNames, name)
+				return slices.Contains(typedgoods.GradeNames, name) || slices.Contains(typedgoods.NumberNames, name)
 			})
 		}
 		if len(c.fix) > 0 {
@@ -124,7 +125,7 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	case bought:
 		c.offer(Correction, usual)
 	case len(stock) == 1 && !repeated && row.Register.Form == custodyv1.Form_FORM_PIECE && k.count != max(row.Register.Count, 1):
-		c.fix = stocklist.Values{"count": fmt.Sprint(max(row.Register.Count, 1))}
+		c.fix = typedgoods.Values{"count": fmt.Sprint(max(row.Register.Count, 1))}
 		c.offer(Correction, false) // missing pieces were more likely sold
 	}
 	return repeated
@@ -178,14 +179,14 @@ func (c *Change) delivered(row *stocklist.Row) (_ *stocklist.Row, err error) {
 	if c.Choice != Delivery || c.Surplus == max(row.Register.Count, 1) {
 		return row, nil
 	}
-	values := stocklist.Values{"count": fmt.Sprint(c.Surplus)}
+	values := typedgoods.Values{"count": fmt.Sprint(c.Surplus)}
 	if row.Register.Form != custodyv1.Form_FORM_PIECE {
 		values["weight"] = vocabulary.Decimal(weightOfOne(row.Register)*uint64(c.Surplus), custodyv1.Unit_UNIT_GRAM) + " g"
 	}
 	part := *row
 	part.Price = priceFor(row.Price, row, c.Surplus)
 	part.Purchase.Cost = priceFor(row.Purchase.Cost, row, c.Surplus)
-	part.Register, err = stocklist.Edit(row.Register, values, false)
+	part.Register, err = typedgoods.Edit(row.Register, values, false)
 	return &part, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -24,7 +25,7 @@ type Corrections struct {
 
 type correction struct {
 	batch  *dealer.Batch // nil if only the book changes
-	before stocklist.Values
+	before typedgoods.Values
 }
 
 // PlanCorrections plans the chosen corrections as fixes. CommitImport signs them, which accepts their warnings.

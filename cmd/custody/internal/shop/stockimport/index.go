@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -93,7 +94,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		}
 		line := sealed[item.ID.String()]
 		if line != "" {
-			if said, err := stocklist.ParseGoods(line); err == nil {
+			if said, err := typedgoods.ParseGoods(line); err == nil {
 				goods.OutsideIds = said.OutsideIDs
 				proto.Merge(goods, &custodyv1.ItemRegister{Description: said.Description})
 			}
@@ -103,7 +104,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		}
 		k := &known{
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
-			stockKey: stockKey(item.Stock), report: stocklist.ReportOf(goods), reference: string(goods.Reference),
+			stockKey: stockKey(item.Stock), report: typedgoods.ReportOf(goods), reference: string(goods.Reference),
 			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: wrong[item.ID],
 			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name,
 		}
@@ -201,7 +202,7 @@ func identity(row *stocklist.Row) string {
 	if row.Stock != "" {
 		return "stock\n" + row.Stock
 	}
-	if report := stocklist.ReportOf(row.Register); report != "" {
+	if report := typedgoods.ReportOf(row.Register); report != "" {
 		return "report\n" + report
 	}
 	g, d := row.Register, row.Register.Description

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -45,7 +46,7 @@ type openRow struct {
 func (x *index) match(list *stocklist.List) []match {
 	m := &matcher{source: sourceOf(list)}
 	for row := range list.Rows() {
-		report := stocklist.ReportOf(row.Register)
+		report := typedgoods.ReportOf(row.Register)
 		r := &openRow{n: len(m.matches), traits: traitsOf(row.Register, row.Name), price: row.Price, hasStock: row.Stock != "", hasReport: report != "", reported: x.byReport.find(report)}
 		if r.traits.name != 0 && !r.hasStock {
 			r.piece = row

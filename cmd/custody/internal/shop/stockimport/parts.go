@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -25,22 +26,22 @@ const (
 	noPart         = "none"
 )
 
-var comparedValues = slices.Concat([]string{"material", "nature", "weight", "count", "treatments"}, stocklist.SourceNames)
+var comparedValues = slices.Concat([]string{"material", "nature", "weight", "count", "treatments"}, typedgoods.SourceNames)
 
 // comparison holds a row against a record, part by part.
 type comparison struct {
 	row      *stocklist.Row
-	was, now stocklist.Values
+	was, now typedgoods.Values
 	// reworded means that the row names its parts in other words than before, so that an omission counts.
 	reworded bool
 
 	found []Difference
-	fix   stocklist.Values // turns the record into the row
+	fix   typedgoods.Values // turns the record into the row
 }
 
 func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, reworded bool) *comparison {
 	listed := row.Register
-	c := &comparison{row: row, was: stocklist.ValuesOf(goods), now: stocklist.ValuesOf(listed), reworded: reworded, fix: stocklist.Values{}}
+	c := &comparison{row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed), reworded: reworded, fix: typedgoods.Values{}}
 	const piece = custodyv1.Form_FORM_PIECE
 	switch {
 	case goods.Form == piece && listed.Form == piece:
@@ -54,7 +55,7 @@ func compareParts(row *stocklist.Row, goods *custodyv1.ItemRegister, reworded bo
 			}
 		}
 		c.line("", "", "")
-		for _, name := range slices.Concat(stocklist.GradeNames, stocklist.NumberNames) {
+		for _, name := range slices.Concat(typedgoods.GradeNames, typedgoods.NumberNames) {
 			if c.now[name] != "" && c.now[name] != c.was[name] {
 				c.fix[name] = c.now[name]
 			}
@@ -74,7 +75,7 @@ func (c *comparison) pair(was, now []*custodyv1.BillLine) []int {
 		for i := range was {
 			for j := range now {
 				differs := func(name string) bool {
-					return c.was[stocklist.LinePrefix(i+1)+name] != c.now[stocklist.LinePrefix(j+1)+name]
+					return c.was[typedgoods.LinePrefix(i+1)+name] != c.now[typedgoods.LinePrefix(j+1)+name]
 				}
 				if pairs[i] < 0 && !slices.Contains(pairs, j) && !slices.ContainsFunc(names, differs) && nounOf(was[i]) == nounOf(now[j]) {
 					pairs[i] = j
@@ -98,17 +99,17 @@ func (c *comparison) bill(was, now []*custodyv1.BillLine) {
 			continue
 		}
 		next++
-		c.found = append(c.found, Difference{Field: fieldPart, Was: noPart, Now: c.now[stocklist.LinePrefix(j+1)+"material"], named: true})
-		for _, name := range stocklist.MatterNames {
-			if value := c.now[stocklist.LinePrefix(j+1)+name]; value != "" && (name != "stage" || telling.IsStone(line.Material)) {
-				c.fix[stocklist.LinePrefix(next)+name] = value
+		c.found = append(c.found, Difference{Field: fieldPart, Was: noPart, Now: c.now[typedgoods.LinePrefix(j+1)+"material"], named: true})
+		for _, name := range typedgoods.MatterNames {
+			if value := c.now[typedgoods.LinePrefix(j+1)+name]; value != "" && (name != "stage" || telling.IsStone(line.Material)) {
+				c.fix[typedgoods.LinePrefix(next)+name] = value
 			}
 		}
 	}
 	for i, j := range pairs {
-		own := stocklist.LinePrefix(i + 1)
+		own := typedgoods.LinePrefix(i + 1)
 		if j >= 0 {
-			c.line(nounOf(was[i]), own, stocklist.LinePrefix(j+1))
+			c.line(nounOf(was[i]), own, typedgoods.LinePrefix(j+1))
 		} else if c.reworded || next > len(was) && !c.row.Register.BillIncomplete {
 			c.found = append(c.found, Difference{Field: fieldPart, Was: c.was[own+"material"], Now: noPart, named: true})
 			c.fix[own+"material"] = ""
@@ -123,8 +124,8 @@ func (c *comparison) bill(was, now []*custodyv1.BillLine) {
 	}
 	c.fix["weight"] = c.now["weight"]
 	for i, j := range pairs { // the weight of metal follows from the others
-		if own := stocklist.LinePrefix(i + 1); j >= 0 && otherParts && was[i].Material == custodyv1.Material_MATERIAL_METAL {
-			c.fix[own+"weight"] = c.now[stocklist.LinePrefix(j+1)+"weight"]
+		if own := typedgoods.LinePrefix(i + 1); j >= 0 && otherParts && was[i].Material == custodyv1.Material_MATERIAL_METAL {
+			c.fix[own+"weight"] = c.now[typedgoods.LinePrefix(j+1)+"weight"]
 		}
 	}
 	c.hideDerivedWeight(now)

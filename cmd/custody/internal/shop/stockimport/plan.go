@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -63,7 +64,7 @@ type Change struct {
 	Surplus uint32 `json:"surplus,omitempty"`
 
 	usual []Choice // those that a choice for all rows applies to
-	fix   stocklist.Values
+	fix   typedgoods.Values
 	row   *stocklist.Row
 	match *match
 }

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -164,7 +164,7 @@ func materials(goods *custodyv1.ItemRegister, inDetail bool) (all []string) {
 	if goods == nil {
 		return nil
 	}
-	for _, line := range append([]*custodyv1.BillLine{stocklist.AsLine(goods)}, goods.Bill...) {
+	for _, line := range append([]*custodyv1.BillLine{typedgoods.AsLine(goods)}, goods.Bill...) {
 		text := fmt.Sprint(line.Material, line.Description.GetSpecies())
 		if inDetail {
 			text += fmt.Sprint(line.Nature, line.Mass, line.Count, line.Treatments.GetCodes(), line.Composition, line.Description)

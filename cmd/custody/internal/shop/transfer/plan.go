@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -258,7 +258,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line, item *declarati
 
 // checkNumbers refuses goods that were typed in before, and remarks on other businesses' claims to their numbers.
 func (r *planner) checkNumbers(ctx context.Context, l *Line, goods *custodyv1.ItemRegister) error {
-	if report := stocklist.ReportOf(goods); report != "" {
+	if report := typedgoods.ReportOf(goods); report != "" {
 		rows, err := r.core.Book.Rows(book.WithReport(report))
 		if err != nil {
 			return err

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -42,16 +42,16 @@ func (g *Restated) register(s *summary.Summary, parts []part, how custodyv1.Acqu
 			r.Origin = line.Origin
 		}
 	}
-	_, rejection := stocklist.Rejection(r)
+	_, rejection := typedgoods.Rejection(r)
 	if rejection != nil && rejection.Reason == ledger.MassMismatch && len(r.Bill) > 0 {
 		r.Mass = nil // a piece that was weighed again differs from the sum of its parts
-		_, rejection = stocklist.Rejection(r)
+		_, rejection = typedgoods.Rejection(r)
 	}
 	if rejection != nil {
 		return refuse("it cannot be registered as described: %s", rejection.Message)
 	}
 	r.HsCode = s.HSCode
-	if _, rejection := stocklist.Rejection(r); rejection != nil { // the goods were corrected since
+	if _, rejection := typedgoods.Rejection(r); rejection != nil { // the goods were corrected since
 		r.HsCode = ""
 	}
 	return nil

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -166,7 +166,7 @@ func (c Cut) weightPerMeter(spool *goods) uint64 {
 	case c.Mass != nil && c.Length != Length{}:
 		return scale(c.Mass.Micrograms, meterMicrometers, c.Length.micrometers)
 	}
-	noted, _ := stocklist.Weighed(spool.label.Details[perMeter])
+	noted, _ := typedgoods.Weighed(spool.label.Details[perMeter])
 	return noted.GetMicrograms()
 }
 

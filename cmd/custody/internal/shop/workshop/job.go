@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -257,7 +257,7 @@ func titles(all []*goods, more ...string) string {
 
 // parseAdditions reads typed material, and checks that the rules in force can record it.
 func (j *job) parseAdditions(ctx context.Context, texts []string) ([]*custodyv1.BillLine, error) {
-	lines, err := stocklist.ParseBill("add", texts)
+	lines, err := typedgoods.ParseBill("add", texts)
 	if err != nil {
 		return nil, err
 	}

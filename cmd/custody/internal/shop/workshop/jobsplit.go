@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -91,7 +91,7 @@ func billOfSome(m *custodyv1.MatterView, count uint32) (bill []*custodyv1.BillLi
 
 // drawMetal divides an alloy into so many micrograms and the rest.
 func drawMetal(alloy []*custodyv1.Constituent, micrograms uint64) (drawn, rest []*custodyv1.Constituent) {
-	drawn = stocklist.Composition(stocklist.Proportions(alloy), micrograms)
+	drawn = typedgoods.Composition(typedgoods.Proportions(alloy), micrograms)
 	for _, c := range alloy {
 		left := c.Micrograms
 		if at := slices.IndexFunc(drawn, func(d *custodyv1.Constituent) bool { return d.Metal == c.Metal }); at >= 0 {

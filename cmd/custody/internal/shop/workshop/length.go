@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -64,7 +64,7 @@ func ParsePart(text string) (count uint32, cut *Cut, err error) {
 	for part := range strings.SplitSeq(text, "/") {
 		if length, err := ParseLength(part); err == nil && cut.Length == (Length{}) {
 			cut.Length = length
-		} else if mass, err := stocklist.Weighed(strings.TrimSpace(part)); err == nil && cut.Mass == nil && mass.Micrograms > 0 {
+		} else if mass, err := typedgoods.Weighed(strings.TrimSpace(part)); err == nil && cut.Mass == nil && mass.Micrograms > 0 {
 			cut.Mass = mass
 		} else {
 			return 0, nil, errors.New("expected a number of pieces, such as 1, or a length or weight of chain, such as 18in or 18in/3.2g")

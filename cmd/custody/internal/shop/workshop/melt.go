@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -109,13 +109,13 @@ func (j *job) charge(ctx context.Context, b *transformBuilder, g *goods, found [
 
 // pour gives a melt its output.
 func (b *transformBuilder) pour(mass *custodyv1.Mass) error {
-	var alloy []stocklist.Share
+	var alloy []typedgoods.Share
 	var in uint64
 	for _, s := range b.in {
 		if s.material != metal {
 			return fault.New(fault.Invalid, "add", "only metal is melted")
 		}
-		alloy = append(alloy, stocklist.Share{Metal: s.metal, Parts: s.micrograms})
+		alloy = append(alloy, typedgoods.Share{Metal: s.metal, Parts: s.micrograms})
 		in += s.micrograms
 	}
 	out := mass.Micrograms
@@ -124,7 +124,7 @@ func (b *transformBuilder) pour(mass *custodyv1.Mass) error {
 			vocabulary.Rounded(in, cmp.Or(mass.Unit, custodyv1.Unit_UNIT_GRAM), 3), meltLossPercentMax)
 	}
 	b.body.Outputs = []*custodyv1.Output{{
-		Material: metal, Form: custodyv1.Form_FORM_BULK, Mass: mass, Composition: stocklist.Composition(alloy, out),
+		Material: metal, Form: custodyv1.Form_FORM_BULK, Mass: mass, Composition: typedgoods.Composition(alloy, out),
 	}}
 	return b.balance(out > in)
 }

@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +28,7 @@ func ParseTake(text string) (*custodyv1.Portion, error) {
 	if count, err := ParseCount(text); err == nil && count > 0 {
 		return &custodyv1.Portion{Count: count}, nil
 	}
-	part, err := stocklist.Portion(text)
+	part, err := typedgoods.Portion(text)
 	if err != nil {
 		return nil, fmt.Errorf("%.40q: expected a number of stones, a weight or both, such as 12, 5g or 0.24ct/12", text)
 	}

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -72,7 +72,7 @@ func (s *Service) PlanRun(ctx context.Context, r Run) (*dealer.Plan, error) {
 	country := j.plan.Country("country", r.Country)
 	pieces := make([]*goods, r.Count)
 	for n := range pieces {
-		out := &custodyv1.Output{Form: finished, Mass: stocklist.BillMass(additions)}
+		out := &custodyv1.Output{Form: finished, Mass: typedgoods.BillMass(additions)}
 		body := &custodyv1.Transform{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Country: country, Additions: additions, Outputs: []*custodyv1.Output{out},
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -106,7 +106,7 @@ func (r Sizing) loss(was uint64, in gathered) (uint64, error) {
 	if r.Mass == nil || was == 0 {
 		return r.Less.GetMicrograms(), nil
 	}
-	typed := stocklist.BillMass(in.lines)
+	typed := typedgoods.BillMass(in.lines)
 	if typed == nil {
 		return 0, fault.New(fault.Missing, "add", "the added metal needs its weight, such as gold 14k 0.3g")
 	}

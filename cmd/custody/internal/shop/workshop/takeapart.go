@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -102,12 +102,12 @@ var bareWeight = lazyregexp.New(`(?i)\s([\d.]+) ?(g|ct|dwt|ozt|kg|mg)\b`)
 // completeBill fills in what was found, and fails if a line stays open.
 func (j *job) completeBill(piece *goods, found []string) error {
 	for _, text := range found {
-		d, err := stocklist.ParseLineDetails(bareWeight.ReplaceAllString(text, " mass=$1$2"), piece.Bill)
+		d, err := typedgoods.ParseLineDetails(bareWeight.ReplaceAllString(text, " mass=$1$2"), piece.Bill)
 		if err == nil {
 			err = j.fillIn(piece, d)
 		}
 		if err != nil {
-			return stocklist.ValueError("line", text, err)
+			return typedgoods.ValueError("line", text, err)
 		}
 	}
 	at := slices.IndexFunc(piece.Bill, IsOpen)

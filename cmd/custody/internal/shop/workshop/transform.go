@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -55,14 +55,14 @@ func (t Transformation) outputs() []string {
 // Check returns the errors that can be found without a node. PlanTransform calls it too.
 func (t Transformation) Check() error {
 	for _, text := range t.Out {
-		if _, err := stocklist.ParseGoods(text); err != nil {
+		if _, err := typedgoods.ParseGoods(text); err != nil {
 			return fault.At("out", err)
 		}
 	}
 	if !t.Label.Empty() && len(t.outputs()) != 1 && (t.Process != custodyv1.Process_PROCESS_SPLIT || len(t.Out) > 0) {
 		return fault.New(LabelNeedsOneItem, "", "a stock number, name or picture is for one new item")
 	}
-	_, err := stocklist.ParseBill("add", t.Add)
+	_, err := typedgoods.ParseBill("add", t.Add)
 	return err
 }
 
@@ -137,7 +137,7 @@ func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
 	if len(t.Out) != 1 {
 		return t.Take[t.Items[0]], len(t.Out) == 0 && t.Take[t.Items[0]] != nil
 	}
-	goods, err := stocklist.ParseGoods(t.Out[0])
+	goods, err := typedgoods.ParseGoods(t.Out[0])
 	if err != nil || !onlyQuantity.MatchString(t.Out[0]) {
 		return nil, false
 	}

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -157,14 +157,14 @@ func (b *transformBuilder) addRemovals(ctx context.Context, items []ledger.ItemI
 			return err
 		}
 		b.body.Filings = append(b.body.Filings, &custodyv1.Filing{Item: ref, Micrograms: filing.Micrograms})
-		composition := stocklist.Composition(stocklist.Proportions(view.Matter.GetComposition()), filing.Micrograms)
+		composition := typedgoods.Composition(typedgoods.Proportions(view.Matter.GetComposition()), filing.Micrograms)
 		b.in = addSubstances(b.in, substances(custodyv1.Material_MATERIAL_METAL, filing.Micrograms, composition)...)
 	}
 	return nil
 }
 
 func (b *transformBuilder) addAdditions(lines []string) (err error) {
-	if b.body.Additions, err = stocklist.ParseBill("add", lines); err != nil {
+	if b.body.Additions, err = typedgoods.ParseBill("add", lines); err != nil {
 		return err
 	}
 	if b.keepsParts() {
@@ -172,7 +172,7 @@ func (b *transformBuilder) addAdditions(lines []string) (err error) {
 	}
 	for i, line := range b.body.Additions {
 		if isUnweighed(line) {
-			return stocklist.ValueError("add", lines[i],
+			return typedgoods.ValueError("add", lines[i],
 				errors.New("the weight or fineness is missing: what is melted needs both, such as 'gold 18k 4.2g'"))
 		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.Micrograms, line.Composition)...)
@@ -183,7 +183,7 @@ func (b *transformBuilder) addAdditions(lines []string) (err error) {
 func (b *transformBuilder) addOutputs(lines []string) error {
 	like := b.defaults()
 	for _, text := range lines {
-		goods, err := stocklist.ParseGoods(text)
+		goods, err := typedgoods.ParseGoods(text)
 		if err != nil {
 			return fault.At("out", err)
 		}
@@ -196,7 +196,7 @@ func (b *transformBuilder) addOutputs(lines []string) error {
 		from := like
 		if b.body.Process == custodyv1.Process_PROCESS_DISASSEMBLE {
 			if from, err = b.billDefaults(goods); err != nil {
-				return stocklist.ValueError("out", text, err)
+				return typedgoods.ValueError("out", text, err)
 			}
 		}
 		output, err := goods.Output(from)
@@ -205,7 +205,7 @@ func (b *transformBuilder) addOutputs(lines []string) error {
 			err = errors.New("mass is missing: add the weight, such as mass=4.2g")
 		}
 		if err != nil {
-			return stocklist.ValueError("out", text, err)
+			return typedgoods.ValueError("out", text, err)
 		}
 		b.body.Outputs = append(b.body.Outputs, output)
 	}
@@ -228,12 +228,12 @@ func (b *transformBuilder) defaults() *custodyv1.MatterView {
 }
 
 // asPiece makes goods a piece, by default with the mass of its parts if all of them have one.
-func (b *transformBuilder) asPiece(goods *stocklist.Goods) {
+func (b *transformBuilder) asPiece(goods *typedgoods.Goods) {
 	goods.Form = custodyv1.Form_FORM_PIECE
 	if goods.Mass != nil {
 		return
 	}
-	goods.Mass = stocklist.BillMass(b.body.Additions)
+	goods.Mass = typedgoods.BillMass(b.body.Additions)
 	for _, view := range b.inputs {
 		if goods.Mass == nil || view.Matter.GetMicrograms() == 0 {
 			goods.Mass = nil
@@ -244,7 +244,7 @@ func (b *transformBuilder) asPiece(goods *stocklist.Goods) {
 }
 
 // billDefaults returns the defaults of an output that was a line of the piece's bill.
-func (b *transformBuilder) billDefaults(goods *stocklist.Goods) (*custodyv1.MatterView, error) {
+func (b *transformBuilder) billDefaults(goods *typedgoods.Goods) (*custodyv1.MatterView, error) {
 	bill := b.inputs[0].Matter.GetBill()
 	if goods.BillLine == 0 || int(goods.BillLine) > len(bill) {
 		return nil, fmt.Errorf("line=N is missing: say which of the %d lines of the piece's bill this is", len(bill))

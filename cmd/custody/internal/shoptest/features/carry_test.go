@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -308,7 +309,7 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 	sale := bt.Order
 	sale.Count = 2
 	old.Do(old.Retail.PlanSale(ctx, j.item(old, "C"), sale))
-	b := bt.Must(old.Registry.PlanFix(ctx, j.item(old, "C"), registry.Fix{Values: stocklist.Values{"1.material": "gold 18k"}, Lot: true}))
+	b := bt.Must(old.Registry.PlanFix(ctx, j.item(old, "C"), registry.Fix{Values: typedgoods.Values{"1.material": "gold 18k"}, Lot: true}))
 	bt.Must(old.Execute(ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
 	want := j.stock(old)
 	bt.WantEqual(t, "remarks", len(j.carry().Lines()), 0)

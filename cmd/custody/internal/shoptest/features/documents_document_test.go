@@ -6,9 +6,9 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -41,7 +41,7 @@ func TestSupplierStaysPrivate(t *testing.T) {
 	private := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_TRANSFER_DOCUMENT, "Example Supplier", "CA")
 	published, drawn := private, private
 	published.Publish = true
-	drawn.Quantity, drawn.Drawn = Must(stocklist.Portion("9g")), Must(stocklist.Portion("4g"))
+	drawn.Quantity, drawn.Drawn = Must(typedgoods.Portion("9g")), Must(typedgoods.Portion("4g"))
 	for _, test := range []struct {
 		origin.Document
 		number, claims string

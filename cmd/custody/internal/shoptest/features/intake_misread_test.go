@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -17,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -61,7 +61,7 @@ func (s store) isWarnedOfMisreading() bool {
 }
 
 func (s store) recordedOrigin(number string) string {
-	return stocklist.ValuesOf(s.item(number).Goods)["2.origin"]
+	return typedgoods.ValuesOf(s.item(number).Goods)["2.origin"]
 }
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {

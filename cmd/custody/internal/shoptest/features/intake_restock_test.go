@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -89,7 +90,7 @@ func (s store) order(receipt, count int) ledger.ItemID {
 func (s store) shelf() (text string) {
 	for _, l := range Must(retail.ShelfOf(s.Fresh().Core, "C-1")) {
 		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(dealer.SupplierOf(s.Core, l.ID)), " ",
-			stocklist.ValuesOf(l.Goods)["1.origin"]))
+			typedgoods.ValuesOf(l.Goods)["1.origin"]))
 	}
 	return text
 }
@@ -314,7 +315,7 @@ func TestMeltKeepsSuppliers(t *testing.T) {
 	s.imports(chains + "1,North,Peru\nC-2,Chain,14K gold,4,1,South,\n")
 	s.Do(s.Workshop.PlanMelting(t.Context(), workshop.Melting{
 		Supplies: workshop.Supplies{Picks: []workshop.Pick{{Item: s.item("C-1").ID}, {Item: s.item("C-2").ID}}},
-		Mass:     Must(stocklist.Mass("10g", custodyv1.MassBasis_MASS_BASIS_WEIGHED)), Label: dealer.Label{Stock: "BAR"},
+		Mass:     Must(typedgoods.Mass("10g", custodyv1.MassBasis_MASS_BASIS_WEIGHED)), Label: dealer.Label{Stock: "BAR"},
 	}))
 	WantEqual(t, "notes", s.item("BAR").Details, `{"melted from":"North; South"}`)
 }
@@ -324,7 +325,7 @@ func TestRowOfAnEarlierVersionIsUnchanged(t *testing.T) {
 	s := newStore(t, ledgertest.OnVersion4)
 	list := "SKU,Category,Description,Qty\n"
 	for stock, text := range map[string]string{"P-1": "14K gold ring with garnet or citrine", "": "14K gold band with garnet or citrine"} {
-		r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"},
+		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"},
 			"gold 14k", "material=gem species=garnet nature=natural stage=polished"))
 		r.Label = dealer.Label{Stock: stock, Name: "Ring", Details: map[string]string{"Description": text}}
 		s.Do(s.Registry.PlanRegistration(t.Context(), r))

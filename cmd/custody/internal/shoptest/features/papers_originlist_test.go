@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -34,8 +34,8 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 		WantEqual(t, "origin", p.Origin, Must(c, err).Origin)
 		WantText(t, string(Must(list.File("csv", nil))), p.SKU, p.Origin, p.Link, "https://")
 	}
-	s.Stone("Y", stocklist.OutsideIDs("GIA", "2300000017", "")...)
-	s.Stone("Z", stocklist.OutsideIDs("GIA", "2300000017", "")...)
+	s.Stone("Y", typedgoods.OutsideIDs("GIA", "2300000017", "")...)
+	s.Stone("Z", typedgoods.OutsideIDs("GIA", "2300000017", "")...)
 	bare := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{NoLinks: true}))
 	second := bare.Products[slices.IndexFunc(bare.Products, func(p papers.ProductOrigin) bool { return p.SKU == "Z" })]
 	WantText(t, second.Text, second.Origin, second.Warnings[0], telling.Route(second.Route))

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -23,7 +23,7 @@ import (
 const polishedDiamond = "material=diamond nature=natural stage=polished "
 
 func registerNamed(t *testing.T, shop *shoptest.Shop, name, is string, bill ...string) ledger.ItemID {
-	r := shoptest.Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...))
+	r := shoptest.Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "produced"}, bill...))
 	r.Label.Name = name
 	return shop.Do(shop.Registry.PlanRegistration(t.Context(), r)).Item
 }

@@ -13,7 +13,6 @@ import (
 	"testing/fstest"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -23,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	bt "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -75,7 +75,7 @@ func (t trade) steal(goods dealer.Target) {
 
 func TestPurchaseUndoAndNews(test *testing.T) {
 	t := newTrade(test)
-	goods := bt.Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", bt.HeatedRuby))
+	goods := bt.Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", bt.HeatedRuby))
 	goods.Goods.Bill[1].Origin[0].Producer = "Example Gems Ltd"
 	goods.Stock = "R-1"
 	ring := t.seller.Do(t.seller.Registry.PlanRegistration(t.Context(), goods))

@@ -23,6 +23,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
@@ -37,7 +38,7 @@ const (
 )
 
 func set(pairs ...string) registry.Fix {
-	f := registry.Fix{Values: stocklist.Values{}, Lot: true, NewID: true}
+	f := registry.Fix{Values: typedgoods.Values{}, Lot: true, NewID: true}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
 		f.Values[name] = value
@@ -67,7 +68,7 @@ func named(s *Shop, stock string) dealer.Target {
 	return dealer.Target{Item: Must(s.Fresh().ResolveItem(context.Background(), stock))}
 }
 
-func valuesOf(s *Shop, item dealer.Target) stocklist.Values {
+func valuesOf(s *Shop, item dealer.Target) typedgoods.Values {
 	return Must(s.Fresh().Registry.Values(context.Background(), item))
 }
 
@@ -106,7 +107,7 @@ func TestFixOfAPartlySoldLot(t *testing.T) {
 	m, ctx := NewMarket(t, ledgertest.OnVersion4), t.Context()
 	s := m.Open(m.Dealer())
 	r := Must(registry.ParseRegistration(
-		stocklist.Fields{"is": "form=piece count=5", "acquired": "produced", "processed-in": "IT"}, silverOfFive, stonesOfFive, silverOfFive))
+		typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced", "processed-in": "IT"}, silverOfFive, stonesOfFive, silverOfFive))
 	r.Stock = "A"
 	lot := s.Do(s.Registry.PlanRegistration(ctx, r))
 	for i, country := range []string{"PE", "BW", "PE"} {
@@ -144,7 +145,7 @@ func TestFixOnOlderRules(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
-	r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
+	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
 	r.Label = dealer.Label{Stock: "A", Price: money.Stored("90 USD each"), Picture: photo.Bytes()}
@@ -236,11 +237,11 @@ func TestAnyFixIsExactOrRefused(t *testing.T) {
 }
 
 // checkFixed demands the typed values, and the old ones wherever no typed value bears on them.
-func checkFixed(t *testing.T, before, typed, after stocklist.Values) {
+func checkFixed(t *testing.T, before, typed, after typedgoods.Values) {
 	t.Helper()
 	follows := map[string]string{"material": "nature stage treatments colour origin", "nature": "origin stage"}
 	weight := func(text string) uint64 {
-		mass, _ := stocklist.Weighed(text)
+		mass, _ := typedgoods.Weighed(text)
 		return mass.GetMicrograms()
 	}
 	for name, got := range after {

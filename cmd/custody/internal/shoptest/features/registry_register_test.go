@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -21,10 +21,10 @@ func TestTypedSlips(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	plan := func(carat, report string) *dealer.Plan {
-		fields := stocklist.Fields{"carat": carat, "lab": "IGI", "report": report, "nature": "natural", "acquired": "trade-in"}
+		fields := typedgoods.Fields{"carat": carat, "lab": "IGI", "report": report, "nature": "natural", "acquired": "trade-in"}
 		return Must(s.Registry.PlanRegistration(t.Context(), Must(registry.ParseRegistration(fields))))
 	}
-	if w := plan("1.07", "lg 612345679").Warnings; len(w) != 1 || w[0].Code != stocklist.GrownReport || w[0].Routine {
+	if w := plan("1.07", "lg 612345679").Warnings; len(w) != 1 || w[0].Code != typedgoods.GrownReport || w[0].Routine {
 		t.Errorf("natural with an LG report: %v", w)
 	}
 	if w := plan("107", "612345679").Warnings; len(w) != 1 || w[0].Field != "carat" || !w[0].Routine {
@@ -33,7 +33,7 @@ func TestTypedSlips(t *testing.T) {
 
 	item := s.Do(plan("1.15", "612345679"), nil)
 	s.Do(s.Registry.PlanBorder(t.Context(), item, registry.Crossing{From: "BE", To: "US", HSCode: "7102.39.0050"}))
-	weight := Must(stocklist.Portion("1.25ct"))
+	weight := Must(typedgoods.Portion("1.25ct"))
 	p := Must(s.Documents.PlanDocument(t.Context(), item, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE, SHA256: make([]byte, 32),
 		Claims: []string{"origin:documented"}, Quantity: weight, Drawn: weight,

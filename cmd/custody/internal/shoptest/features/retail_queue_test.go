@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -101,7 +101,7 @@ func TestQueuedSaleNeedsAPerson(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("Corner Shop")
-	number := stocklist.OutsideIDs("GIA", "2300000017", "")
+	number := typedgoods.OutsideIDs("GIA", "2300000017", "")
 	twice, doubted, canceled := s.Stone("A"), s.Stone("B", number...), s.Stone("C")
 	other := m.OtherComputer(s)
 	offline := m.Offline(s)

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -23,7 +23,7 @@ func newBuyerOnVersion4(t *testing.T) *Shop {
 
 // buyBrooch registers gold, mined diamonds, grown diamonds and pearls, in this order.
 func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
-	r := Must(registry.ParseRegistration(stocklist.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee,
+	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee,
 		"material=diamond nature=lab-grown stage=polished count=2 mass=1ct", "material=pearl nature=cultured species=akoya count=2 mass=4ct"))
 	item := s.Do(s.Registry.PlanRegistration(t.Context(), r)).Item
 	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: Castings}))

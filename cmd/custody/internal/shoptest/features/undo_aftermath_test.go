@@ -8,7 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -17,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -33,7 +33,7 @@ func messages(all []dealer.Warning, code fault.Code) (texts []string) {
 }
 
 func (s shop) fixes(number, name, value string) *dealer.Batch {
-	b := Must(s.Registry.PlanFix(s.ctx, s.item(number), registry.Fix{Values: stocklist.Values{name: value}, Lot: true}))
+	b := Must(s.Registry.PlanFix(s.ctx, s.item(number), registry.Fix{Values: typedgoods.Values{name: value}, Lot: true}))
 	Must(s.Execute(s.ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
 	return b
 }
@@ -54,7 +54,7 @@ func TestVoidHidesNothingSilently(t *testing.T) {
 		p := Must(s.Registry.PlanVoid(s.ctx, s.item(number), 0))
 		WantEqual(t, number+" warns", messages(p.Warnings, registry.VoidHides) != nil, hides)
 		s.Do(p, nil)
-		r := Must(registry.ParseRegistration(stocklist.Fields{"is": stone + "CA", "acquired": "produced"}))
+		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": stone + "CA", "acquired": "produced"}))
 		r.Stock = strings.ToLower(number)
 		WantEqual(t, number+" again", messages(Must(s.Registry.PlanRegistration(s.ctx, r)).Warnings, registry.VoidedBefore) != nil, hides)
 	}
@@ -93,7 +93,7 @@ func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	rings(s)
 	s.Do(s.Workshop.PlanTakingApart(s.ctx, s.item("R-1"), nil))
-	melt := workshop.Melting{Mass: Must(stocklist.Weighed("3.9g"))}
+	melt := workshop.Melting{Mass: Must(typedgoods.Weighed("3.9g"))}
 	melt.Picks = []workshop.Pick{{Item: s.item("R-2").Item}}
 	s.Do(s.Workshop.PlanMelting(s.ctx, melt))
 	gaps := Must(s.Fresh().Supplier.Gaps(""))

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -18,6 +17,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -48,7 +48,7 @@ func newBench(t *testing.T, rules ...func(*ledger.Genesis)) *bench {
 }
 
 func (b *bench) enter(stock, is string, bill ...string) dealer.Target {
-	r := Must(registry.ParseRegistration(stocklist.Fields{"is": is, "acquired": "produced"}, bill...))
+	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "produced"}, bill...))
 	r.Label.Stock = stock
 	return b.Do(b.Registry.PlanRegistration(b.t.Context(), r))
 }
@@ -113,7 +113,7 @@ func (b *bench) isCalculated(stock string) {
 	WantEqual(b.t, "basis of "+stock, b.line(stock).View.Matter.Basis, custodyv1.MassBasis_MASS_BASIS_CALCULATED)
 }
 
-func mass(text string) *custodyv1.Mass { return Must(stocklist.Weighed(text)) }
+func mass(text string) *custodyv1.Mass { return Must(typedgoods.Weighed(text)) }
 
 func (b *bench) replace(stock string, old workshop.Fate, picks ...string) (*dealer.Plan, error) {
 	return b.Workshop.PlanReplacement(b.t.Context(), b.item(stock), workshop.Replacement{Old: old, Supplies: b.pick(picks...)})

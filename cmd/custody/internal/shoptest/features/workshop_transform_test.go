@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -15,6 +14,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
@@ -84,7 +84,7 @@ func TestObstaclesNameTheirField(t *testing.T) {
 	s := m.Open(m.Dealer())
 	plan := func(line string, bill ...string) *dealer.Plan {
 		return Must(s.Registry.PlanRegistration(ctx,
-			Must(registry.ParseRegistration(stocklist.Fields{"is": line, "acquired": "trade-in"}, bill...))))
+			Must(registry.ParseRegistration(typedgoods.Fields{"is": line, "acquired": "trade-in"}, bill...))))
 	}
 	if err := cmp.Or(plan("gold 18k 4.2g").Obstacle, plan("form=piece", "gold 18k 4.2g", "silver 925 1g").Obstacle); err != nil {
 		t.Error(err)

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -68,7 +68,7 @@ func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
 	to := retail.Sale{
-		Customer: t.Values["to"], Country: site.Parsed(t, "country", stocklist.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue),
+		Customer: t.Values["to"], Country: site.Parsed(t, "country", typedgoods.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue),
 	}
 	with, err := t.itemsOf("with", dealer.InStock)
 	if err != nil {

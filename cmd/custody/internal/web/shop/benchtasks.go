@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -180,7 +180,9 @@ func (t *task) withOwn(item dealer.Target, with workshop.Supplies) workshop.Supp
 	return with
 }
 
-func (t *task) weighed(field string) *custodyv1.Mass { return site.Parsed(t, field, stocklist.Weighed) }
+func (t *task) weighed(field string) *custodyv1.Mass {
+	return site.Parsed(t, field, typedgoods.Weighed)
+}
 
 func planAssembly(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
 	return t.Dealer.Workshop.PlanRun(t.Ctx, workshop.Run{
@@ -224,8 +226,8 @@ func planMelting(t *task, item dealer.Target, with workshop.Supplies) (*dealer.P
 }
 
 func planMetal(t *task, _ dealer.Target) (*dealer.Plan, error) {
-	fields := stocklist.Fields(maps.Clone(t.Values))
-	if origin := site.Parsed(t, "origin", stocklist.ParseOrigin); origin != nil {
+	fields := typedgoods.Fields(maps.Clone(t.Values))
+	if origin := site.Parsed(t, "origin", typedgoods.ParseOrigin); origin != nil {
 		kind := words.Of(origin.Kind)
 		if len(origin.Countries) > 0 && origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
 			return nil, fault.New(fault.Invalid, "origin", "expected either %s or the mining countries", kind)

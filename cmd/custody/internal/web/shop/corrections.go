@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -122,7 +122,7 @@ func onlyFields(all []site.Field, wanted func(name string) bool) (kept []site.Fi
 }
 
 func fixFields(g *custodyv1.ItemRegister) []site.Field {
-	others := folded("Numbers and places", fieldsOf(0, slices.Concat(stocklist.NumberNames, stocklist.PlaceNames, []string{"hs"})...))
+	others := folded("Numbers and places", fieldsOf(0, slices.Concat(typedgoods.NumberNames, typedgoods.PlaceNames, []string{"hs"})...))
 	if g.GetForm() != custodyv1.Form_FORM_PIECE {
 		return append(matterFields(0, g.GetMaterial()), others...)
 	}
@@ -131,7 +131,7 @@ func fixFields(g *custodyv1.ItemRegister) []site.Field {
 		fields = append(fields, site.Field{Type: "heading", Label: fmt.Sprintf("Part %d, in one piece", i+1)})
 		fields = append(fields, matterFields(i+1, line.Material)...)
 		fields = append(fields, site.Field{
-			Name: stocklist.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Choices: []string{"false", "true"},
+			Name: typedgoods.LinePrefix(i+1) + "drop", Label: fmt.Sprintf("Remove part %d", i+1), Choices: []string{"false", "true"},
 		})
 	}
 	var added []site.Field
@@ -147,8 +147,8 @@ func matterFields(line int, material custodyv1.Material) []site.Field {
 	if telling.IsStone(material) {
 		usual = []string{"material", "weight", "count", "nature", "shape", "colour", "clarity", "treatments", "origin"}
 	}
-	rare := slices.DeleteFunc(slices.Clone(stocklist.MatterNames), func(name string) bool {
-		return slices.Contains(usual, name) || !telling.IsStone(material) && slices.Contains(stocklist.GradeNames, name)
+	rare := slices.DeleteFunc(slices.Clone(typedgoods.MatterNames), func(name string) bool {
+		return slices.Contains(usual, name) || !telling.IsStone(material) && slices.Contains(typedgoods.GradeNames, name)
 	})
 	return append(fieldsOf(line, usual...), folded("More details", fieldsOf(line, rare...))...)
 }
@@ -159,7 +159,7 @@ func fieldsOf(line int, names ...string) (fields []site.Field) {
 		field.Name = name
 		field.Label = telling.Capital(cmp.Or(field.Label, strings.ReplaceAll(name, "-", " ")))
 		if line > 0 {
-			field.Name = stocklist.LinePrefix(line) + name
+			field.Name = typedgoods.LinePrefix(line) + name
 			field.Label += fmt.Sprintf(" (part %d)", line)
 		}
 		fields = append(fields, field)
@@ -176,7 +176,7 @@ func fixMistake(t *task) error {
 	if err != nil {
 		return site.ErrNoPage
 	}
-	fix := registry.Fix{Values: stocklist.Values{}, Lot: t.Values["lot"] == "true", NewID: true}
+	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", NewID: true}
 	for _, field := range fixFields(t.Line.Goods) {
 		value := t.Values[field.Name]
 		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
@@ -235,5 +235,5 @@ func settleMisread(t *task) error {
 }
 
 func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {
-	return t.Dealer.Workshop.PlanReweigh(t.Ctx, item, workshop.Weighing{Mass: site.Parsed(t, "mass", stocklist.Weighed)})
+	return t.Dealer.Workshop.PlanReweigh(t.Ctx, item, workshop.Weighing{Mass: site.Parsed(t, "mass", typedgoods.Weighed)})
 }

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -42,8 +42,8 @@ func (t *task) creditRequest() (shipping.CreditRequest, error) {
 			return r, site.ErrNoPage
 		}
 		if i < len(parts) && parts[i] != "" {
-			if r.Parts[item], err = stocklist.PortionOrCount(parts[i]); err != nil {
-				return r, stocklist.ValueError("part", parts[i], err)
+			if r.Parts[item], err = typedgoods.PortionOrCount(parts[i]); err != nil {
+				return r, typedgoods.ValueError("part", parts[i], err)
 			}
 		}
 		if r.Parts[item] != nil || t.Values["do"] == "all" || slices.Contains(ticked, text) {

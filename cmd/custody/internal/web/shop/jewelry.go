@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -41,7 +41,7 @@ var jewelryForms = []*form{
 func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 	word := func(key, value string) string { return words.After(key+"=", strings.Join(strings.Fields(value), "")) }
 	bill := []string{t.Values["metal"]}
-	if _, err := stocklist.ParseBill("metal", bill); err != nil {
+	if _, err := typedgoods.ParseBill("metal", bill); err != nil {
 		return nil, err
 	}
 	switch stones := strings.ToLower(t.Values["stones"]); {
@@ -63,17 +63,17 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 		if material != "material=pearl" {
 			line += " stage=polished"
 		}
-		if _, err := stocklist.ParseBill("stones", []string{line}); err != nil {
+		if _, err := typedgoods.ParseBill("stones", []string{line}); err != nil {
 			return nil, err
 		}
 		bill = append(bill, line)
 	}
-	if gross := site.Parsed(t, "mass", stocklist.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
+	if gross := site.Parsed(t, "mass", typedgoods.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
 		if err := weighMetal(bill, gross.Micrograms, word("mass", t.Values["mass"])); err != nil {
 			return nil, err
 		}
 	}
-	r, err := registry.ParseRegistration(stocklist.Fields{
+	r, err := registry.ParseRegistration(typedgoods.Fields{
 		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": cmp.Or(t.Values["acquired"], "trade-in"),
 		"earlier": t.Values["earlier"], "bill-incomplete": t.Values["bill-incomplete"],
 	}, bill...)
@@ -87,11 +87,11 @@ func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
 // weighMetal gives the metal, which is the first line of a complete bill, the weight of the piece less its stones,
 // as an import does. It changes nothing if the metal has a weight, or a stone has none.
 func weighMetal(bill []string, gross uint64, typed string) error {
-	lines, err := stocklist.ParseBill("metal", bill)
+	lines, err := typedgoods.ParseBill("metal", bill)
 	if err != nil {
 		return err
 	}
-	stones := stocklist.BillMass(lines[1:])
+	stones := typedgoods.BillMass(lines[1:])
 	switch {
 	case lines[0].Mass != nil || stones == nil:
 		return nil
@@ -102,7 +102,7 @@ func weighMetal(bill []string, gross uint64, typed string) error {
 		typed = fmt.Sprintf("mass=%d.%06dg basis=calculated", rest/1e6, rest%1e6)
 	}
 	weighed := bill[0] + " " + typed
-	if _, err := stocklist.ParseBill("metal", []string{weighed}); err == nil { // else the metal cannot have a weight
+	if _, err := typedgoods.ParseBill("metal", []string{weighed}); err == nil { // else the metal cannot have a weight
 		bill[0] = weighed
 	}
 	return nil

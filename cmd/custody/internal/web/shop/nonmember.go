@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -102,7 +102,7 @@ func fitMemoSale(_ *visit, f *filled) error {
 // for a non-member only if the person says so.
 func (t *task) receiver() (member ledger.PartyID, _ *shipping.NonMember, err error) {
 	name := t.Values["to"]
-	other := &shipping.NonMember{Name: name, Address: t.Values["address"], Country: site.Parsed(t, "country", stocklist.CountryCode)}
+	other := &shipping.NonMember{Name: name, Address: t.Values["address"], Country: site.Parsed(t, "country", typedgoods.CountryCode)}
 	switch {
 	case t.Values[membership.Name] == notAMember || t.Dealer.Retail.NoMembers():
 		return member, other, nil
@@ -125,9 +125,9 @@ func (t *task) receiver() (member ledger.PartyID, _ *shipping.NonMember, err err
 func (t *task) outgoing(purpose book.Purpose) retail.Sale {
 	return retail.Sale{
 		Purpose: purpose, Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"],
-		Country: site.Parsed(t, "country", stocklist.CountryCode),
+		Country: site.Parsed(t, "country", typedgoods.CountryCode),
 		Price:   site.Parsed(t, "price", t.parsePrice),
-		Part:    site.Parsed(t, "part", stocklist.PortionOrCount),
+		Part:    site.Parsed(t, "part", typedgoods.PortionOrCount),
 		Due:     site.Parsed(t, "until", retail.ParseDue),
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -32,9 +32,9 @@ func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
 		Kind:       site.Parsed(t, "kind", words.Parse[custodyv1.DocumentKind]),
 		IssuedMs:   site.Parsed(t, "issued", parse.DayStart),
 		ExpiresMs:  site.Parsed(t, "expires", parse.DayEnd),
-		Quantity:   site.Parsed(t, "quantity", stocklist.Portion),
-		Drawn:      site.Parsed(t, "drawn", stocklist.Portion),
-		Treatments: site.Parsed(t, "treatments", stocklist.Treatments),
+		Quantity:   site.Parsed(t, "quantity", typedgoods.Portion),
+		Drawn:      site.Parsed(t, "drawn", typedgoods.Portion),
+		Treatments: site.Parsed(t, "treatments", typedgoods.Treatments),
 	})
 	if err == nil && t.Account.Discreet {
 		plan.Warnings = append(plan.Warnings, notSealed)

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -117,7 +118,7 @@ func (v *visit) sendShippingLine() error {
 func (row *shippingRow) read(kind shipping.ShipmentKind, currency string, locale format.Locale) (err error) {
 	row.request.Item = row.ID
 	if row.Part != "" {
-		if row.request.Part, err = stocklist.PortionOrCount(row.Part); err != nil {
+		if row.request.Part, err = typedgoods.PortionOrCount(row.Part); err != nil {
 			return fmt.Errorf("the part: %w", err)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -15,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -39,7 +39,7 @@ func (t *task) sale() (retail.Sale, error) {
 		Customer: t.Values["to"], Address: t.Values["address"], Invoice: t.Values["invoice"], Note: t.Values["note"],
 		Price:   site.Parsed(t, "price", t.parsePrice),
 		Day:     site.Parsed(t, "date", retail.ParseDay),
-		Country: site.Parsed(t, "country", stocklist.CountryCode),
+		Country: site.Parsed(t, "country", typedgoods.CountryCode),
 	}
 	var err error
 	if sale.Count, sale.Cut, err = workshop.ParsePart(t.Values["pieces"]); err != nil {
@@ -102,7 +102,7 @@ func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
 
 func (t *task) takingIn() retail.TakingIn {
 	return retail.TakingIn{
-		Identity: site.Parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: site.Parsed(t, "mass", stocklist.Weighed),
+		Identity: site.Parsed(t, "identity", words.Parse[custodyv1.Identity]), Mass: site.Parsed(t, "mass", typedgoods.Weighed),
 		Metal: site.Parsed(t, "metal", workshop.ParseCount),
 	}
 }
@@ -112,7 +112,7 @@ func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
-	fields := stocklist.Fields{"acquired": "trade-in"} // unless the form asks
+	fields := typedgoods.Fields{"acquired": "trade-in"} // unless the form asks
 	maps.Copy(fields, t.Values)
 	fields["origin"] = cmp.Or(site.Parsed(t, "cultivated", t.cultivatedOrigin), fields["origin"])
 	return t.planGoods(registry.ParseRegistration(fields))
@@ -139,12 +139,12 @@ func (t *task) planGoods(r registry.Registration, err error) (*dealer.Plan, erro
 // cultivatedOrigin returns the origin of stones or pearls of the form's nature that come from some countries.
 func (t *task) cultivatedOrigin(countries string) (string, error) {
 	nature, _ := words.Parse[custodyv1.Nature](t.Values["nature"])
-	kind := stocklist.CultivationOf(nature)
+	kind := typedgoods.CultivationOf(nature)
 	if kind == 0 || t.Values["origin"] != "" {
 		return "", errors.New("this is for cultured pearls and laboratory-grown stones, which have no mining country")
 	}
-	_, countries = stocklist.CutCultivation(countries)
-	origin, err := stocklist.ParseOrigin(words.Of(kind) + " " + countries)
+	_, countries = typedgoods.CutCultivation(countries)
+	origin, err := typedgoods.ParseOrigin(words.Of(kind) + " " + countries)
 	if err != nil {
 		return "", errors.New("expected every possible country, such as Japan or India/China")
 	}

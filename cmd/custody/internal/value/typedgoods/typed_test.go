@@ -1,7 +1,8 @@
-package stocklist
+package typedgoods
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -58,4 +59,15 @@ func FuzzFields(f *testing.F) {
 			t.Fatal(err)
 		}
 	})
+}
+
+func TestTypedErrorsSayWhatToType(t *testing.T) {
+	for _, c := range [][3]string{
+		{"colour", "VS1", "D to Z"}, {"clarity", "G", "such as IF"}, {"species", "ruby", "from diamond to gem"},
+		{"is", "14k white gold", "gold 3.2g"},
+	} {
+		if _, err := typedStone(c[0], c[1]).Registration(); err == nil || !strings.Contains(err.Error(), c[2]) {
+			t.Errorf("%q: got %v", c, err)
+		}
+	}
 }

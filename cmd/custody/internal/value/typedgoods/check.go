@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"errors"
@@ -19,7 +19,7 @@ import (
 // column, or flag, at fault; the error says what was expected.
 func Check(r *custodyv1.ItemRegister) (columnName string, err error) {
 	normalise(r)
-	if name, err := checkSense(r); err != nil {
+	if name, err := CheckSense(r); err != nil {
 		return name, err
 	}
 	return checkForm(r)
@@ -33,11 +33,11 @@ func normalise(r *custodyv1.ItemRegister) {
 	for _, id := range r.OutsideIds {
 		Number(id)
 	}
-	setStage(r)
+	SetStage(r)
 }
 
-// setStage says of stones that they are polished, unless their shape or the list says rough.
-func setStage(r *custodyv1.ItemRegister) {
+// SetStage says of stones that they are polished, unless their shape or the list says rough.
+func SetStage(r *custodyv1.ItemRegister) {
 	stone := r.Material == custodyv1.Material_MATERIAL_DIAMOND || r.Material == custodyv1.Material_MATERIAL_GEM
 	worked := r.Nature == custodyv1.Nature_NATURE_NATURAL || r.Nature == custodyv1.Nature_NATURE_LAB_GROWN
 	if stone && worked && r.Stage == 0 {
@@ -74,8 +74,8 @@ func grade(text string) string {
 	return strings.ToLower(text)
 }
 
-// checkSense finds what does not fit together.
-func checkSense(r *custodyv1.ItemRegister) (columnName string, err error) {
+// CheckSense finds what does not fit together.
+func CheckSense(r *custodyv1.ItemRegister) (columnName string, err error) {
 	species, kind := r.GetDescription().GetSpecies(), r.Origin[0].Kind
 	grown := kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN || kind == grownIn
 	mined := kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
@@ -129,7 +129,7 @@ var formColumns = map[string]string{
 // Rejection returns why the ledger would refuse goods whatever its state, and the field at fault if it is known.
 // It runs the ledger's own code, so that the two cannot disagree.
 func Rejection(r *custodyv1.ItemRegister) (field string, rejection *ledger.Rejection) {
-	if field, rejection = formRejection(r); rejection != nil {
+	if field, rejection = FormRejection(r); rejection != nil {
 		return field, rejection
 	}
 	if rejection = rules.CheckRegistration(r); rejection != nil {
@@ -139,8 +139,8 @@ func Rejection(r *custodyv1.ItemRegister) (field string, rejection *ledger.Rejec
 }
 
 func checkForm(r *custodyv1.ItemRegister) (field string, err error) {
-	if field, rejection := formRejection(r); rejection != nil {
-		return field, errors.New(expectedAt(field, rejection))
+	if field, rejection := FormRejection(r); rejection != nil {
+		return field, errors.New(ExpectedAt(field, rejection))
 	}
 	return "", nil
 }
@@ -156,14 +156,14 @@ var expectations = map[string]string{
 	"report":  "the number as the laboratory prints it, in letters and digits",
 }
 
-func expectedAt(field string, rejection *ledger.Rejection) string {
+func ExpectedAt(field string, rejection *ledger.Rejection) string {
 	if text := expectations[field]; text != "" {
 		return text
 	}
 	return "another value: " + rejection.Message
 }
 
-func formRejection(r *custodyv1.ItemRegister) (string, *ledger.Rejection) {
+func FormRejection(r *custodyv1.ItemRegister) (string, *ledger.Rejection) {
 	draft, err := ledger.NewDraft(&custodyv1.Event{
 		LedgerId: make([]byte, 32), Party: make([]byte, 20), Nonce: make([]byte, 16), OccurredAtMs: 1, NotAfterMs: 1,
 		Body: &custodyv1.Event_ItemRegister{ItemRegister: r},

@@ -1,4 +1,4 @@
-package stocklist_test
+package typedgoods_test
 
 import (
 	"strings"
@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -14,7 +14,7 @@ func TestLines(t *testing.T) {
 	like := &custodyv1.MatterView{
 		Material: custodyv1.Material_MATERIAL_DIAMOND, Nature: custodyv1.Nature_NATURE_NATURAL, Stage: custodyv1.Stage_STAGE_ROUGH,
 	}
-	g, err := stocklist.ParseGoods("mass=1.02ct stage=polished shape=round colour=E report=GIA:2141438167")
+	g, err := typedgoods.ParseGoods("mass=1.02ct stage=polished shape=round colour=E report=GIA:2141438167")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestLines(t *testing.T) {
 		o.Material != like.Material || o.Nature != like.Nature || o.Form != custodyv1.Form_FORM_SINGLE || len(o.OutsideIds) != 1 {
 		t.Errorf("%v", o)
 	}
-	g, err = stocklist.ParseGoods("mass=4g alloy=gold750/silver125/copper125 form=part origin=recycled fineness=750")
+	g, err = typedgoods.ParseGoods("mass=4g alloy=gold750/silver125/copper125 form=part origin=recycled fineness=750")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestRefused(t *testing.T) {
 		"basis=weighed":                "add mass",
 		"shape=round stage=half-baked": "not one of",
 	} {
-		if _, err := stocklist.ParseGoods(line); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := typedgoods.ParseGoods(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", line, err, want)
 		}
 	}
@@ -73,14 +73,14 @@ func TestComposition(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		parts := rapid.SliceOfN(rapid.Uint64Range(1, 1_000_000), 1, 11).Draw(t, "parts")
 		mass := rapid.Uint64Range(1, 9_000_000_000_000_000).Draw(t, "mass")
-		var alloy []stocklist.Share
+		var alloy []typedgoods.Share
 		var total uint64
 		for i, p := range parts {
-			alloy = append(alloy, stocklist.Share{Metal: custodyv1.Metal(i + 1), Parts: p})
+			alloy = append(alloy, typedgoods.Share{Metal: custodyv1.Metal(i + 1), Parts: p})
 			total += p
 		}
 		sum := uint64(0)
-		for _, c := range stocklist.Composition(alloy, mass) {
+		for _, c := range typedgoods.Composition(alloy, mass) {
 			sum += c.Micrograms
 			exact := float64(mass) / float64(total) * float64(parts[c.Metal-1])
 			if diff := float64(c.Micrograms) - exact; diff > 1+exact/1e12 || diff < -1-exact/1e12 {
@@ -98,7 +98,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("mass=4g alloy=gold750/silver125/copper125 form=part origin=BW/ZA mine=A_mine")
 	f.Add("mass=10ct/3 from=1:0.5ct,2:1ct treatments=H+O@2020 count=~300")
 	f.Fuzz(func(t *testing.T, line string) {
-		g, err := stocklist.ParseGoods(line)
+		g, err := typedgoods.ParseGoods(line)
 		if err != nil {
 			return
 		}
@@ -111,11 +111,11 @@ func FuzzParse(f *testing.F) {
 
 func TestSerialIsNeverChanged(t *testing.T) {
 	for _, serial := range []string{"abc1", "ABC-1", "A/1", "A.1"} {
-		if g, err := stocklist.ParseGoods("sgtin=09506000134352:" + serial); err != nil || g.OutsideIDs[0].Number != serial {
+		if g, err := typedgoods.ParseGoods("sgtin=09506000134352:" + serial); err != nil || g.OutsideIDs[0].Number != serial {
 			t.Errorf("%s: %v", serial, err)
 		}
 	}
-	if g, err := stocklist.ParseGoods("sgtin=09506000134352:ABC1"); err != nil || g.OutsideIDs[0].Number != "ABC1" {
+	if g, err := typedgoods.ParseGoods("sgtin=09506000134352:ABC1"); err != nil || g.OutsideIDs[0].Number != "ABC1" {
 		t.Errorf("%+v, %v", g, err)
 	}
 }

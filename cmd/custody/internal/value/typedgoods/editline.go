@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"cmp"
@@ -170,7 +170,7 @@ func setMaterial(l *custodyv1.BillLine, text string) error {
 	l.Metal = typed.Metal
 	l.FinenessPermyriad = typed.FinenessPermyriad
 	l.Composition = typed.Composition
-	if !wasUnweighed && l.Metal != 0 && (l.FinenessPermyriad != 0 || !isPrecious(l.Metal)) { // the form that all rules take
+	if !wasUnweighed && l.Metal != 0 && (l.FinenessPermyriad != 0 || !IsPrecious(l.Metal)) { // the form that all rules take
 		fine := uint64(cmp.Or(l.FinenessPermyriad, 10_000))
 		l.Composition = Composition([]Share{{l.Metal, fine}, {custodyv1.Metal_METAL_OTHER, 10_000 - fine}}, 10_000)
 		l.Metal = 0
@@ -280,7 +280,7 @@ func setOrigin(l *custodyv1.BillLine, text string, pieces uint32) error {
 		l.Origin = append(l.Origin, c)
 	}
 	if typed != whole {
-		return fmt.Errorf("expected weights that add up to %s", cmp.Or(exactWeight(whole/uint64(pieces), l.Material), "a known weight"))
+		return fmt.Errorf("expected weights that add up to %s", cmp.Or(ExactWeight(whole/uint64(pieces), l.Material), "a known weight"))
 	}
 	return nil
 }

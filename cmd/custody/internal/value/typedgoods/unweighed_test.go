@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"testing"

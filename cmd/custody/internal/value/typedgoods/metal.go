@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"cmp"
@@ -52,7 +52,7 @@ func keyed(line string) (fields []string, err error) {
 	fineness := ""
 	karatTyped := plainKarat.MatchString(rest)
 	if m := take(plainKarat); m != nil {
-		metals, fineness = []string{"gold"}, strings.TrimPrefix(finenessText(parse.Karat(m[1])), "0")
+		metals, fineness = []string{"gold"}, strings.TrimPrefix(FinenessText(parse.Karat(m[1])), "0")
 	} else if m := take(plainFineness); m != nil {
 		fineness = m[0]
 	} else if strings.Contains(rest, "sterling") {
@@ -71,4 +71,8 @@ func keyed(line string) (fields []string, err error) {
 		return nil, fmt.Errorf("%q: expected key=value, or a metal with its fineness and weight, such as 'gold 18k 4.2g' or 'platinum 950 6g'", strings.Join(plain, " "))
 	}
 	return append(fields, "alloy="+metals[0]+fineness), nil
+}
+
+func FinenessText(permyriad uint32) string {
+	return strings.TrimSuffix(fmt.Sprintf("%d.%d", permyriad/10, permyriad%10), ".0")
 }

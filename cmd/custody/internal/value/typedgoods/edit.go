@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"cmp"
@@ -203,7 +203,7 @@ func (e *editor) settleGross(g *custodyv1.ItemRegister, typed bool, metals []*cu
 		l.Mass = &custodyv1.Mass{Micrograms: gross + l.Mass.Micrograms - known, Basis: sum.Basis}
 		balance(l)
 	default:
-		e.fail("weight", "the parts add up to "+cmp.Or(exactWeight(known/uint64(max(g.Count, 1)), 0), "nothing")+"; correct their weights too")
+		e.fail("weight", "the parts add up to "+cmp.Or(ExactWeight(known/uint64(max(g.Count, 1)), 0), "nothing")+"; correct their weights too")
 	}
 }
 

@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"cmp"
@@ -45,7 +45,7 @@ func LinePrefix(line int) string { return strconv.Itoa(line) + "." }
 func ValuesOf(g *custodyv1.ItemRegister) Values {
 	v := Values{"hs": g.HsCode}
 	for i, place := range Places(g) {
-		v[PlaceNames[i]] = countryNames(strings.Fields(*place))
+		v[PlaceNames[i]] = CountryNames(strings.Fields(*place))
 	}
 	v.addWords("", NumberNames, FormatGoods(nil, g.OutsideIds))
 	if g.Form != custodyv1.Form_FORM_PIECE {
@@ -54,7 +54,7 @@ func ValuesOf(g *custodyv1.ItemRegister) Values {
 	}
 	pieces := max(g.Count, 1)
 	v["count"] = fmt.Sprint(pieces)
-	v["weight"] = exactWeight(g.Mass.GetMicrograms()/uint64(pieces), 0)
+	v["weight"] = ExactWeight(g.Mass.GetMicrograms()/uint64(pieces), 0)
 	v["bill-incomplete"] = strconv.FormatBool(g.BillIncomplete)
 	for i, line := range g.Bill {
 		v.addLine(LinePrefix(i+1), line, pieces)
@@ -106,7 +106,7 @@ func (v Values) addLine(prefix string, l *custodyv1.BillLine, pieces uint32) {
 		}
 	}
 	add("material", materialValue(l))
-	add("weight", exactWeight(l.Mass.GetMicrograms()/uint64(pieces), l.Material))
+	add("weight", ExactWeight(l.Mass.GetMicrograms()/uint64(pieces), l.Material))
 	add("nature", words.InFull(l.Nature))
 	add("stage", words.Of(l.Stage))
 	switch {
@@ -122,7 +122,7 @@ func (v Values) addLine(prefix string, l *custodyv1.BillLine, pieces uint32) {
 	for _, c := range sources {
 		text := originValue(c)
 		if len(sources) > 1 {
-			text = cmp.Or(text, unknownValue) + ": " + exactWeight(c.Micrograms/uint64(pieces), l.Material)
+			text = cmp.Or(text, unknownValue) + ": " + ExactWeight(c.Micrograms/uint64(pieces), l.Material)
 		}
 		for i, value := range []string{text, c.Mine, c.Producer, c.Refiner, c.RefinerId} {
 			add(SourceNames[i], value)
@@ -130,7 +130,7 @@ func (v Values) addLine(prefix string, l *custodyv1.BillLine, pieces uint32) {
 	}
 }
 
-func exactWeight(micrograms uint64, material custodyv1.Material) string {
+func ExactWeight(micrograms uint64, material custodyv1.Material) string {
 	switch {
 	case micrograms == 0:
 		return ""
@@ -140,7 +140,7 @@ func exactWeight(micrograms uint64, material custodyv1.Material) string {
 	return vocabulary.Decimal(micrograms, custodyv1.Unit_UNIT_GRAM) + " g"
 }
 
-func countryNames(codes []string) string {
+func CountryNames(codes []string) string {
 	names := make([]string, len(codes))
 	for i, code := range codes {
 		names[i] = telling.Country(code)
@@ -153,9 +153,9 @@ func originValue(c *custodyv1.OriginComponent) string {
 	case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN, c.Kind == custodyv1.OriginKind_ORIGIN_KIND_LAB_GROWN:
 		return ""
 	case c.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED:
-		return countryNames(c.Countries)
+		return CountryNames(c.Countries)
 	case provenance.Cultivated(c.Kind):
-		return vocabulary.Word(c.Kind) + " in " + countryNames(c.Countries)
+		return vocabulary.Word(c.Kind) + " in " + CountryNames(c.Countries)
 	}
 	return words.Join(" ", words.Of(c.Kind), strings.Join(c.Countries, "/"))
 }
@@ -192,7 +192,7 @@ func mainMetalOf(l *custodyv1.BillLine) custodyv1.Metal {
 func stampOf(l *custodyv1.BillLine) (custodyv1.Metal, uint32) {
 	main := mainMetalOf(l)
 	for _, c := range Composition(Proportions(l.Composition), 10_000) {
-		if c.Metal == main && isPrecious(main) {
+		if c.Metal == main && IsPrecious(main) {
 			return main, uint32(c.Micrograms)
 		}
 	}

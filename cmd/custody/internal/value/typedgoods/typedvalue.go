@@ -1,10 +1,12 @@
-package stocklist
+package typedgoods
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -68,7 +70,7 @@ func TypedTreatments(text string) (*custodyv1.Treatments, error) {
 	if err != nil || codes == "" {
 		return nil, errors.New("expected a treatment such as heated, oiled or filled, or AGTA codes such as H+O@2020")
 	}
-	return &custodyv1.Treatments{List: treatmentList, Codes: strings.Fields(codes)}, nil
+	return &custodyv1.Treatments{List: TreatmentList, Codes: strings.Fields(codes)}, nil
 }
 
 // CountryCode parses a country's name or ISO 3166-1 code.
@@ -78,3 +80,15 @@ func CountryCode(text string) (string, error) {
 	}
 	return "", errors.New("expected an ISO 3166-1 code of two letters such as BE, or a country's name")
 }
+
+// TreatmentCodes writes S, stabilised, as I, impregnated, under rules version 1, which has no S.
+func TreatmentCodes(codes []string, rulesVersion func() uint32) []string {
+	if at := slices.Index(codes, "S"); at >= 0 && rulesVersion() == ledger.RulesVersion1 {
+		codes[at] = "I"
+		slices.Sort(codes)
+	}
+	return slices.Compact(codes)
+}
+
+// TreatmentList is the year that registrations name for the AGTA codes of ledger/vocabulary.
+const TreatmentList = 2024

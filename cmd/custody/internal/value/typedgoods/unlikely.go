@@ -1,10 +1,12 @@
-package stocklist
+package typedgoods
 
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,8 +24,8 @@ type Doubt struct {
 }
 
 const (
-	veryHeavy = "very heavy for one stone"
-	notGIA    = "not the 7 to 10 digits of a GIA report"
+	VeryHeavy = "very heavy for one stone"
+	NotGIA    = "not the 7 to 10 digits of a GIA report"
 )
 
 // Doubts returns what an import would question about typed goods and their stock number.
@@ -31,27 +33,27 @@ func Doubts(g *custodyv1.ItemRegister, stock string) (doubts []Doubt) {
 	for _, id := range g.OutsideIds {
 		isReport := id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT
 		switch {
-		case g.Nature == natural && grownNumber.MatchString(id.Number):
+		case g.Nature == natural && GrownNumber.MatchString(id.Number):
 			doubts = append(doubts, Doubt{GrownReport, "nature",
 				"entered as natural, but numbers with LG are for laboratory-grown stones", id.Issuer + " " + id.Number})
-		case isReport && id.Issuer == "GIA" && !giaNumber.MatchString(id.Number):
-			doubts = append(doubts, Doubt{UnlikelyValue, "report", notGIA, id.Number})
+		case isReport && id.Issuer == "GIA" && !GIANumber.MatchString(id.Number):
+			doubts = append(doubts, Doubt{UnlikelyValue, "report", NotGIA, id.Number})
 		}
 	}
-	if ownerCode(stock) != "" {
+	if OwnerCode(stock) != "" {
 		doubts = append(doubts, Doubt{UnlikelyValue, "stock", "entered as your own, but the stock number suggests otherwise", stock})
 	}
-	if g.Nature == natural && grownCode.MatchString(stock) {
+	if g.Nature == natural && GrownCode.MatchString(stock) {
 		doubts = append(doubts, Doubt{UnlikelyValue, "stock", "entered as natural, but the stock number suggests otherwise", stock})
 	}
 	isStone := g.Material == diamond || g.Material == gem || g.Material == custodyv1.Material_MATERIAL_PEARL
 	if isStone && g.Form != custodyv1.Form_FORM_BULK {
-		doubts = append(doubts, sizeDoubts(g)...)
+		doubts = append(doubts, SizeDoubts(g)...)
 	}
 	return doubts
 }
 
-func sizeDoubts(g *custodyv1.ItemRegister) (doubts []Doubt) {
+func SizeDoubts(g *custodyv1.ItemRegister) (doubts []Doubt) {
 	add := func(field, text, value string) { doubts = append(doubts, Doubt{UnlikelyValue, field, text, value}) }
 	d := g.GetDescription()
 	carats := float64(g.Mass.Micrograms) / parse.MicrogramsPerCarat
@@ -67,12 +69,34 @@ func sizeDoubts(g *custodyv1.ItemRegister) (doubts []Doubt) {
 	case g.Count == 0 && box > 0 && (carats < box*lightest || carats > box*heaviest):
 		add("carat", "weight and measurements do not fit", parse.FormatCarats(g.Mass.Micrograms)+" ct")
 	case g.Count == 0 && box == 0 && carats > largest:
-		add("carat", veryHeavy, parse.FormatCarats(g.Mass.Micrograms)+" ct")
+		add("carat", VeryHeavy, parse.FormatCarats(g.Mass.Micrograms)+" ct")
 	}
 	for _, permyriad := range []uint32{d.GetDepthPermyriad(), d.GetTablePermyriad()} {
-		if permyriad > 100_00 || permyriad > 0 && permyriad < proportionMin*100 {
+		if permyriad > 100_00 || permyriad > 0 && permyriad < ProportionMin*100 {
 			add("", "an unlikely depth or table", parse.FormatPercent(permyriad)+" %")
 		}
 	}
 	return doubts
 }
+
+var (
+	FirmName = lazyregexp.New(`(?i)^.*\b(inc|ltd|llc|gmbh|bv|nv|jewell?ers)\b|^.*\S\s+jewel(le)?ry\b`)
+	NotAFirm = lazyregexp.New(`(?i)^(finished|estate|fine|diamond|gold|bridal) jewel`)
+	NoteMark = lazyregexp.New(`\*+|†+|‡+|\^|[¹²³⁴]|[(\[][1-9a-d][)\]]`)
+	// GrownCode matches within a stock number or a laboratory's name.
+	GrownCode = lazyregexp.New(`(?i)(?:^|\PL)(lgd?|lab ?grown|cvd|hpht|syn|moiss?|cz)(?:\PL|$)|^(lab)[-_]?\d`)
+)
+
+// OwnerCode returns the word of a stock number that speaks of ownership, as MEMO in MEMO-4, or "".
+func OwnerCode(number string) string {
+	for _, word := range parse.Words(number) {
+		word = strings.Trim(word, "0123456789")
+		if word == "cons" || len(word) > 2 && parse.TopicsOf(word).Has(parse.Ownership) {
+			return strings.ToUpper(word)
+		}
+	}
+	return ""
+}
+
+// ProportionMin tells depths apart: few stones are 25 mm deep, and few are flatter than 25 %.
+const ProportionMin = 25

@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"errors"
@@ -48,7 +48,7 @@ func (g *Goods) checkKnown() error {
 	return nil
 }
 
-func isPrecious(m custodyv1.Metal) bool { return m <= custodyv1.Metal_METAL_RUTHENIUM }
+func IsPrecious(m custodyv1.Metal) bool { return m <= custodyv1.Metal_METAL_RUTHENIUM }
 
 // mainMetal returns the metal that the goods are stamped for, or zero if they are not of metal.
 func (g *Goods) mainMetal() custodyv1.Metal {
@@ -58,7 +58,7 @@ func (g *Goods) mainMetal() custodyv1.Metal {
 		if s.Metal == custodyv1.Metal_METAL_GOLD && s.Parts >= leastGold {
 			return s.Metal
 		}
-		if main.Parts == 0 || s.Parts > main.Parts && isPrecious(s.Metal) {
+		if main.Parts == 0 || s.Parts > main.Parts && IsPrecious(s.Metal) {
 			main = s
 		}
 	}
@@ -74,7 +74,7 @@ func (g *Goods) stamp() (metal custodyv1.Metal, fineness uint32, err error) {
 		return 0, 0, errors.New("the metal is named twice; give an alloy or a main metal")
 	case len(g.Alloy) > 1 && g.Alloy[1].Metal != custodyv1.Metal_METAL_OTHER:
 		return 0, 0, errors.New("only the main metal and its fineness can be recorded here, such as 'gold 18k'; leave the other metals out")
-	case !isPrecious(g.Alloy[0].Metal) && len(g.Alloy) == 1:
+	case !IsPrecious(g.Alloy[0].Metal) && len(g.Alloy) == 1:
 		return g.Alloy[0].Metal, 0, nil
 	}
 	return g.Alloy[0].Metal, uint32(g.Alloy[0].Parts) * 10, nil

@@ -1,4 +1,4 @@
-package stocklist
+package typedgoods
 
 import (
 	"errors"
@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var refinerID = lazyregexp.New(`^CID\d{6}$`)
@@ -40,4 +41,19 @@ func LinkToken(text string) string {
 	}
 	text = strings.TrimRight(text, "/")
 	return text[strings.LastIndex(text, "/")+1:]
+}
+
+var (
+	GrownNumber = lazyregexp.New(`^(LABGROWN)?(IGI)?LG\d`)
+	GIANumber   = lazyregexp.New(`^\d{7,10}$`)
+)
+
+// ReportOf gives the laboratory and number of the goods' first report, such as "GIA 2141438171", or "".
+func ReportOf(goods *custodyv1.ItemRegister) string {
+	for _, id := range goods.GetOutsideIds() {
+		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT {
+			return id.Issuer + " " + id.Number
+		}
+	}
+	return ""
 }

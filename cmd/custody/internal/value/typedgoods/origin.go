@@ -1,0 +1,119 @@
+package typedgoods
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	farmedIn = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
+	grownIn  = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
+)
+
+// CultivationText names what needs rules version 4.
+const CultivationText = "saying where pearls were farmed or stones were grown"
+
+var CultivationPrefix = lazyregexp.New(`(?i)^\s*(?:(farmed|cultured)|(?:lab(?:oratory)?[ -])?grown)[ -]in\b\s*`)
+
+// CutCultivation splits "farmed in Japan" or "grown in India" into the kind and the rest. For other text the kind is zero.
+func CutCultivation(text string) (kind custodyv1.OriginKind, rest string) {
+	switch m := CultivationPrefix.FindStringSubmatch(text); {
+	case m == nil:
+		return 0, text
+	case m[1] != "":
+		return farmedIn, text[len(m[0]):]
+	default:
+		return grownIn, text[len(m[0]):]
+	}
+}
+
+// CultivationOf returns the kind of origin that names the countries of goods that are not mined, or zero.
+func CultivationOf(nature custodyv1.Nature) custodyv1.OriginKind {
+	switch nature {
+	case custodyv1.Nature_NATURE_CULTURED:
+		return farmedIn
+	case labGrown:
+		return grownIn
+	}
+	return 0
+}
+
+// IsCultivated reports whether goods or one of their lines say where they were farmed or grown.
+func IsCultivated(g *custodyv1.ItemRegister) bool {
+	return slices.ContainsFunc(append([]*custodyv1.BillLine{AsLine(g)}, g.Bill...), func(l *custodyv1.BillLine) bool {
+		return slices.ContainsFunc(l.Origin, func(c *custodyv1.OriginComponent) bool { return provenance.Cultivated(c.Kind) })
+	})
+}
+
+// Origin is where the whole of a row came from, as its registrant states it.
+type Origin struct {
+	Kind      custodyv1.OriginKind
+	Countries []string // ascending
+}
+
+// separators may stand between countries, beside spaces.
+const separators = "/;,"
+
+var errOrigin = errors.New("unknown, recycled, grandfathered, lab-grown, or every possible mining country as ISO 3166-1 codes such as BW or BW/ZA")
+
+// ParseOrigin reads one word, unknown, recycled, grandfathered or lab-grown, or
+// the possible mining countries: BW or Botswana, or BW/ZA where it may be either. Before
+// the countries may stand by-product, farmed in or grown in. An error says what is expected.
+func ParseOrigin(text string) (*Origin, error) {
+	if kind, rest := CutCultivation(text); kind != 0 {
+		origin, err := ParseOrigin(rest)
+		if err != nil || origin.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED {
+			return nil, errors.New("every possible country, as in farmed in Japan or grown in IN/CN")
+		}
+		return &Origin{Kind: kind, Countries: origin.Countries}, nil
+	}
+	origin, err := parseOriginCodes(text)
+	if err == nil {
+		return origin, nil
+	}
+	names := strings.FieldsFunc(strings.ReplaceAll(text, " or ", "/"), func(r rune) bool { return strings.ContainsRune(separators, r) })
+	for i, name := range names {
+		var ok bool
+		if names[i], ok = parse.Country(name); !ok {
+			return nil, err
+		}
+	}
+	return parseOriginCodes(strings.Join(names, "/"))
+}
+
+func parseOriginCodes(text string) (*Origin, error) {
+	kind, rest := custodyv1.OriginKind_ORIGIN_KIND_MINED, text
+	if first, after, _ := strings.Cut(text, " "); len(first) > 2 && !strings.ContainsAny(first, separators) {
+		var err error
+		if kind, err = words.Parse[custodyv1.OriginKind](first); err != nil {
+			return nil, errOrigin
+		}
+		rest = after
+	}
+	countries := strings.FieldsFunc(strings.ToUpper(rest), func(r rune) bool { return strings.ContainsRune(separators+" ", r) })
+	slices.Sort(countries)
+	countries = slices.Compact(countries)
+	mined := kind == custodyv1.OriginKind_ORIGIN_KIND_MINED || kind == custodyv1.OriginKind_ORIGIN_KIND_BY_PRODUCT
+	unknown := slices.ContainsFunc(countries, func(code string) bool { return !ledger.IsCountry(code) })
+	if unknown || mined != (len(countries) > 0) || len(countries) > ledger.CountriesMax {
+		return nil, errOrigin
+	}
+	return &Origin{Kind: kind, Countries: countries}, nil
+}
+
+// Component gives the origin as the one component of an item of that mass.
+func (o *Origin) Component(micrograms uint64) *custodyv1.OriginComponent {
+	return &custodyv1.OriginComponent{
+		Micrograms: micrograms,
+		Kind:       o.Kind,
+		Countries:  o.Countries,
+	}
+}
