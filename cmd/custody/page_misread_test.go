@@ -35,7 +35,7 @@ func TestPageCorrectsMisreadOrigins(t *testing.T) {
 		if isBook, _ := filepath.Match(book.FilePattern, entry.Name()); isBook {
 			db := sure(sql.Open("sqlite", "file:"+path+"?_pragma=busy_timeout(60000)"))
 			defer db.Close()
-			_, err = db.Exec(`BEGIN IMMEDIATE; DELETE FROM settings WHERE name = ?; UPDATE items SET details = '{}'; COMMIT`, string(book.MisreadItems))
+			_, err = db.Exec(`BEGIN IMMEDIATE; DELETE FROM settings WHERE name = ?; UPDATE items SET details = '{}'; COMMIT`, string("misread items"))
 		}
 		return err
 	}))

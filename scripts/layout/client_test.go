@@ -1,10 +1,10 @@
 package layout
 
 import (
-	"path/filepath"
 	"fmt"
 	"go/scanner"
 	"go/token"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"

@@ -13,7 +13,8 @@ import (
 // signsForMembers are the files and folders of front ends that record events about members, keys and votes.
 var signsForMembers = []string{"cli/admin", "cli/record.go"}
 
-// reserved has the names that front ends may not select, each with the files and folders that may.
+// reserved has the methods of the account and the client library that front ends may not call, each with the files and
+// folders that may. The type shop.Service keeps them from the core.
 var reserved = map[string][]string{
 	// The subject of 'custody book path', 'backup', 'restore', 'merge' and 'forget' is the file itself.
 	"Book": {"cli/admin/book.go", "cli/backup.go"},
@@ -23,14 +24,6 @@ var reserved = map[string][]string{
 	"AppendFinal":      signsForMembers,
 	"AppendGroup":      nil,
 	"AppendGroupFinal": nil,
-	// The core exports these for features.
-	"NewPlan":        nil,
-	"StartPlan":      nil,
-	"StartPlanAbout": nil,
-	"PlansFromCopy":  nil,
-	"SetBody":        nil,
-	"WriteNotes":     nil,
-	"WriteNotesAnd":  nil,
 }
 
 func reservedIn(t *testing.T, name, source string) (found []string) {

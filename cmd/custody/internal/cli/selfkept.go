@@ -16,7 +16,7 @@ func (a *App) IsSelfKept() bool {
 		return true
 	}
 	if a.shop != nil {
-		return dealer.IsSelfKept(a.shop.Core)
+		return a.shop.IsSelfKept()
 	}
 	_, genesis, err := a.Genesis()
 	return err == nil && selfkept.Is(genesis.Name)

@@ -18,8 +18,8 @@ import (
 const CarriedOver fault.Code = "carried-over"
 
 // CheckNotCarried fails if one of the items was carried to another profile. The zero item stands for new goods.
-func CheckNotCarried(s *Service, items ...ledger.ItemID) error {
-	if !IsSelfKept(s) {
+func (s *Service) CheckNotCarried(items ...ledger.ItemID) error {
+	if !s.IsSelfKept() {
 		return nil
 	}
 	profile, err := s.Book.Note(book.CarriedTo, "")
@@ -50,7 +50,7 @@ func checkPlansNotCarried(s *Service, events []*Plan) error {
 		}
 		items = append(items, p.items()...)
 	}
-	return CheckNotCarried(s, items...)
+	return s.CheckNotCarried(items...)
 }
 
 // NewReplay returns one plan for steps that repeat events of another ledger, each named by its Change.Repeats.

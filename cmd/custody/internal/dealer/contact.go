@@ -63,7 +63,7 @@ func (s *AddressBook) ledgerMark() string { return fmt.Sprintf("%x", s.core.Book
 
 // CheckCard returns an error if a card names another ledger.
 func (s *AddressBook) CheckCard(c Card) error {
-	if c.Ledger == "" && !IsSelfKept(s.core) || c.Ledger == s.ledgerMark() {
+	if c.Ledger == "" && !s.core.IsSelfKept() || c.Ledger == s.ledgerMark() {
 		return nil
 	}
 	return fault.New(CardOfOtherLedger, "", "the card of %.60q is of another ledger; "+
@@ -237,7 +237,7 @@ func (s *Service) Names() map[ledger.PartyID]string {
 
 // Card returns the business's own card.
 func (s *AddressBook) Card() (Card, error) {
-	if IsSelfKept(s.core) {
+	if s.core.IsSelfKept() {
 		return Card{}, ErrSelfKept
 	}
 	own, err := s.core.Book.Business()

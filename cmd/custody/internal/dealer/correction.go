@@ -18,6 +18,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// misreadItemsSetting has how far the imported items were searched for misread origins, and those that have one.
+const misreadItemsSetting book.Setting = "misread items"
+
 // OriginsMisread is the code of the warning that goods have an origin that their list did not state.
 const OriginsMisread fault.Code = "origins-misread"
 
@@ -140,12 +143,12 @@ func (s *Service) searchImports() (map[ledger.ItemID][]stocklist.Misreading, err
 		Mark  int64
 		Items []ledger.ItemID
 	}
-	text, _ := s.Book.Setting(book.MisreadItems)
+	text, _ := s.Book.Setting(misreadItemsSetting)
 	_ = json.Unmarshal([]byte(text), &last) // without it, all are read
 	found, mark, err := s.hooks.Misreadings(s.Book, last.Mark, last.Items)
 	if err == nil && mark != last.Mark {
 		last.Mark, last.Items = mark, slices.Collect(maps.Keys(found))
-		remember(s.Book, book.MisreadItems, book.JSONText(last))
+		remember(s.Book, misreadItemsSetting, book.JSONText(last))
 	}
 	return found, err
 }

@@ -3,6 +3,7 @@ package dealer
 import (
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -30,3 +31,9 @@ func (r Records) StockTakeBegan() (time.Time, error) { return r.book.StockTakeBe
 
 // ScansCount returns the number of scans of the open stock-take.
 func (r Records) ScansCount() (int, error) { return r.book.ScansCount() }
+
+// Sales returns the sales in the form in which backups are compared.
+func (r Records) Sales() (backup.Sales, error) { return backup.SalesOf(r.book) }
+
+// Lacks names those of the sales that the book does not have.
+func (r Records) Lacks(sales backup.Sales) ([]string, error) { return sales.NotIn(r.book) }

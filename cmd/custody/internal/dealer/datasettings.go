@@ -4,6 +4,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
 // Settings are the business's own details and preferences.
@@ -42,4 +43,14 @@ func (s Settings) SetPosition(watcher book.Setting, position string) error {
 		tx.SetSetting(watcher, position)
 		return nil
 	})
+}
+
+// ComputerName returns the name of the computer that has a key, or "".
+func (s Settings) ComputerName(key sign.KeyID) (string, error) {
+	return s.book.Note(book.ComputerName, ledger.KeyIDText(key))
+}
+
+// NameComputer sets a ComputerName.
+func (s Settings) NameComputer(key sign.KeyID, name string) error {
+	return s.book.SetNote(book.ComputerName, ledger.KeyIDText(key), name)
 }

@@ -15,6 +15,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+const disputeKind book.Kind = "dispute" // by event: JSON, its ground and outcome
+
 // rulingShown is for how long the inbox shows how a dispute ended.
 const rulingShown = 30 * 24 * time.Hour
 
@@ -68,12 +70,12 @@ func (u *update) keepRulings(t *book.Tx, f *Fetched) {
 		}
 	}
 	for id, d := range ended {
-		t.SetNote(book.Dispute, id.String(), book.JSONText(d))
+		t.SetNote(disputeKind, id.String(), book.JSONText(d))
 	}
 }
 
 func disputeNotes(b *book.Book) (map[ledger.EventID]disputeNote, error) {
-	texts, err := b.Notes(book.Dispute)
+	texts, err := b.Notes(disputeKind)
 	all := map[ledger.EventID]disputeNote{}
 	for subject, text := range texts {
 		var d disputeNote
@@ -105,7 +107,7 @@ func (s *Service) syncDisputes(ctx context.Context) error {
 			text = book.JSONText(d)
 		}
 		if err := s.Book.Derive(func(t *book.Tx) error {
-			t.SetNote(book.Dispute, id.String(), text)
+			t.SetNote(disputeKind, id.String(), text)
 			return nil
 		}); err != nil {
 			return err

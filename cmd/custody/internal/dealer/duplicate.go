@@ -43,7 +43,7 @@ func (s *Service) duplicatesOf(ctx context.Context, f *Fetched) (found []Duplica
 			return nil, err
 		}
 		if len(found) == 0 {
-			step := ReaderOf(s).Choose("Call your association about it.", "Check both records.")
+			step := s.Reader().Choose("Call your association about it.", "Check both records.")
 			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. " + step})
 		}
 	}
@@ -89,7 +89,7 @@ func duplicate(number *custodyv1.OutsideId, story string) *Duplicate {
 
 func (s *Service) stolen(number *custodyv1.OutsideId, call string) *Duplicate {
 	text := words.OneLine(numberText(number))
-	step := ReaderOf(s).Choose("Call "+call, "Find out why")
+	step := s.Reader().Choose("Call "+call, "Find out why")
 	return &Duplicate{
 		Number: text,
 		Text:   "Goods with the number " + text + " are reported stolen. " + step + " before you buy or sell them.",

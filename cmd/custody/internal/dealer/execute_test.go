@@ -15,7 +15,7 @@ func TestDryRunSendsNoPendingRequest(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A")
 	s.KillAfter(t, "stored", func() { _, _ = sell(s, "1", item, Order) })
-	dry := NewShop(&dealer.Service{Book: s.Book, Client: s.Client, Now: s.Now, DryRun: true})
+	dry := NewShop(&dealer.Service{Book: s.Book, Config: dealer.Config{Client: s.Client, Now: s.Now, DryRun: true}})
 	_, err := sell(dry.Fresh(), "2", item, Order)
 	WantEqual(t, "refusal", fault.CodeOf(err), dealer.ItemPending)
 	WantEqual(t, "pending requests", len(Must(dry.PendingRequests())), 1)

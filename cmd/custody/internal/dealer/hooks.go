@@ -56,6 +56,7 @@ func (s *Service) Connect(hooks Hooks) {
 			panic("dealer: hook " + field.Name + " is not set")
 		}
 	}
+	s.Data = DataOf(s.Book)
 	s.Watchlists = watchlist.New(s.Book)
 	s.Drafts = &Drafts{core: s}
 	s.LossCheck = &LossCheck{core: s}

@@ -14,6 +14,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
+// handledNote is a note by an advisory's handle or a concern's key: the shop has dealt with it.
+const handledNote book.Kind = "advisory handled"
+
 // Problems returns the line's stops and warnings, except that something is not checked.
 func (l *Line) Problems() summary.Concerns { return format.Problems(l.Concerns) }
 
@@ -111,10 +114,10 @@ func (s *Service) MarkHandled(items ...ledger.ItemID) error {
 			return fault.New(fault.Invalid, "", "%s has no advisory, stop or warning", l.Title())
 		}
 		for _, a := range l.Advisories.All() {
-			notes = append(notes, book.Note{Kind: book.Handled, Subject: a.Handle.String(), Value: "yes"})
+			notes = append(notes, book.Note{Kind: handledNote, Subject: a.Handle.String(), Value: "yes"})
 		}
 		for _, c := range l.News() {
-			notes = append(notes, book.Note{Kind: book.Handled, Subject: l.keyOf(c), Value: "yes"})
+			notes = append(notes, book.Note{Kind: handledNote, Subject: l.keyOf(c), Value: "yes"})
 		}
 	}
 	return s.WriteNotes(notes...)

@@ -17,7 +17,7 @@ import (
 // Listed is Stock for a node's own lists. Items are described as they stand for a party, which may be another one.
 func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.ItemQuery, q Query) (*Stock, error) {
 	own := s
-	s = &Service{Data: DataOf(s.Book), Book: s.Book, Client: s.Client, Now: s.Now, subject: of}
+	s = &Service{Book: s.Book, Config: Config{Client: s.Client, Now: s.Now}, subject: of}
 	s.Connect(own.hooks)
 	views := map[ledger.ItemID]*custodyv1.ItemView{}
 	for _, list := range lists {

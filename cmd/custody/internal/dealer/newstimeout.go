@@ -7,6 +7,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
+const newsTimedOutSetting book.Setting = "news timeout" // when advisories or records last failed to arrive
+
 // Records and advisories need a quorum and a current index, and no command may hang on them.
 const (
 	NewsTimeout      = 5 * time.Second
@@ -18,11 +20,11 @@ const (
 
 // patience returns the timeout for news, which is short if the last one ran out, and a function to call if this one does.
 func patience(b *book.Book) (timeout time.Duration, ranOut func()) {
-	text, _ := b.Setting(book.NewsTimedOut)
+	text, _ := b.Setting(newsTimedOutSetting)
 	if last, _ := time.Parse(time.RFC3339, text); time.Since(last).Abs() < newsRetryPeriod {
 		return newsRetryTimeout, func() {}
 	}
-	return NewsTimeout, func() { remember(b, book.NewsTimedOut, time.Now().Format(time.RFC3339)) }
+	return NewsTimeout, func() { remember(b, newsTimedOutSetting, time.Now().Format(time.RFC3339)) }
 }
 
 // awaitNews calls ask with the timeout for news.

@@ -232,7 +232,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 		return
 	}
 	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
-		tx.SetNote(book.Dispute, event.ID.String(),
+		tx.SetNote(disputeKind, event.ID.String(),
 			book.JSONText(disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}))
 	}
 	offers := map[ledger.EventID]*custodyv1.Offer{}

@@ -24,6 +24,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+const listedNamesSetting book.Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
+
 // SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
 // rules and lists, an answer that is not recorded, and BookCorrections. It syncs only if the book has any of these.
 func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
@@ -164,7 +166,7 @@ func (p *screeningSetup) findListed(edition string) error {
 	}
 	names := slices.Sorted(maps.Keys(listed))
 	key := digest(program(), edition, names)
-	result, _ := s.Book.Setting(book.ListedNames)
+	result, _ := s.Book.Setting(listedNamesSetting)
 	if !strings.HasPrefix(result, key) {
 		watchlist, err := s.Watchlists.Watchlist()
 		if err != nil {
@@ -176,7 +178,7 @@ func (p *screeningSetup) findListed(edition string) error {
 				result += " " + digest(name)
 			}
 		}
-		remember(s.Book, book.ListedNames, result)
+		remember(s.Book, listedNamesSetting, result)
 	}
 	for _, name := range names {
 		listed[name] = strings.Contains(result, digest(name))

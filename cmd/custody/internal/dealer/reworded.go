@@ -13,6 +13,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
+// noneRewordedSetting is set once this computer has looked for such texts, and found none.
+const noneRewordedSetting book.Setting = "none reworded"
+
 // TextReworded is the code of a warning about a stored text that release 350d5ede may have changed. Its page reworded
 // all that it showed to a shop on its own, and saving a form stored the result.
 const TextReworded fault.Code = "text-reworded"
@@ -58,9 +61,9 @@ var rewordings = [][2]string{
 // its own, or one that its stock was carried to.
 func (s *Service) rewordedTexts() ([]Warning, error) {
 	checked, checkedErr := s.Book.Note(book.TextsChecked, "")
-	none, noneErr := s.Book.Setting(book.NoneReworded)
+	none, noneErr := s.Book.Setting(noneRewordedSetting)
 	carried, err := s.Book.Notes(book.CarriedFrom)
-	if err := cmp.Or(checkedErr, noneErr, err); err != nil || checked != "" || none != "" || !IsSelfKept(s) && len(carried) == 0 {
+	if err := cmp.Or(checkedErr, noneErr, err); err != nil || checked != "" || none != "" || !s.IsSelfKept() && len(carried) == 0 {
 		return nil, err
 	}
 	if slices.Contains(slices.Collect(maps.Values(carried)), "") { // the names are still being carried over
@@ -97,7 +100,7 @@ func (s *Service) rewordedTexts() ([]Warning, error) {
 	}
 	if len(warnings) == 0 {
 		_ = s.Book.UpdateCopy(func(t *book.Tx) error { // else the next call looks again
-			t.SetSetting(book.NoneReworded, "true")
+			t.SetSetting(noneRewordedSetting, "true")
 			return nil
 		})
 	}
@@ -107,4 +110,4 @@ func (s *Service) rewordedTexts() ([]Warning, error) {
 const rewordedPlacesShown = 10
 
 // DismissReworded ends the warnings with the code TextReworded, on all computers of the business.
-func DismissReworded(s *Service) error { return s.Book.SetNote(book.TextsChecked, "", "true") }
+func (s *Service) DismissReworded() error { return s.Book.SetNote(book.TextsChecked, "", "true") }

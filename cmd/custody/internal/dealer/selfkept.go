@@ -14,11 +14,11 @@ var ErrSelfKept = fault.New(SelfKept, "",
 	"you keep your records alone, so nobody else can open them or take part; give others a declaration or a certificate instead")
 
 // IsSelfKept reports whether the business keeps its ledger alone.
-func IsSelfKept(s *Service) bool { return s.Client != nil && selfkept.Is(s.Client.Genesis().Name) }
+func (s *Service) IsSelfKept() bool { return s.Client != nil && selfkept.Is(s.Client.Genesis().Name) }
 
-// ReaderOf returns whom the service writes for.
-func ReaderOf(s *Service) words.Reader {
-	if IsSelfKept(s) {
+// Reader returns whom the service writes for.
+func (s *Service) Reader() words.Reader {
+	if s.IsSelfKept() {
 		return words.Alone
 	}
 	return words.Member

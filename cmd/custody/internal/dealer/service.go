@@ -29,18 +29,14 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Service is one party at work. It is safe for concurrent use, as far as its functions are.
-type Service struct {
+// Config is what a Service works with. Front ends may change it before they use the service.
+type Config struct {
 	// Scopes are those of this computer's key; zero if they are not known.
 	Scopes ledger.Scopes
 	// DryRun has Execute stop before it signs. It is a mode of the service, because planning syncs, and a sync would
 	// send pending requests, post mail and sign for kept memo goods.
 	DryRun bool
 
-	// Data is the front ends' access to the book.
-	Data
-
-	Book   *book.Book
 	Client *client.Client
 	Now    func() time.Time // times are written in its zone
 	// Signer opens the key.
@@ -57,16 +53,27 @@ type Service struct {
 	WithSigns bool
 	// AfterStep, if set, lets tests interrupt Execute.
 	AfterStep func(step string)
+}
 
-	publicKey func() sign.PublicKey // needs no passphrase; zero without a key file
-	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
-
-	// Connect sets these.
+// Parts are the parts of the core that front ends use whole. Connect sets them.
+type Parts struct {
+	Data
 	Watchlists  *watchlist.Store
 	Drafts      *Drafts
 	LossCheck   *LossCheck
 	AddressBook *AddressBook
-	hooks       Hooks
+}
+
+// Service is one party at work. It is safe for concurrent use, as far as its functions are.
+type Service struct {
+	Config
+	Parts
+	Book *book.Book
+
+	publicKey func() sign.PublicKey // needs no passphrase; zero without a key file
+	subject   ledger.PartyID        // whose goods are listed, if not those of the book's party
+
+	hooks Hooks
 
 	written atomic.Int64 // events recorded since the last CopyWrites
 
@@ -102,7 +109,7 @@ func Open(a *account.Account) (*Service, error) {
 			return nil, err
 		}
 	}
-	s := &Service{Data: DataOf(b), Book: b, Client: c, Now: a.Now, Mail: a.Mail(c), OwnBackup: backup.NewKeeper(a, b, c)}
+	s := &Service{Book: b, Config: Config{Client: c, Now: a.Now, Mail: a.Mail(c), OwnBackup: backup.NewKeeper(a, b, c)}}
 	s.Signer = func() (Signer, error) {
 		if s.DryRun {
 			return Signer{}, errDryRun

@@ -41,8 +41,8 @@ func noteSheetNodes(b *book.Book, members client.Members, now time.Time) {
 }
 
 // NoteSheetPrinted records that the recovery sheet has the addresses of members, which ends the warning SheetOutdated.
-func NoteSheetPrinted(b *book.Book, members client.Members) error {
-	return saveSheetNodes(b, members, "")
+func (s Settings) NoteSheetPrinted(members client.Members) error {
+	return saveSheetNodes(s.book, members, "")
 }
 
 func saveSheetNodes(b *book.Book, members client.Members, changed string) error {

@@ -28,7 +28,7 @@ func TestNewAddressOutdatesTheSheet(t *testing.T) {
 		dealer.IsSheetOutdated(b, moved, now),
 		dealer.IsSheetOutdated(b, moved, now.Add(dealer.SheetNews)),
 	}
-	Must(0, dealer.NoteSheetPrinted(b, moved))
+	Must(0, dealer.DataOf(b).Settings.NoteSheetPrinted(moved))
 	if got = append(got, dealer.IsSheetOutdated(b, moved, now)); !slices.Equal(got, []bool{false, true, false, false}) {
 		t.Errorf("at first, after a move, later, and after printing: %v", got)
 	}

@@ -20,6 +20,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+const ownRecordSetting book.Setting = "own record" // the party's role and country on the ledger
+
 // ItemSummary is an item's summary as the book has it.
 type ItemSummary struct {
 	// Summary has no private concern but unconfirmed advisories. Unless Current, it has summary.NotChecked.
@@ -132,7 +134,7 @@ func (s *Service) isPlain(row *book.Row) bool {
 // ownRecord returns the business's role and country, as the first sync has copied them.
 func ownRecord(b *book.Book) rules.Party {
 	me := rules.Party{ID: b.Party}
-	text, _ := b.Setting(book.OwnRecord)
+	text, _ := b.Setting(ownRecordSetting)
 	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // without them, summarizeView names no owner
 	return me
 }

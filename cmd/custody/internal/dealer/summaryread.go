@@ -162,7 +162,7 @@ func (s *Service) readPromptly(ctx context.Context, q SummaryQuery) (refused []p
 	switch {
 	case signsLists:
 		timeout = recordTimeout
-		remember(s.Book, book.NewsTimedOut, "")
+		remember(s.Book, newsTimedOutSetting, "")
 	case !errors.Is(err, client.ErrNoAdvisories) && !wire.RefusedFor(err, client.ReasonNotFound) &&
 		!wire.RefusedFor(err, client.ReasonNotPermitted):
 		return nil, nil

@@ -23,7 +23,7 @@ func (s *Service) UpdateSummaries(ctx context.Context, recheck ...ledger.ItemID)
 	defer s.summarizing.Unlock()
 	if ownRecord(s.Book).Country == "" {
 		if own, err := s.Client.GetParty(ctx, s.Book.Party, client.Stale); err == nil {
-			remember(s.Book, book.OwnRecord, fmt.Sprintf("%d %s", own.GetParty().GetRole(), own.GetParty().GetCountry()))
+			remember(s.Book, ownRecordSetting, fmt.Sprintf("%d %s", own.GetParty().GetRole(), own.GetParty().GetCountry()))
 		}
 	}
 	setup, err := s.screeningSetup()

@@ -10,7 +10,7 @@ import (
 const unitSample = 200
 
 // MetalUnit returns the unit in which most of the first goods on the shelf were evidently weighed.
-func MetalUnit(s *Service) format.MetalUnit {
+func (s *Service) MetalUnit() format.MetalUnit {
 	lines, _ := s.Matching(Query{State: InStock}) // a failure leaves grams
 	lead := 0
 	for _, l := range lines[:min(len(lines), unitSample)] {

@@ -48,7 +48,7 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	if revived := s.LossCheck.RevivedKeys(); revived != "" {
 		warnings = slices.Insert(warnings, 0, Warning{Code: KeyRevived, Message: revived})
 	}
-	if moved, ok := errors.AsType[*fault.Error](CheckNotCarried(s, ledger.ItemID{})); ok {
+	if moved, ok := errors.AsType[*fault.Error](s.CheckNotCarried(ledger.ItemID{})); ok {
 		warnings = append(warnings, Warning{Code: CarriedOver, Message: moved.Error()})
 	}
 	if own.GetParty().GetSuspended() {

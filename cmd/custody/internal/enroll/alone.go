@@ -162,7 +162,7 @@ func (s *staging) found(ctx context.Context, ledgerName string, applicant Applic
 		return key, sheet, err
 	}
 	sheet = NewRecoverySheet(request, EncodePaperKey(recovery), c.Genesis().Name, client.Members{}, "")
-	if err := dealer.DismissReworded(shop.Core); err != nil { // a new book has nothing to check
+	if err := shop.DismissReworded(); err != nil { // a new book has nothing to check
 		return key, sheet, err
 	}
 	return key, sheet, b.SetBusiness(book.Business{Name: applicant.Name, Country: applicant.Country})

@@ -12,7 +12,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -44,7 +43,7 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 	if err != nil {
 		return nil, err
 	}
-	defer s.Book.Close()
+	defer s.Close()
 	e, record, answer, err := findInvitedComputer(a, file)
 	if err != nil {
 		return nil, err
@@ -56,7 +55,7 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 	// The other computer wrote the event, and must get no more than it was invited to.
 	body, _ := event.Body.(*custodyv1.KeyAdd)
 	added, err := sign.ParsePublicKey(body.GetKey())
-	if err != nil || ledger.Scopes(body.Scopes) != e.Scopes || event.Party != s.Book.Party || event.Ledger != s.Book.Ledger {
+	if err != nil || ledger.Scopes(body.Scopes) != e.Scopes || event.Party != s.Party || event.Ledger != s.Client.LedgerID() {
 		return nil, fault.New(ExceedsInvitation, "",
 			"%s asks for more than the invitation allows, so nothing was signed; make a new invitation", file.Name)
 	}
@@ -65,7 +64,7 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 		return nil, err
 	}
 	signed, err := signLast(d, key.Private)
-	if err = cmp.Or(err, s.Book.SetNote(book.ComputerName, ledger.KeyIDText(added.ID()), e.Name)); err != nil {
+	if err = cmp.Or(err, s.Settings.NameComputer(added.ID(), e.Name)); err != nil {
 		return nil, err
 	}
 	receipt, err := s.Client.Append(ctx, signed)
@@ -101,12 +100,12 @@ func Computers(ctx context.Context, a *account.Account) ([]Computer, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer s.Book.Close()
+	defer s.Close()
 	own, err := a.KeyFile()
 	if err != nil {
 		return nil, err
 	}
-	party, err := s.Mail.KeyLog().Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Book.Party})
+	party, err := s.Mail.KeyLog().Compare(ctx, keylog.Comparison{Client: s.Client, Party: s.Party})
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +117,7 @@ func Computers(ctx context.Context, a *account.Account) ([]Computer, error) {
 		c := Computer{Scopes: ledger.Scopes(k.Scopes)}
 		copy(c.Key[:], k.KeyId)
 		c.This = c.Key == own.Public.ID()
-		c.Name, err = s.Book.Note(book.ComputerName, ledger.KeyIDText(c.Key))
+		c.Name, err = s.Settings.ComputerName(c.Key)
 		if err != nil {
 			return nil, err
 		}

@@ -197,8 +197,8 @@ func fillBook(a *account.Account, p *pendingJoin) error {
 	if err != nil {
 		return err
 	}
-	defer s.Book.Close()
-	if own, err := s.Book.Business(); err != nil || own.Name != "" { // done before
+	defer s.Close()
+	if own, err := s.Settings.Letterhead(); err != nil || own.Name != "" { // done before
 		return err
 	}
 	key, err := a.KeyFile()
@@ -209,14 +209,15 @@ func fillBook(a *account.Account, p *pendingJoin) error {
 		return err
 	}
 	for _, card := range dealer.Cards(strings.Join(p.Cards, " ")) {
-		if card.Party == s.Book.Party {
+		if card.Party == s.Party {
 			continue
 		}
 		if err := s.AddressBook.AddCard(card); err != nil {
 			a.Warn(err)
 		}
 	}
-	return s.Book.SetBusiness(book.Business{Name: p.request.LegalName.Value, Country: p.request.Admit.Country})
+	_, err = s.Settings.SetLetterhead(book.Business{Name: p.request.LegalName.Value, Country: p.request.Admit.Country})
+	return err
 }
 
 // sendRequest hands the request to the node, and returns the words to compare.

@@ -46,11 +46,11 @@ func (plan *JoinPlan) lostBusiness(ctx context.Context, profile *account.Profile
 	if err != nil {
 		return book.Business{}, false
 	}
-	defer s.Book.Close()
+	defer s.Close()
 	_, _ = s.Recovery.FindLosses(ctx) // otherwise the last result holds
 	keys := s.Mail.KeyLog()
-	own, err := s.Book.Business()
-	return own, err == nil && keys.LockedOut() && ledger.NewPartyID(keys.Own) == s.Book.Party
+	own, err := s.Settings.Letterhead()
+	return own, err == nil && keys.LockedOut() && ledger.NewPartyID(keys.Own) == s.Party
 }
 
 // renew saves p with a new request for the keys of the lost business, so party id, book and sheet stay the same.

@@ -273,9 +273,9 @@ func (p *pendingJoin) makeDiscreet(a *account.Account, folder string) error {
 	if err != nil {
 		return err
 	}
-	defer s.Book.Close()
+	defer s.Close()
 	for party, name := range s.Names() {
-		if party != s.Book.Party {
+		if party != s.Party {
 			p.Cards = append(p.Cards, dealer.Card{Party: party, Name: name}.String())
 		}
 	}

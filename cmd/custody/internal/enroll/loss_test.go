@@ -8,22 +8,22 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 // counter is one run of a program on a computer.
 type counter struct {
-	*shop.Service
+	*shoptest.Shop
 	t *testing.T
 }
 
 func (g *guild) counter(a *account.Account) counter {
-	s := must(shop.Open(a))
+	s := shoptest.NewShop(must(dealer.Open(a)))
 	g.t.Cleanup(func() { s.Book.Close() })
 	return counter{s, g.t}
 }

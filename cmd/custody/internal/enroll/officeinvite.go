@@ -160,8 +160,8 @@ func (o *Office) cards(r InviteRequest) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer s.Book.Close()
-	own, err := s.Book.Business()
+	defer s.Close()
+	own, err := s.Settings.Letterhead()
 	var cards []string
 	if telephone := cmp.Or(r.Telephone, own.Telephone); telephone != "" {
 		cards = append(cards, dealer.Card{Party: o.signer.party, Name: o.association.Name, Telephone: telephone}.String())

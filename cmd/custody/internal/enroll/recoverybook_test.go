@@ -13,15 +13,15 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/mailbox"
 )
 
 // backUpNote syncs a new note on a computer.
-func (g *guild) backUpNote(a *account.Account, subject string) *shop.Service {
+func (g *guild) backUpNote(a *account.Account, subject string) *shoptest.Shop {
 	must(a.OpenKey())
-	s := must(shop.Open(a))
+	s := shoptest.NewShop(must(dealer.Open(a)))
 	g.t.Cleanup(func() { s.Book.Close() })
 	noError(g.t, s.Book.SetNote(book.Telephone, subject, "555-0100"))
 	noError(g.t, s.SyncBook(g.t.Context()))

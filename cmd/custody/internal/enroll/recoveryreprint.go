@@ -23,7 +23,7 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if err != nil {
 		return sheet, err
 	}
-	defer s.Book.Close()
+	defer s.Close()
 	r.client = s.Client
 	members, err := s.Client.AskMembers(ctx)
 	if err != nil {
@@ -37,11 +37,11 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if !slices.ContainsFunc(response.Party.Keys, isSheets) {
 		return sheet, fault.New(RecoveryRefused, "", "the key on this sheet is not the recovery key of your business")
 	}
-	own, err := s.Book.Business()
+	own, err := s.Settings.Letterhead()
 	sheet = RecoverySheet{
 		Business: cmp.Or(r.Business, own.Name), Key: EncodePaperKey(r.key), Party: r.Party.String(),
 		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(),
 		Association: r.sponsor(response.Party), Nodes: dealer.NodeAddresses(members),
 	}
-	return sheet, cmp.Or(err, dealer.NoteSheetPrinted(s.Book, members))
+	return sheet, cmp.Or(err, s.Settings.NoteSheetPrinted(members))
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -41,7 +40,7 @@ func (r *RecoveryPlan) compareSales(ctx context.Context, result *Recovered) erro
 	}
 	defer restored.Close()
 	for i, line := range result.OtherLines {
-		if result.OtherLines[i].NotRestored, err = line.Sales.NotIn(restored.Book); err != nil {
+		if result.OtherLines[i].NotRestored, err = restored.Records.Lacks(line.Sales); err != nil {
 			return err
 		}
 	}
@@ -67,15 +66,14 @@ func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *shop.Service)
 	}
 	defer earlier.Close()
 	_ = earlier.SyncLedger(ctx)
-	sales, _ := backup.SalesOf(earlier.Book)
-	names, _ := sales.NotIn(restored.Book)
+	sales, _ := earlier.Records.Sales()
+	names, _ := restored.Records.Lacks(sales)
 	unbooked, _ := earlier.MissingSales()
 	for _, sold := range unbooked {
-		rows, _ := restored.Book.Rows(book.WithID(sold.ID))
-		if len(rows) == 0 {
+		if now, err := restored.Item(sold.ID); err != nil {
 			names = append(names, sold.Label)
-		} else if rows[0].View.GetCustody().GetOutside() == nil {
-			names = append(names, cmp.Or(rows[0].Stock, sold.Label))
+		} else if now.View.GetCustody().GetOutside() == nil {
+			names = append(names, cmp.Or(now.Stock, sold.Label))
 		}
 	}
 	slices.Sort(names)

@@ -60,7 +60,7 @@ type Accreditation struct {
 }
 
 // Association returns the party that the service acts for. It is zero for a reader that names none.
-func (s *Service) Association() ledger.PartyID { return s.Dealer.Book.Party }
+func (s *Service) Association() ledger.PartyID { return s.Dealer.Party }
 
 // Members lists businesses in the order of their ids, as one node says.
 func (s *Service) Members(ctx context.Context, q MemberQuery, page Page) (List[Member], error) {

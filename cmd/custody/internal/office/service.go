@@ -35,4 +35,4 @@ func New(a *account.Account, d *shop.Service) *Service {
 }
 
 // Close closes the private book.
-func (s *Service) Close() error { return s.Dealer.Book.Close() }
+func (s *Service) Close() error { return s.Dealer.Close() }

@@ -60,12 +60,12 @@ func (m Market) Open(author *client.Author) *Shop {
 	}, m.Server)
 	b := Must(book.Open(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()}))
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Service{
-		Data: dealer.DataOf(b), Book: b, Client: c, Now: m.Now,
+	return NewShop(&dealer.Service{Book: b, Config: dealer.Config{
+		Client: c, Now: m.Now,
 		Signer: func() (dealer.Signer, error) {
 			return dealer.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
 		},
-	})
+	}})
 }
 
 // RestartEmpty returns the same business on another computer.
@@ -75,10 +75,10 @@ func (m Market) RestartEmpty(s *Shop) *Shop { return m.Open(Must(s.Signer()).Aut
 func (m Market) Restart(s *Shop) *Shop {
 	b := Must(book.Open(s.Book.Path, s.Book.Owner))
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Service{
-		Data: dealer.DataOf(b), Book: b, Client: s.Client, Now: s.Now,
+	return NewShop(&dealer.Service{Book: b, Config: dealer.Config{
+		Client: s.Client, Now: s.Now,
 		Signer: s.Signer, Secret: s.Secret, Mail: s.Mail,
-	})
+	}})
 }
 
 // Offline returns the service with a client that reaches no node.

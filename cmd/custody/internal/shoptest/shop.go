@@ -17,11 +17,21 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Shop is a business with shortcuts, most of which panic on an error.
-type Shop struct{ *shop.Service }
+// Core names the embedded field of a Shop.
+type Core = dealer.Service
+
+// Shop is a business with its core laid open, and with shortcuts, most of which panic on an error.
+type Shop struct {
+	*Core
+	shop.Features
+	Service *shop.Service // as front ends get it
+}
 
 // NewShop adds the features to a core.
-func NewShop(core *dealer.Service) *Shop { return &Shop{shop.New(core)} }
+func NewShop(core *dealer.Service) *Shop {
+	s := shop.New(core)
+	return &Shop{core, s.Features, s}
+}
 
 // Do records a plan, and returns its item.
 func (s *Shop) Do(a *dealer.Plan, err error) dealer.Target {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -196,7 +195,7 @@ func continueJoin(a *cli.App, j *enroll.Join, f joinFlags) error {
 	result.State = "admitted"
 	result.several = status.OtherProfiles
 	if s, err := a.Shop(); err == nil { // its backup at the end also publishes the mail key, which a first shipment needs
-		result.mayCarry = transfer.Waiting(&a.Account, s.Core) != nil
+		result.mayCarry = s.WaitingProfiles(&a.Account) != nil
 	}
 	return a.Print(result)
 }

@@ -32,7 +32,7 @@ func carryStock(a *cli.App, f joinFlags) error {
 		return err
 	}
 	defer from.Close()
-	report, err := transfer.Run(a.Context(), &a.Account, from.Core, to.Core, func(r transfer.Report) error {
+	report, err := to.CarryFrom(a.Context(), &a.Account, from, func(r transfer.Report) error {
 		if f.yes {
 			return nil
 		}

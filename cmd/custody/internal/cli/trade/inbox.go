@@ -38,7 +38,7 @@ An association sees requests to join, drafts to countersign, votes, problems of 
 and the disputes, unconfirmed findings and thefts that concern its members.`,
 		RunE: cli.With(a.InboxShop, func(cmd *cobra.Command, s *shop.Service, _ []string) (err error) {
 			if keepWords {
-				if err := dealer.DismissReworded(s.Core); err != nil {
+				if err := s.DismissReworded(); err != nil {
 					return err
 				}
 			}

@@ -30,7 +30,7 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 		if err != nil && fault.CodeOf(err) != dealer.SeveralDeliveries {
 			return nil, err
 		}
-		if shelf, _ := retail.ShelfOf(s.Core, name); err != nil && shelf == nil {
+		if shelf, _ := s.Retail.ShelfOf(name); err != nil && shelf == nil {
 			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock", name)
 		}
 		sale := f.Sale

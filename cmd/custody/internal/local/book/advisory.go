@@ -21,9 +21,6 @@ type Advisories struct {
 // All returns the counted advisories, then the unconfirmed ones.
 func (a Advisories) All() []advisory.Advisory { return slices.Concat(a.Counted, a.Unconfirmed) }
 
-// Handled is a note by an advisory's handle or a concern's key: the shop has dealt with it.
-const Handled Kind = "advisory handled"
-
 // WithAdvisories selects the items that have any.
 func WithAdvisories() Selection { return Selection{where: `v.item IN (SELECT item FROM advisories)`} }
 

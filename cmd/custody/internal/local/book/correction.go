@@ -11,9 +11,6 @@ import (
 // corrected is a note by item, part, field and recorded value: a Correction as JSON.
 const corrected Kind = "corrected"
 
-// MisreadItems has how far the imported items were searched for misread origins, and those that have one.
-const MisreadItems Setting = "misread items"
-
 // Correction is the business's own word on a value that the ledger does not let it change. It holds for the item and for
 // all that is made of it, while their record has the value Was. If Now is the same, it confirms the record.
 type Correction struct {

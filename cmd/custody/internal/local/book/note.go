@@ -17,7 +17,6 @@ const (
 	Association  Kind = "association"
 	ComputerName Kind = "computer name" // of a key
 	Sealed       Kind = "sealed"        // an item's description that the ledger has as a salted hash only
-	Dispute      Kind = "dispute"       // by event: JSON, its ground and outcome
 )
 
 const (

@@ -4,8 +4,7 @@ package book
 const (
 	SanctionsList Kind = "sanctions list" // JSON, by the list's name in lower case
 	// MatchDecision is JSON, by the id of the match. That is a hash, so no partner's name outlasts Forget.
-	MatchDecision  Kind = "match decision"
-	ScreeningRules Kind = "screening rules" // JSON; its subject is empty
+	MatchDecision Kind = "match decision"
 )
 
 // NotesVersion differs whenever a note of a kind has changed.

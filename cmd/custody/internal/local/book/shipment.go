@@ -19,14 +19,10 @@ import (
 const (
 	Manifest      Kind = "manifest"       // by shipment: JSON
 	Unposted      Kind = "unposted"       // by message: JSON, until its receiver has confirmed it
-	RefusedMail   Kind = "refused mail"   // by sender: JSON
 	Keeping       Kind = "keeping"        // by offer of a memo: this business, its holder, buys the goods
-	KeptByHolder  Kind = "kept"           // by shipment: JSON, what its holder said last
-	KeepSerial    Kind = "keep serial"    // by shipment: that of the last notice to its owner
 	WaitingSale   Kind = "waiting sale"   // by its own id: JSON, a sale of memo goods that waits for the title
 	QueuedSale    Kind = "queued sale"    // like WaitingSale, for a node; older releases would take a part for the whole lot
 	SealedOpening Kind = "sealed opening" // by item: JSON, what proves a description that came with a manifest
-	NumberSeries  Kind = "number series"  // by a shipment's number: the start of the series that it belongs to
 	OfferedGoods  Kind = "offered goods"  // by offer: JSON, the goods as they were when they were sent
 	DocumentKind  Kind = "document kind"  // by a file's hash: what the ledger has it as
 )

@@ -21,9 +21,6 @@ var summarySchema string
 const (
 	// SummarizedUnder identifies all that summaries depend on besides the ledger; see ResetSummaries.
 	SummarizedUnder Setting = "summarized under"
-	OwnRecord       Setting = "own record"   // the party's role and country on the ledger
-	NewsTimedOut    Setting = "news timeout" // when advisories or records last failed to arrive
-	ListedNames     Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
 )
 
 // Cached is the part of a cached summary that lists read.

@@ -16,8 +16,6 @@ const (
 	SupplierEmail   Kind = "supplier email"   // JSON, by SupplierID
 	SupplierRequest Kind = "supplier request" // JSON, by the request's id
 	StandingAnswer  Kind = "standing answer"  // JSON, by SupplierID and material
-	// SupplierReplied is when a supplier last answered, in Unix milliseconds, by SupplierID.
-	SupplierReplied Kind = "supplier replied"
 	// SupplierSaid is why an answer left a material's origin open, by item and line.
 	SupplierSaid Kind = "supplier said"
 

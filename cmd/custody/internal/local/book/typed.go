@@ -11,9 +11,6 @@ import (
 // its owner has checked them. Its subject is empty.
 const TextsChecked Kind = "texts checked"
 
-// NoneReworded is set once this computer has looked for such texts, and found none.
-const NoneReworded Setting = "none reworded"
-
 // TypedText is free text that a person has entered.
 type TypedText struct {
 	Field string        // in the shop's words: "stock number"

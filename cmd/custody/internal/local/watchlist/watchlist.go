@@ -61,12 +61,12 @@ func (s *Store) SetRules(r Rules) error {
 	if _, err := r.Parse(); err != nil {
 		return err
 	}
-	return s.book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, book.ScreeningRules, "", r) })
+	return s.book.Update(func(tx *book.Tx) error { return book.SetJSONNote(tx, screeningRulesNote, "", r) })
 }
 
 // Rules returns the default rule file.
 func (s *Store) Rules() (Rules, error) {
-	chosen, err := book.JSONNotes[Rules](s.book, book.ScreeningRules)
+	chosen, err := book.JSONNotes[Rules](s.book, screeningRulesNote)
 	return cmp.Or(chosen[""], Rules{Name: NoRules}), err
 }
 

@@ -60,7 +60,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 			return s.planKeyChange(c)
 		}
 	}
-	all, allErr := s.core.Book.Losses()
+	all, allErr := s.book.Losses()
 	g, err := s.lossGroup(event)
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
@@ -93,12 +93,12 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*dealer.Plan, error) {
 	told := s.describeLoss(l)
 	p := newPlanAgain(l.Title, told)
-	if signed := s.resendable(s.core.Book.SignedEvent(l)); signed != nil {
+	if signed := s.resendable(s.book.SignedEvent(l)); signed != nil {
 		p.Resend(signed)
 		p.Change().Replaces = &dealer.Replacement{Event: l.Event}
 		return p, nil
 	}
-	openings, err := s.core.Book.EventOpenings(l.Event)
+	openings, err := s.book.EventOpenings(l.Event)
 	if err != nil {
 		return nil, err
 	}
@@ -178,7 +178,7 @@ func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *dealer.Plan) (p
 	if p.HasPrivate(custodyv1.PrivateField_PRIVATE_FIELD_COUNTERPARTY) {
 		return nil, fault.New(LossWaits, "", "The book does not have the buyer's country. Enter the sale anew.")
 	}
-	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Stale)
+	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Stale)
 	if err != nil {
 		return nil, err
 	}

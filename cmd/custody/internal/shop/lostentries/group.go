@@ -30,7 +30,7 @@ type lossGroup struct {
 
 // lossGroups returns the groups in the order of their first entries.
 func (s *Service) lossGroups() (groups []*lossGroup, err error) {
-	all, allErr := s.core.Book.Losses()
+	all, allErr := s.book.Losses()
 	answers, err := s.shipping.LostAnswers()
 	if err := cmp.Or(allErr, err); err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 	default:
 		what = "Receive " + name + " from " + s.core.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
-	all, _ := s.core.Book.Losses() // without them an id will do for a name
+	all, _ := s.book.Losses() // without them an id will do for a name
 	newIDs := s.core.LossCheck.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {

@@ -73,7 +73,7 @@ func (s *Service) describeLoss(l book.Loss) Loss {
 		told.Needs = "Import its list again."
 	case event.GetPartyAdmit() != nil:
 		told.Text = s.core.Named(told.Text)
-		if s.resendable(s.core.Book.SignedEvent(l)) == nil {
+		if s.resendable(s.book.SignedEvent(l)) == nil {
 			told.Needs = "Send the business a new invitation. It keeps its party id and its book."
 		}
 	case isVote(event):
@@ -108,7 +108,7 @@ func (s *Service) DismissLoss(event ledger.EventID) error {
 	if g == nil {
 		return err
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for _, l := range g.lines {
 			t.DismissLoss(l.Event)
 		}
@@ -121,7 +121,7 @@ func (s *Service) SettleLosses() error {
 	if err := s.shipping.SettleAnswers(); err != nil {
 		return err
 	}
-	all, err := s.core.Book.Losses()
+	all, err := s.book.Losses()
 	var changes []func(*book.Tx)
 	for _, l := range all {
 		var change func(*book.Tx)
@@ -139,7 +139,7 @@ func (s *Service) SettleLosses() error {
 	if len(changes) == 0 || err != nil {
 		return err
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for _, change := range changes {
 			change(t)
 		}
@@ -148,11 +148,11 @@ func (s *Service) SettleLosses() error {
 }
 
 func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
-	private, err := s.core.Book.PrivateOf(l.Item)
+	private, err := s.book.PrivateOf(l.Item)
 	if private.Stock == "" {
 		return nil, err
 	}
-	rows, err := s.core.Book.Rows(book.WithStock(private.Stock))
+	rows, err := s.book.Rows(book.WithStock(private.Stock))
 	for _, row := range rows {
 		if row.ID != l.Item && row.Place != book.Gone {
 			return func(t *book.Tx) { t.ReplaceImport(l, row.ID, row.Entry) }, nil
@@ -162,12 +162,12 @@ func (s *Service) importedAgain(l book.Loss) (func(*book.Tx), error) {
 }
 
 func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
-	rows, err := s.core.Book.Rows(book.WithID(l.Item))
+	rows, err := s.book.Rows(book.WithID(l.Item))
 	if len(rows) == 0 || rows[0].Place == book.Gone || rows[0].Place == book.Offered || !s.core.Holds(rows[0].View) ||
 		slices.ContainsFunc(rows[0].View.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.core.IsMe(o.To) }) {
 		return nil, err
 	}
-	purchases, err := s.core.Book.TradesOf(l.Item, book.Purchases)
+	purchases, err := s.book.TradesOf(l.Item, book.Purchases)
 	var offer ledger.EventID
 	copy(offer[:], book.LostEvent(l).GetAccept().Offer)
 	old := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == offer })

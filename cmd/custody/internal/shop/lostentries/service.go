@@ -4,6 +4,7 @@ package lostentries
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
@@ -11,11 +12,12 @@ import (
 // Service repairs lost entries.
 type Service struct {
 	core     *dealer.Service
+	book     *book.Book
 	retail   *retail.Service
 	shipping *shipping.Service
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service, retail *retail.Service, shipping *shipping.Service) *Service {
-	return &Service{core: core, retail: retail, shipping: shipping}
+	return &Service{core: core, book: core.Book, retail: retail, shipping: shipping}
 }

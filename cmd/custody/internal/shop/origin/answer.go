@@ -293,7 +293,7 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 			return err
 		}
 	}
-	unlock, err := s.core.Book.LockImports(ctx, func() {})
+	unlock, err := s.book.LockImports(ctx, func() {})
 	if err != nil {
 		return err
 	}
@@ -302,7 +302,7 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 	if err != nil {
 		return err
 	}
-	if err := s.core.Book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
+	if err := s.book.Update(a.keepFiles); err != nil { // first, so that no hash is on the ledger without its file
 		return err
 	}
 	a.Recorded = 0
@@ -320,7 +320,7 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 		a.Recorded += len(batch)
 		step.Add(len(batch))
 	}
-	err = s.core.Book.Update(func(tx *book.Tx) error {
+	err = s.book.Update(func(tx *book.Tx) error {
 		tx.LogNotes(action, s.replyNotes(a)...)
 		return nil
 	})
@@ -393,7 +393,7 @@ func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
 	if a.old {
 		return notes
 	}
-	add(book.SupplierReplied, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
+	add(supplierRepliedNote, book.SupplierID(a.Supplier), strconv.FormatInt(s.core.Now().UnixMilli(), 10))
 	for _, standing := range a.Standing {
 		add(book.StandingAnswer, standingKey(a.Supplier, standing.Material), book.JSONText(standing))
 	}

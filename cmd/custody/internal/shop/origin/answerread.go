@@ -46,7 +46,7 @@ func ReadReturned(f book.File) (*Returned, error) {
 
 // PlanReturned compares a returned request with the stock. Call Sync first.
 func (s *Suppliers) PlanReturned(r *Returned) (*Answer, error) {
-	requests, err := book.JSONNotes[storedRequest](s.core.Book, book.SupplierRequest)
+	requests, err := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (s *Suppliers) PlanReturned(r *Returned) (*Answer, error) {
 	if err := reader.compare(s, materials); err != nil {
 		return nil, err
 	}
-	kept, err := s.core.Book.File(r.file.SHA256())
+	kept, err := s.book.File(r.file.SHA256())
 	reader.old = kept.Name != "" && len(reader.Changes) == 0
 	if reader.old { // it must not renew a standing answer, or bring back one that was ended
 		reader.Standing = []StandingAnswer{}

@@ -73,7 +73,7 @@ func (s *Suppliers) PlanInquiry(g *SupplierGaps, email string) (*Inquiry, error)
 			return nil, fault.New(fault.Invalid, "to", "%.60q: expected one e-mail address, such as sales@example.org", q.email)
 		}
 	}
-	own, err := s.core.Book.Business()
+	own, err := s.book.Business()
 	if err != nil {
 		return nil, err
 	}
@@ -111,11 +111,11 @@ func (s *Suppliers) GapsOf(supplier string) (*SupplierGaps, error) {
 
 // KeepInquiries notes that suppliers are asked, and remembers their addresses.
 func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
-	size, err := s.core.Book.Synced()
+	size, err := s.book.Synced()
 	if err != nil {
 		return err
 	}
-	return s.core.Book.Update(func(tx *book.Tx) (err error) {
+	return s.book.Update(func(tx *book.Tx) (err error) {
 		for _, q := range all {
 			q.stored.Asked = s.core.Now()
 			q.stored.Size = size
@@ -128,7 +128,7 @@ func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
 	})
 }
 
-func (s *Suppliers) shopCode() string { return s.core.Book.Party.String()[:inquiry.ShopChars] }
+func (s *Suppliers) shopCode() string { return s.book.Party.String()[:inquiry.ShopChars] }
 
 // requestRows puts before the gaps of each invoice and material a row that answers for them all.
 func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {

@@ -95,7 +95,7 @@ func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
 			tx.AddFile(book.BaseNamed(f), cmp.Or(supplier, purchases[items[0]].Name), items...)
 		}
 	}
-	return s.core.Book.Update(func(tx *book.Tx) error {
+	return s.book.Update(func(tx *book.Tx) error {
 		tx.LogEdits(b.Action, edited, func() { change(tx) })
 		return nil
 	})
@@ -161,7 +161,7 @@ func (s *Suppliers) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
 }
 
 func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.ItemID]book.Trade, error) {
-	all, err := s.core.Book.ChangedTrades(changes, book.AllTrades)
+	all, err := s.book.ChangedTrades(changes, book.AllTrades)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ func isTradeIn(row *book.Row) bool {
 }
 
 func (s *Suppliers) rowsByID(selection book.Selection) (map[ledger.ItemID]*book.Row, error) {
-	rows, err := s.core.Book.Rows(selection)
+	rows, err := s.book.Rows(selection)
 	byID := make(map[ledger.ItemID]*book.Row, len(rows))
 	for _, row := range rows {
 		byID[row.ID] = row

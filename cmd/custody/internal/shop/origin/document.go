@@ -127,7 +127,7 @@ func (s *Documents) noteIfStranger(ctx context.Context, p *dealer.Plan, kind cus
 	if s.core.Owns(view) || s.core.IsMe(view.GetCustody().GetParty()) {
 		return
 	}
-	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable)
 	if err != nil {
 		return
 	}
@@ -143,7 +143,7 @@ func (s *Documents) warnIfFiled(ctx context.Context, p *dealer.Plan, body *custo
 	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
 	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
-		if same && f.By == s.core.Book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
+		if same && f.By == s.book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
 			p.Warn(dealer.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
 				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
 			return
@@ -249,7 +249,7 @@ func (s *Documents) describeDocument(p *dealer.Plan, d Document, body *custodyv1
 		default:
 			remedy += " until the associations have voted for rules version 3"
 		}
-		readers := dealer.ReaderOf(s.core).Choose(
+		readers := s.core.Reader().Choose(
 			"Every association, every later owner and whoever downloads the record behind a QR code", "Whoever gets a proof")
 		p.Warn(dealer.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
 			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, %s.", published, readers, remedy)})
@@ -328,7 +328,7 @@ func (s *Documents) TheftWarning(ctx context.Context, item ledger.ItemID) string
 		view := response.GetItem()
 		if len(view.GetStolenNumbers()) > 0 {
 			return "goods with the same number are reported stolen; " +
-				dealer.ReaderOf(s.core).Choose("call your association", "find out why") + " before you sell yours"
+				s.core.Reader().Choose("call your association", "find out why") + " before you sell yours"
 		}
 		if len(view.GetWithin()) == 0 {
 			break
@@ -382,7 +382,7 @@ func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target,
 	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
 		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
 			"Readers of a proof file cannot see when it was withdrawn, so they get a warning" +
-			dealer.ReaderOf(s.core).Choose(" until the associations dismiss it.", ".")})
+			s.core.Reader().Choose(" until the associations dismiss it.", ".")})
 	}
 	body := &custodyv1.AttestWithdraw{Item: filedOn[:], Attestation: w.Attestation[:], Reason: w.Reason}
 	if w.Attestor != (ledger.PartyID{}) {

@@ -1,13 +1,17 @@
 package origin
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
 
 // Documents plans events about documents.
 type Documents struct {
 	core *dealer.Service
+	book *book.Book
 }
 
 // NewDocuments returns the service of a business.
 func NewDocuments(core *dealer.Service) *Documents {
-	return &Documents{core: core}
+	return &Documents{core: core, book: core.Book}
 }

@@ -18,6 +18,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
+// supplierRepliedNote is when a supplier last answered, in Unix milliseconds, by SupplierID.
+const supplierRepliedNote book.Kind = "supplier replied"
+
 // SupplierGaps are the materials of unknown origin in one supplier's goods.
 type SupplierGaps struct {
 	Supplier  string         `json:"supplier"` // empty for goods without one
@@ -57,7 +60,7 @@ func (s *Suppliers) Questioned(supplier string) ([]dealer.ConcernGroup, error) {
 // groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
 func (s *Suppliers) groupGaps(materials []*Material, supplier string) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
-	emails, emailsErr := book.JSONNotes[supplierEmail](s.core.Book, book.SupplierEmail)
+	emails, emailsErr := book.JSONNotes[supplierEmail](s.book, book.SupplierEmail)
 	standing, standingErr := s.standingAnswers()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr); err != nil {
 		return nil, err
@@ -175,8 +178,8 @@ type exchange struct {
 
 // exchanges returns them by book.SupplierID.
 func (s *Suppliers) exchanges() (map[string]exchange, error) {
-	requests, requestsErr := book.JSONNotes[storedRequest](s.core.Book, book.SupplierRequest)
-	replies, err := s.core.Book.Notes(book.SupplierReplied)
+	requests, requestsErr := book.JSONNotes[storedRequest](s.book, book.SupplierRequest)
+	replies, err := s.book.Notes(supplierRepliedNote)
 	all := map[string]exchange{}
 	for _, r := range requests {
 		if id := book.SupplierID(r.Supplier); r.Asked.After(all[id].asked) {

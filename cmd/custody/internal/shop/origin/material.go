@@ -131,11 +131,11 @@ type materialLister struct {
 // load reads what the book has on lines, in a few queries.
 func (l *materialLister) load(lines []*dealer.Line) error {
 	var errs [5]error
-	l.splits, errs[0] = l.core.Book.Splits()
-	l.supplierStock, errs[1] = l.core.Book.Notes(book.SupplierStock)
-	l.said, errs[2] = l.core.Book.Notes(book.SupplierSaid)
+	l.splits, errs[0] = l.book.Splits()
+	l.supplierStock, errs[1] = l.book.Notes(book.SupplierStock)
+	l.said, errs[2] = l.book.Notes(book.SupplierSaid)
 	l.noted, errs[3] = l.core.NotedConcerns()
-	l.numbers, errs[4] = l.core.Book.LineNumbers()
+	l.numbers, errs[4] = l.book.LineNumbers()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (l *materialLister) load(lines []*dealer.Line) error {
 	}
 	l.parts = map[ledger.ItemID]*book.Row{}
 	for depth := 0; depth < wire.NestingMax && len(children) > 0; depth++ {
-		rows, err := l.core.Book.Rows(book.WithID(children...))
+		rows, err := l.book.Rows(book.WithID(children...))
 		if err != nil {
 			return err
 		}

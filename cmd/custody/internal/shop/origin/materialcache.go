@@ -30,7 +30,7 @@ func (s *Suppliers) allMaterials() ([]cachedMaterial, error) {
 	c := &s.materialCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	changes, err := s.core.Book.ChangesSince(c.serial)
+	changes, err := s.book.ChangesSince(c.serial)
 	onVersion4 := s.recordsPast()
 	changes.All = changes.All || c.onVersion4 != onVersion4
 	if err == nil && (changes.Serial != c.serial || c.onVersion4 != onVersion4) {
@@ -97,13 +97,13 @@ func (s *Suppliers) reachesOthers(changes book.Changes) (bool, error) {
 	for _, item := range changes.Items {
 		changed[item] = true
 	}
-	splits, splitsErr := s.core.Book.Splits()
+	splits, splitsErr := s.book.Splits()
 	for part, split := range splits {
 		if changed[part] || changed[split.From] {
 			return true, nil
 		}
 	}
-	rows, err := s.core.Book.Rows(book.WithID(changes.Items...))
+	rows, err := s.book.Rows(book.WithID(changes.Items...))
 	return slices.ContainsFunc(rows, func(row *book.Row) bool {
 		isInOther := len(row.View.GetWithin()) > 0 && !changed[wire.ItemID(row.View.Within)]
 		return isInOther || row.Place != book.Gone && len(row.View.GetMatter().GetChildren()) > 0

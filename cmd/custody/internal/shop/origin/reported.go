@@ -53,7 +53,7 @@ func isObjection(said string) bool { return said == book.SaidGrown || said == bo
 // Objections returns those to some items, by material and kind.
 func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	all := []Objection{}
-	said, err := s.core.Book.Notes(book.SupplierSaid)
+	said, err := s.book.Notes(book.SupplierSaid)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
 		return all, err
 	}
@@ -76,12 +76,12 @@ func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 // LotsSaidUnknown returns the ids of the goods whose supplier replied that it does not know an origin,
 // and of the lots that they were split off.
 func (s *Suppliers) LotsSaidUnknown() (map[string]bool, error) {
-	said, err := s.core.Book.Notes(book.SupplierSaid)
+	said, err := s.book.Notes(book.SupplierSaid)
 	if len(said) == 0 {
 		return nil, err
 	}
 	lots := map[string]bool{}
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	for subject, reply := range said {
 		text, _, _ := strings.Cut(subject, " ") // see PartPlace.String
 		item, idErr := ledger.ParseItemID(text)

@@ -56,7 +56,7 @@ func (s *Documents) PlanReview(ctx context.Context, t dealer.Target, r Review) (
 	if err != nil {
 		return nil, err
 	}
-	f, err := r.choose(all, s.core.Book.Party, accreditation.Kinds)
+	f, err := r.choose(all, s.book.Party, accreditation.Kinds)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (s *Documents) ownAccreditation(ctx context.Context) (*custodyv1.Accreditat
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
 		return nil, err
 	}
-	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable)
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ type standingAnswers map[string]StandingAnswer
 func standingKey(supplier, material string) string { return book.SupplierID(supplier) + " " + material }
 
 func (s *Suppliers) standingAnswers() (standingAnswers, error) {
-	return book.JSONNotes[StandingAnswer](s.core.Book, book.StandingAnswer)
+	return book.JSONNotes[StandingAnswer](s.book, book.StandingAnswer)
 }
 
 // StandingAnswers lists all standing answers, by supplier and material.
@@ -88,7 +88,7 @@ func (s *Suppliers) PlanStanding(supplier string) (*Answer, error) {
 			continue
 		}
 		if _, read := sums[answer.File]; !read {
-			f, err := s.core.Book.File(answer.File)
+			f, err := s.book.File(answer.File)
 			if err != nil || f.Name == "" {
 				return nil, cmp.Or[error](err, fault.New(NoStandingAnswer, "", "the file of the standing answer on %s was deleted", m.Name))
 			}
@@ -122,7 +122,7 @@ func (s *Suppliers) EndStanding(supplier, material string) (ended []StandingAnsw
 	if len(ended) == 0 {
 		return nil, fault.New(NoStandingAnswer, "", "your book has no such standing answer of %.60q", supplier)
 	}
-	return ended, s.core.Book.Update(func(tx *book.Tx) error {
+	return ended, s.book.Update(func(tx *book.Tx) error {
 		for _, a := range ended {
 			tx.SetNote(book.StandingAnswer, standingKey(a.Supplier, a.Material), "")
 		}

@@ -2,16 +2,20 @@
 // withdraws and reviews documents.
 package origin
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
 
 // Suppliers deals with suppliers that are no members.
 type Suppliers struct {
 	core *dealer.Service
+	book *book.Book
 
 	materialCache materialCache
 }
 
 // NewSuppliers returns the service of a business.
 func NewSuppliers(core *dealer.Service) *Suppliers {
-	return &Suppliers{core: core}
+	return &Suppliers{core: core, book: core.Book}
 }

@@ -89,11 +89,11 @@ func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.P
 		return nil, err
 	}
 	isOther := func(n ledger.PolicyNode) bool { return n.Association != members.InForce.Nodes[0].Association }
-	switch _, isAssociation := members.Association(s.core.Book.Party.String()); {
+	switch _, isAssociation := members.Association(s.book.Party.String()); {
 	case !isAssociation:
 		what += " is for associations to sign. Call yours."
 		return nil, dealer.NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
-	case second == s.core.Book.Party:
+	case second == s.book.Party:
 		return nil, fault.New(fault.Invalid, "second", "that is your own association; name another one")
 	case second == ledger.PartyID{} && slices.ContainsFunc(members.InForce.Nodes, isOther):
 		return nil, fault.New(fault.Missing, "second", "two associations decide this; name the one that countersigns")

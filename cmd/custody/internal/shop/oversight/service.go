@@ -3,16 +3,18 @@ package oversight
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Service plans disputes, rulings, holds, recalls, accreditations and suspensions.
 type Service struct {
 	core   *dealer.Service
+	book   *book.Book
 	retail *retail.Service
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service, retail *retail.Service) *Service {
-	return &Service{core: core, retail: retail}
+	return &Service{core: core, book: core.Book, retail: retail}
 }

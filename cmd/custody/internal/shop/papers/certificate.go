@@ -35,7 +35,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	warnings := link.warnings
 	own := link.business
 	d := certificate.Details{
-		Ledger: s.core.Book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
+		Ledger: s.book.Ledger, Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},
 		Name: link.piece, StockNumber: link.line.Stock, Buyer: words.OneLine(r.Buyer),
 		Link: link.url, LinkExpires: uint64(r.Until.UnixMilli()), Country: own.Country, Summary: link.record.Summary,
 	}
@@ -46,7 +46,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
 		warnings = append(warnings, dealer.Warning{Code: dealer.NoLetterhead, Message: "the certificate lacks your name or address"})
 	}
-	image, mediaType, err := s.core.Book.Picture(r.Item)
+	image, mediaType, err := s.book.Picture(r.Item)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -88,7 +88,7 @@ func (s *Service) addSale(d *certificate.Details, goods *dealer.Fetched) (record
 	if at < 0 {
 		return 0, nil
 	}
-	sales, err := s.core.Book.TradesOf(goods.ID, book.CustomerSales)
+	sales, err := s.book.TradesOf(goods.ID, book.CustomerSales)
 	for _, sale := range sales {
 		if sale.Event == goods.History[at].Event.ID {
 			d.SoldOn = format.Locale(d.Country).Day(sale.At)

@@ -120,12 +120,12 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 
 // declare makes an unsigned declaration, and omits the unrelated items.
 func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []ledger.ItemID) (*Declared, error) {
-	business, err := s.core.Book.Business()
+	business, err := s.book.Business()
 	if err != nil {
 		return nil, err
 	}
 	own := declaration.Declarant{Heading: declaration.Heading{
-		Party: s.core.Book.Party.String(), Name: business.Name, Address: business.Address, Day: s.core.Now().Format(time.DateOnly),
+		Party: s.book.Party.String(), Name: business.Name, Address: business.Address, Day: s.core.Now().Format(time.DateOnly),
 	}}
 	confidentialFrom, err := s.core.Client.Confidential(ctx)
 	if err != nil {
@@ -194,7 +194,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 			own.CheckPage = site + ledger.ShareLinkPath
 		}
 	}
-	if err := dealer.CheckNotCarried(s.core, ids...); fault.CodeOf(err) == dealer.CarriedOver {
+	if err := s.core.CheckNotCarried(ids...); fault.CodeOf(err) == dealer.CarriedOver {
 		own.Moved = true
 	} else if err != nil {
 		return nil, err
@@ -278,7 +278,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 		}
 		ids = append(ids, parts...)
 	}
-	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
+	rows, err := s.book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -302,7 +302,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 
 // usedUp returns the goods that were cut, melted or merged. What was only split lives on in its parts.
 func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	wasSplit := map[ledger.ItemID]bool{}
 	for _, split := range splits {
 		wasSplit[split.From] = wasSplit[split.From] || split.Sent == 0
@@ -318,7 +318,7 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 // fetchDeclared fetches each item once. Goods that have left get bundles of their own, since one
 // of them deprives a whole bundle of its statements.
 func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*declaration.Batch, []proof.Omission, error) {
-	rows, err := s.core.Book.Rows(book.WithID(ids...).Brief())
+	rows, err := s.book.Rows(book.WithID(ids...).Brief())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -375,7 +375,7 @@ func (s *Service) fetchDeclared(ctx context.Context, ids []ledger.ItemID) ([]*de
 func (s *Service) addOwnWord(
 	ctx context.Context, own *declaration.Declarant, batches []*declaration.Batch, named bool,
 ) (standIns map[string]string, err error) {
-	trades, err := s.core.Book.Trades(book.Purchases)
+	trades, err := s.book.Trades(book.Purchases)
 	if err != nil {
 		return nil, err
 	}
@@ -393,7 +393,7 @@ func (s *Service) addOwnWord(
 		contacts[party.String()] = name
 	}
 	suppliers := supplierNames{named: named, shown: map[string]string{}, standIns: map[string]string{}}
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, err
 	}
@@ -412,7 +412,7 @@ func (s *Service) addOwnWord(
 			return nil, err
 		}
 		items, lots, owners := b.Mentioned()
-		rows, err := s.core.Book.Rows(book.WithID(items...).Brief())
+		rows, err := s.book.Rows(book.WithID(items...).Brief())
 		if err != nil {
 			return nil, err
 		}

@@ -24,7 +24,7 @@ const kimberley = custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
 // addBorder adds the country of export and the Kimberley numbers, from the entries that the declarant may read.
 // Crossings from several countries give no country.
 func (s *Service) addBorder(ctx context.Context, goods *selection, all []*signed.Summary, sh *declaration.Shipment) error {
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return err
 	}

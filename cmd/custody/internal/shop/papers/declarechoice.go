@@ -31,7 +31,7 @@ type selection struct {
 // choose returns the goods of a request, and notes in the heading if they are the whole stock.
 func (s *Service) choose(r DeclareRequest, bySummaries bool, h *declaration.Heading) (c *selection, err error) {
 	c = &selection{ids: r.Items, lines: map[ledger.ItemID]shipping.InvoiceLine{}}
-	partial, err := s.core.Book.Note(book.PartialInvoice, words.Lower(r.Sale))
+	partial, err := s.book.Note(book.PartialInvoice, words.Lower(r.Sale))
 	switch {
 	case len(c.ids) > 0, err != nil:
 	case partial != "":
@@ -179,8 +179,8 @@ func (s *Service) addTrades(c *selection, trades []book.Trade) error {
 	if first.WithMember() {
 		c.invoice.PartnerName = s.core.Names()[first.Partner]
 	}
-	numbers, numbersErr := s.core.Book.Notes(book.SupplierStock)
-	splits, err := s.core.Book.Splits()
+	numbers, numbersErr := s.book.Notes(book.SupplierStock)
+	splits, err := s.book.Splits()
 	for i, t := range trades {
 		l := shipping.InvoiceLine{Item: t.Item, Entry: t.Entry}
 		if t.Purchase {

@@ -58,7 +58,7 @@ func (s *Service) addInvoice(ctx context.Context, goods *selection, all []*signe
 			Line: l.Position, Stock: cmp.Or(validText(l.Stock), item.Stock), Name: cmp.Or(validText(l.Name), item.Name),
 		}
 	}
-	country, countryErr := s.countryOf(ctx, s.core.Book.Party)
+	country, countryErr := s.countryOf(ctx, s.book.Party)
 	partner, err := s.partnerOf(ctx, goods, all)
 	sh := &own.Shipment
 	sh.Invoice = validText(inv.Number)
@@ -97,7 +97,7 @@ func (s *Service) partnerOf(ctx context.Context, goods *selection, all []*signed
 		t.Country = inv.NonMember.Country
 	case inv.Incoming:
 		var rows map[ledger.ItemID]*book.Row
-		rows, err = s.core.Book.RowsByID(slices.Collect(maps.Keys(goods.lines)))
+		rows, err = s.book.RowsByID(slices.Collect(maps.Keys(goods.lines)))
 		supplied := false
 		for id, row := range rows {
 			supplied = supplied || row.View.GetRegisteredIndex() == goods.lines[id].Entry && registeredFromSupplier(s.core, row.View)

@@ -42,7 +42,7 @@ func (s *Service) SignDeclared(ctx context.Context, d *Declared) (*Declared, err
 	result := *d
 	result.Proof, err = d.Sign(signer.Key, func(by signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
 		for _, subject := range goods {
-			if err := dealer.CheckNotCarried(s.core, subject.Item); err != nil {
+			if err := s.core.CheckNotCarried(subject.Item); err != nil {
 				return nil, nil, err
 			}
 		}

@@ -43,7 +43,7 @@ type Export struct {
 // Export returns lines as a table that an import reads again. The goods of party of are "own".
 func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*dealer.Line, workbook bool) (t *Export, err error) {
 	t = &Export{party: of, names: names}
-	if t.format, err = s.core.Book.LastFormat(); err != nil {
+	if t.format, err = s.book.LastFormat(); err != nil {
 		return nil, err
 	}
 	t.format.Workbook = workbook
@@ -72,7 +72,7 @@ func (s *Service) withSetParts(goods *custodyv1.ItemRegister, view *custodyv1.It
 	if children == nil {
 		return goods, nil
 	}
-	rows, err := s.core.Book.Rows(book.WithID(children...))
+	rows, err := s.book.Rows(book.WithID(children...))
 	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(children, a.ID) - slices.Index(children, b.ID) })
 	goods = proto.CloneOf(goods)
 	goods.BillIncomplete = goods.BillIncomplete || len(rows) < len(children)

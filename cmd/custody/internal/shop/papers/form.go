@@ -40,7 +40,7 @@ type summaryFormFiller struct {
 
 // SummaryFormFiller is FormFiller for goods whose entries are confidential. Its forms use ctx too.
 func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
-	c, b := s.core.Client, s.core.Book
+	c, b := s.core.Client, s.book
 	r, err := s.core.FreshSummary(ctx, nil, item)
 	if err := cmp.Or(err, s.checkDeliveries(item)); err != nil {
 		return nil, err
@@ -76,13 +76,13 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 // partiesOf returns the ends of the open offer, or else the business and whoever has the goods from it.
 func (s *Service) partiesOf(view *custodyv1.ItemView) paper.Parties {
 	holder, _ := client.PartyOf(view.GetCustody())
-	p := paper.Parties{From: s.core.Book.Party}
+	p := paper.Parties{From: s.book.Party}
 	if holder != p.From {
 		p.To = holder
 	}
 	for _, offer := range view.GetOpenOffers() {
-		if s.core.IsMe(offer.To) && holder != s.core.Book.Party {
-			return paper.Parties{From: holder, To: s.core.Book.Party}
+		if s.core.IsMe(offer.To) && holder != s.book.Party {
+			return paper.Parties{From: holder, To: s.book.Party}
 		}
 		if !s.core.IsMe(offer.To) {
 			p.To = wire.PartyID(offer.To)

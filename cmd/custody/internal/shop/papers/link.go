@@ -57,7 +57,7 @@ type SharedLink struct {
 
 // ShareLink signs a link to the record of an item that the business owns or has owned.
 func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (SharedLink, error) {
-	if dealer.IsSelfKept(s.core) {
+	if s.core.IsSelfKept() {
 		return SharedLink{}, dealer.ErrSelfKept
 	}
 	link, err := s.linkTo(ctx, item, "", terms)
@@ -94,7 +94,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 	if err := s.checkOwned(ctx, link.goods); err != nil {
 		return link, err
 	}
-	own, _ := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable) // the node checks both again for each visit
+	own, _ := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
 		link.warnings = []dealer.Warning{
 			{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"},
@@ -108,7 +108,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 			"the record does not bear out %.80q, so that name is not printed; correct the name or the record", link.piece)})
 		link.piece = name
 	}
-	if !link.claim.linkable || dealer.IsSelfKept(s.core) {
+	if !link.claim.linkable || s.core.IsSelfKept() {
 		return link, nil
 	}
 	signer, err := s.core.Signer()
@@ -147,7 +147,7 @@ func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link item
 	if link.record.Summary.Matter.Form == custodyv1.Form_FORM_PIECE {
 		link.piece = words.OneLine(link.line.Name)
 	}
-	link.business, err = s.core.Book.Business()
+	link.business, err = s.book.Business()
 	return link, cmp.Or(err, s.core.AddRecord(link.line, link.record))
 }
 
@@ -159,11 +159,11 @@ func (s *Service) checkOwned(ctx context.Context, goods *dealer.Fetched) error {
 	var owned bool
 	switch _, g, err := proof.UpstreamGraph(ctx, s.core.Client, goods.ID); {
 	case err == nil:
-		mine := func(share rules.Share) bool { return share.Owner.Is(s.core.Book.Party) }
+		mine := func(share rules.Share) bool { return share.Owner.Is(s.book.Party) }
 		owned = slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) })
 	case proof.IsConfidential(err):
 		piece, pieceErr := s.core.FetchWhole(ctx, goods.ID, goods.View)
-		trades, err := s.core.Book.TradesOf(goods.ID, book.AllTrades)
+		trades, err := s.book.TradesOf(goods.ID, book.AllTrades)
 		if err := cmp.Or(pieceErr, err); err != nil {
 			return err
 		}
@@ -182,14 +182,14 @@ func (s *Service) notice() string { return selfkept.NoticeOf(s.core.Client.Genes
 
 // completeTerms checks the terms and fills in the site.
 func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTerms, err error) {
-	if dealer.IsSelfKept(s.core) {
+	if s.core.IsSelfKept() {
 		return terms, nil
 	}
 	if !terms.Until.After(s.core.Now()) || terms.Until.Unix() > math.MaxUint32 {
 		return terms, fault.New(fault.Invalid, "until", "%s: expected a day between today and 2105", format.ISODay(terms.Until))
 	}
 	if terms.Site != "" {
-		terms.Site, err = rememberSite(s.core.Book, terms.Site)
+		terms.Site, err = rememberSite(s.book, terms.Site)
 	} else {
 		terms.Site, err = s.site(ctx)
 	}
@@ -198,7 +198,7 @@ func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTer
 
 func (s *Service) signLink(by dealer.Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
 	link.Expires = uint32(terms.Until.Unix())
-	token, err := link.Sign(s.core.Book.Ledger, by.Key)
+	token, err := link.Sign(s.book.Ledger, by.Key)
 	return terms.Site + ledger.ShareLinkPath + token, err
 }
 
@@ -222,17 +222,17 @@ func rememberSite(b *book.Book, text string) (string, error) {
 
 // site returns the last site that a request named, or else that of the business's association.
 func (s *Service) site(ctx context.Context) (string, error) {
-	if dealer.IsSelfKept(s.core) {
+	if s.core.IsSelfKept() {
 		return "", dealer.ErrSelfKept
 	}
-	if site, err := s.core.Book.Note(checkSite, ""); site != "" || err != nil {
+	if site, err := s.book.Note(checkSite, ""); site != "" || err != nil {
 		return site, err
 	}
 	members, err := s.core.Client.AskMembers(ctx)
 	if err != nil {
 		return "", err
 	}
-	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Linearizable)
+	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable)
 	if err != nil {
 		return "", err
 	}

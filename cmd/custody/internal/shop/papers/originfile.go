@@ -17,7 +17,7 @@ func (s *Service) OriginFile(list *OriginList, r OriginListRequest, as string, p
 	if products == nil {
 		return list.File(as, nil)
 	}
-	written, err := s.core.Book.Notes(exportedOrigin)
+	written, err := s.book.Notes(exportedOrigin)
 	if err != nil {
 		return nil, err
 	}

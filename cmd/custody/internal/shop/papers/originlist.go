@@ -88,7 +88,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		return nil, err
 	}
 	list := &OriginList{Products: []ProductOrigin{}, Notes: []string{}}
-	if list.format, err = s.core.Book.LastFormat(); err != nil {
+	if list.format, err = s.book.LastFormat(); err != nil {
 		return nil, err
 	}
 	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *dealer.Line) bool { return l.Stock == "" })
@@ -174,14 +174,14 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 
 // productLinker returns the function that signs a product's link, and notes when the links end.
 func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*dealer.Line) (string, error), error) {
-	if r.NoLinks || dealer.IsSelfKept(s.core) {
+	if r.NoLinks || s.core.IsSelfKept() {
 		return func(*dealer.Line) (string, error) { return "", nil }, nil
 	}
 	terms, err := s.completeTerms(ctx, r.LinkTerms)
 	if err != nil {
 		return nil, err
 	}
-	own, err := s.core.Book.Business()
+	own, err := s.book.Business()
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (s *Service) Printout(ctx context.Context, items ...ledger.ItemID) (*Printo
 
 // AddBook adds the business's letterhead, and its names and numbers for the goods.
 func (p *Printout) AddBook(s *Service) error {
-	b := s.core.Book
+	b := s.book
 	g := p.graph
 	if len(g.Subjects) == 0 {
 		return nil

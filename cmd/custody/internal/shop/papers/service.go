@@ -3,6 +3,7 @@ package papers
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -11,6 +12,7 @@ import (
 // Service makes papers.
 type Service struct {
 	core      *dealer.Service
+	book      *book.Book
 	supplier  *origin.Suppliers
 	screening *screening.Service
 	shipping  *shipping.Service
@@ -18,5 +20,5 @@ type Service struct {
 
 // New returns the service of a business.
 func New(core *dealer.Service, supplier *origin.Suppliers, shipping *shipping.Service, screening *screening.Service) *Service {
-	return &Service{core: core, screening: screening, supplier: supplier, shipping: shipping}
+	return &Service{core: core, book: core.Book, screening: screening, supplier: supplier, shipping: shipping}
 }

@@ -167,7 +167,7 @@ func checkWanted(goods *custodyv1.ItemRegister) error {
 
 // prepare looks up new numbers, and has the book keep the wrong goods, by which an import knows an uncorrected list.
 func (s *Service) prepare(ctx context.Context, x *itemFix) error {
-	note, err := s.core.Book.FixedNote(x.Item, x.goods)
+	note, err := s.book.FixedNote(x.Item, x.goods)
 	x.Change().Notes = []book.Note{note}
 	if err != nil || x.sealed { // a lookup would tell the node a sealed number
 		return err

@@ -27,7 +27,7 @@ type Lot struct {
 
 // LotOf returns the lot of an item. It asks no node.
 func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func (s *Service) PlanStakes(ctx context.Context, t dealer.Target, stakes []Stak
 	for _, owner := range body.Leaving {
 		signers = append(signers, wire.PartyID(owner))
 	}
-	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.core.Book.Party })
+	others := slices.DeleteFunc(signers, func(id ledger.PartyID) bool { return id == s.book.Party })
 	p.Say("Change the owners of", "Changed the owners of")
 	p.SetBody(body)
 	p.Cosign(ledger.ScopeReceive|ledger.ScopePassTitle, others...)

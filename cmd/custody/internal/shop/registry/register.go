@@ -134,7 +134,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	}
 	if r.Discreet {
 		p.Exposed = exposed(public)
-		readers := dealer.ReaderOf(s.core).Choose("Every association", "Whoever gets a proof")
+		readers := s.core.Reader().Choose("Every association", "Whoever gets a proof")
 		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: readers + " still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.

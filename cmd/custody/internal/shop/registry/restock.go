@@ -36,9 +36,9 @@ func (s *Service) restock(ctx context.Context, p *dealer.Plan, r Registration) e
 	if !r.Delivery {
 		p.Warn(retail.MixedWarning(r.Stock))
 	}
-	first, firstErr := s.core.Book.PrivateOf(product)
-	all, allErr := s.core.Book.Deliveries()
-	purchases, err := s.core.Book.Trades(book.Purchases)
+	first, firstErr := s.book.PrivateOf(product)
+	all, allErr := s.book.Deliveries()
+	purchases, err := s.book.Trades(book.Purchases)
 	p.Change().Restocks = product
 	p.Change().Label.Name = cmp.Or(r.Name, first.Name)
 	if r.Purchase.Invoice != "" && slices.ContainsFunc(purchases, func(t book.Trade) bool {

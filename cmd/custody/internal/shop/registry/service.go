@@ -1,14 +1,18 @@
 // Package registry plans the registration of goods and later changes to their record.
 package registry
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
 
 // Service plans registrations, corrections, incidents, border crossings and changes of owners.
 type Service struct {
 	core *dealer.Service
+	book *book.Book
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+	return &Service{core: core, book: core.Book}
 }

@@ -70,7 +70,7 @@ func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registrati
 			checked, stolen, lost = true, found.Stolen, found.Lost
 		}
 	}
-	call := dealer.ReaderOf(s.core).Choose(" Call your association", " Find out why") + " before you buy them."
+	call := s.core.Reader().Choose(" Call your association", " Find out why") + " before you buy them."
 	switch {
 	case stolen:
 		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})

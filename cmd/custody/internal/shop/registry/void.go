@@ -64,7 +64,7 @@ func (s *Service) planVoid(ctx context.Context, t dealer.Target, reason custodyv
 }
 
 func (s *Service) warnIfVoided(p *dealer.Plan, stock string) error {
-	voided, err := s.core.Book.VoidedNumbers()
+	voided, err := s.book.VoidedNumbers()
 	if text := voided.Warning(stock); text != "" {
 		p.Warn(dealer.Warning{Code: VoidedBefore, Field: "stock", Routine: true, Message: text + "."})
 	}

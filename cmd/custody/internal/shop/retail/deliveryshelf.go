@@ -172,3 +172,9 @@ func MixedWarning(number string) dealer.Warning {
 	return dealer.Warning{Code: Further, Field: "stock", Message: fmt.Sprintf(
 		"You have stocked %.60q before. These goods become a further delivery of it, with their own supplier and origin.", number)}
 }
+
+// Deliveries is LoadDeliveries for front ends.
+func (s *Service) Deliveries() (*Deliveries, error) { return LoadDeliveries(s.core) }
+
+// ShelfOf is the function of that name for front ends.
+func (s *Service) ShelfOf(number string) ([]*dealer.Line, error) { return ShelfOf(s.core, number) }

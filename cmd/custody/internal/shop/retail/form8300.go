@@ -118,7 +118,7 @@ func (s *Service) CashReminder(sale book.Trade) string {
 
 // OwnCountry returns the country of the business; "" if neither the book nor, within a second, a node has it.
 func (s *Service) OwnCountry() string {
-	if own, _ := s.core.Book.Business(); own.Country != "" {
+	if own, _ := s.book.Business(); own.Country != "" {
 		return own.Country
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)

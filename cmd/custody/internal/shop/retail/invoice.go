@@ -86,7 +86,7 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*dealer.Res
 		if cents < due {
 			text += " " + dealer.Signs(s.core).Price(money.New(due-cents, open.Currency())) + " is still to be paid."
 		}
-		if partial, err := s.core.Book.Note(book.PartialInvoice, words.Lower(r.Sale)); err != nil {
+		if partial, err := s.book.Note(book.PartialInvoice, words.Lower(r.Sale)); err != nil {
 			return nil, err
 		} else if partial != "" {
 			text += " Its other lines are in your old records; note their payment there."

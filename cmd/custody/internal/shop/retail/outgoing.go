@@ -54,7 +54,7 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t dealer.Target, to Sale
 		return nil, fault.New(dealer.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status)
 	}
 	var holder dealer.Outwork
-	if _, err := s.core.Book.DecodeNote(book.Outwork, t.Item.String(), &holder); err != nil {
+	if _, err := s.book.DecodeNote(book.Outwork, t.Item.String(), &holder); err != nil {
 		return nil, err
 	}
 	memo := cmp.Or(l.Outgoing, &book.Outgoing{})
@@ -193,7 +193,7 @@ func (s *Service) PurchaseOf(l *dealer.Line) (book.Trade, error) {
 	found, err := s.core.TradesOf(l.ID, book.Purchases)
 	if len(found) == 0 && err == nil && l.View.GetRegistration() == nil {
 		var splits book.Splits
-		splits, err = s.core.Book.Splits()
+		splits, err = s.book.Splits()
 		for _, split := range splits.Of(l.ID) {
 			if found, err = s.core.TradesOf(split.From, book.Purchases); len(found) > 0 || err != nil {
 				break

@@ -34,11 +34,11 @@ func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bo
 		if !ok {
 			continue
 		}
-		if entry.Event.Party != s.core.Book.Party || wire.ItemID(release.Item.GetItem()) != item ||
+		if entry.Event.Party != s.book.Party || wire.ItemID(release.Item.GetItem()) != item ||
 			release.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 			break
 		}
-		err := s.core.Book.Update(func(t *book.Tx) error {
+		err := s.book.Update(func(t *book.Tx) error {
 			at := time.UnixMilli(int64(entry.RecordedAt))
 			t.AddTrade(book.Trade{Event: entry.Event.ID, Item: item, At: at, Entry: entry.Index})
 			return nil

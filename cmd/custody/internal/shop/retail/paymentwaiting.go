@@ -26,7 +26,7 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 
 // storePayments stores a request's result with the change to a sale's payments.
 func (s *Service) storePayments(r PaymentRequest, result *dealer.Result, change func(*book.Tx)) error {
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		change(t)
 		return r.Key.Store(t, ledger.EventID{}, []*dealer.Result{result})
 	})

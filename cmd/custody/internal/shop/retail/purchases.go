@@ -43,11 +43,11 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	if err := q.check(); err != nil {
 		return nil, 0, err
 	}
-	credits, err := s.core.Book.Credits() // the return of a part may not have touched the cached purchase
+	credits, err := s.book.Credits() // the return of a part may not have touched the cached purchase
 	if err != nil {
 		return nil, 0, err
 	}
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, 0, err
 	}
@@ -138,7 +138,7 @@ func (s *Service) SetCost(r CostRequest) error {
 	if r.Cost.IsZero() && r.Invoice == "" {
 		return fault.New(fault.Missing, "cost", "expected a cost or an invoice")
 	}
-	all, err := s.core.Book.TradesOf(r.Item, book.AllTrades)
+	all, err := s.book.TradesOf(r.Item, book.AllTrades)
 	if err != nil {
 		return err
 	}
@@ -155,7 +155,7 @@ func (s *Service) SetCost(r CostRequest) error {
 	}
 	for _, t := range slices.Backward(all) {
 		if t.Purchase && cmp.Or(r.Purchase, t.Event) == t.Event {
-			return s.core.Book.Update(func(tx *book.Tx) error {
+			return s.book.Update(func(tx *book.Tx) error {
 				tx.CorrectTrade(t.Event, r.Cost, r.Invoice)
 				return nil
 			})

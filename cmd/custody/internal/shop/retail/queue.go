@@ -72,7 +72,7 @@ func (s *Service) Probe(ctx context.Context, timeout time.Duration) (err error) 
 	for range 2 {
 		began := time.Now()
 		limited, cancel := context.WithTimeout(ctx, timeout)
-		_, err = s.core.Client.GetParty(limited, s.core.Book.Party, client.Linearizable)
+		_, err = s.core.Client.GetParty(limited, s.book.Party, client.Linearizable)
 		cancel()
 		if !NeverSent(err) || ctx.Err() != nil {
 			return ctx.Err()
@@ -90,7 +90,7 @@ func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, 
 	if sale.Cut != nil {
 		return nil, fault.New(fault.Invalid, "part", "the ledger cannot be reached, and cutting a length needs it; enter the sale later, with today's date")
 	}
-	letterhead, _ := s.core.Book.Business() // a book that cannot be read fails below
+	letterhead, _ := s.book.Business() // a book that cannot be read fails below
 	if sale.Country = cmp.Or(sale.Country, s.core.Namer().Home(), letterhead.Country); sale.Country == "" {
 		return nil, fault.New(fault.Missing, "country", "the ledger cannot be reached, and your book lacks your country; say where the goods go")
 	}
@@ -233,11 +233,11 @@ func (s *Service) checkNotPending(item ledger.ItemID) error {
 // together with the sale that made it, so a computer that lacks the news of a recorded sale cannot record it again.
 func (s *Service) findRest(sale *WaitingSale) (err error) {
 	q := sale.Queue
-	if q.local, err = s.core.Book.Setting(sale.setting()); err != nil {
+	if q.local, err = s.book.Setting(sale.setting()); err != nil {
 		return err
 	}
 	for item := sale.Item; ; {
-		rows, err := s.core.Book.Rows(book.WithID(item))
+		rows, err := s.book.Rows(book.WithID(item))
 		if len(rows) == 0 || q.view != nil && rows[0].View.GetRegisteredIndex() <= q.view.RegisteredIndex {
 			return err
 		}
@@ -247,7 +247,7 @@ func (s *Service) findRest(sale *WaitingSale) (err error) {
 			return nil
 		}
 		item = ledger.NewItemID(ledger.EventID(q.view.Prev), dealer.KeptOutput)
-		if isRest, err := s.core.Book.Note(book.Rest, item.String()); isRest == "" {
+		if isRest, err := s.book.Note(book.Rest, item.String()); isRest == "" {
 			return err
 		}
 	}

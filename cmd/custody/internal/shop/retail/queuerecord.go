@@ -163,7 +163,7 @@ func (s *Service) RecordQueued(ctx context.Context) error {
 		clash, err := s.recordUnasked(ctx, sale)
 		switch {
 		case clash != "":
-			_ = s.core.Book.UpdateCopy(func(t *book.Tx) error { // or the next sync finds it again
+			_ = s.book.UpdateCopy(func(t *book.Tx) error { // or the next sync finds it again
 				t.SetSetting(sale.setting(), string(clash))
 				return nil
 			})

@@ -182,7 +182,7 @@ func DescribeSale(signs format.Locale, sale book.Trade) string {
 
 // CheckDisclosure refuses to prove the buyer that a sale commits to if the book knows that to be wrong.
 func (s *Service) CheckDisclosure(o book.Opening) error {
-	switch sale, voided, err := s.core.Book.Sale(o.Event); {
+	switch sale, voided, err := s.book.Sale(o.Event); {
 	case voided:
 		return fault.New(fault.Invalid, "", "this sale was voided, so the file would show a buyer who bought nothing")
 	case sale.Name != "" && NameKey(sale.Name) != NameKey(o.Value):

@@ -109,9 +109,9 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 		}
 	}
 	lines := s.core.ReadableLines(shown)
-	earlier, earlierErr := s.core.Book.EarlierValues()
-	copied, copiedErr := s.core.Book.Notes(book.CopiedSale)
-	partial, partialErr := s.core.Book.Notes(book.PartialInvoice)
+	earlier, earlierErr := s.book.EarlierValues()
+	copied, copiedErr := s.book.Notes(book.CopiedSale)
+	partial, partialErr := s.book.Notes(book.PartialInvoice)
 	signs := dealer.Signs(s.core)
 	for _, linked := range customers {
 		if c := newCustomer(linked, lines, q, flags(linked, country, signs)); len(c.Sales) > 0 {

@@ -161,8 +161,8 @@ func (s *Service) saleCountry(ctx context.Context, country string) (string, erro
 	if country != "" {
 		return country, nil
 	}
-	own, err := s.core.Client.GetParty(ctx, s.core.Book.Party, client.Stale)
-	if letterhead, _ := s.core.Book.Business(); err != nil && letterhead.Country != "" {
+	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Stale)
+	if letterhead, _ := s.book.Business(); err != nil && letterhead.Country != "" {
 		return letterhead.Country, nil
 	}
 	return own.GetParty().GetCountry(), err

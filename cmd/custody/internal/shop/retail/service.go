@@ -4,16 +4,18 @@ package retail
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
 // Service sells, takes back and books payments.
 type Service struct {
 	core     *dealer.Service
+	book     *book.Book
 	workshop *workshop.Service
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service, workshop *workshop.Service) *Service {
-	return &Service{core: core, workshop: workshop}
+	return &Service{core: core, book: core.Book, workshop: workshop}
 }

@@ -68,7 +68,7 @@ func (all WaitingSales) Of(item ledger.ItemID) WaitingSales {
 
 // WaitingSales returns the sales that are not on the ledger yet.
 func (s *Service) WaitingSales() (all WaitingSales, err error) {
-	notes, err := s.core.Book.WaitingSales()
+	notes, err := s.book.WaitingSales()
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func (s *Service) WaitingSales() (all WaitingSales, err error) {
 		if sale.id, err = ledger.ParseEventID(subject); err != nil || json.Unmarshal([]byte(text), &sale) != nil {
 			continue
 		}
-		if sale.paid, err = s.core.Book.PaymentsUnder(sale.id); err != nil {
+		if sale.paid, err = s.book.PaymentsUnder(sale.id); err != nil {
 			return nil, err
 		}
 		if sale.Canceled && len(sale.paid) == 0 {
@@ -104,11 +104,11 @@ func (s *Service) WaitingSales() (all WaitingSales, err error) {
 func (s *Service) findMemo(sale *WaitingSale) error {
 	for seen := map[ledger.ItemID]bool{}; !seen[sale.Item]; {
 		seen[sale.Item] = true
-		offers, err := s.core.Book.OffersOn(sale.Item)
+		offers, err := s.book.OffersOn(sale.Item)
 		if sale.offer = s.memoAmong(offers, sale.Offer); sale.offer != nil || err != nil {
 			return err
 		}
-		text, err := s.core.Book.Note(book.ReceivedAs, sale.Item.String())
+		text, err := s.book.Note(book.ReceivedAs, sale.Item.String())
 		if err != nil {
 			return err
 		}
@@ -172,7 +172,7 @@ func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name)
 func (s *Service) CancelWaitingSale(
 	ctx context.Context, item ledger.ItemID, which string, restore func(memo *book.Offer, kept bool) []book.Note,
 ) (string, error) {
-	unlock, err := s.core.Book.LockOutbox(ctx, true) // so that nobody records it meanwhile
+	unlock, err := s.book.LockOutbox(ctx, true) // so that nobody records it meanwhile
 	if err != nil {
 		return "", err
 	}
@@ -257,7 +257,7 @@ func (s *Service) cancelText(sale WaitingSale, sales WaitingSales) string {
 
 // recordedSale returns the book's recorded sale of an item to a customer who has not brought it back.
 func (s *Service) recordedSale(item ledger.ItemID) (book.Trade, bool) {
-	sales, err := s.core.Book.TradesOf(item, book.CustomerSales)
+	sales, err := s.book.TradesOf(item, book.CustomerSales)
 	if err != nil || len(sales) == 0 {
 		return book.Trade{}, false
 	}
@@ -315,7 +315,7 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 
 // WithWaitingSales adds the waiting sales to a list of sales, and marks the clashes.
 func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
-	canceled, err := s.core.Book.CanceledSales()
+	canceled, err := s.book.CanceledSales()
 	if err != nil {
 		return nil, err
 	}
@@ -346,7 +346,7 @@ func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 // WaitingSaleNotices returns a sentence for each sale that waits or clashes.
 func (s *Service) WaitingSaleNotices() (notices []string, err error) {
 	n := s.core.Namer()
-	canceled, err := s.core.Book.CanceledSales()
+	canceled, err := s.book.CanceledSales()
 	if err != nil {
 		return nil, err
 	}

@@ -20,8 +20,8 @@ import (
 // partners returns the address book, and the suppliers who are no members.
 func (s *Service) partners() (screen.Partners, error) {
 	p := screen.Partners{Parties: s.core.Names(), Suppliers: map[ledger.ItemID][]string{}}
-	delete(p.Parties, s.core.Book.Party)
-	purchases, err := s.core.Book.Trades(book.Purchases)
+	delete(p.Parties, s.book.Party)
+	purchases, err := s.book.Trades(book.Purchases)
 	for _, t := range purchases {
 		if name := words.OneLine(t.Name); name != "" && !t.WithMember() {
 			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], name)
@@ -77,7 +77,7 @@ func (s *Service) Decide(d MatchDecision) ([]screen.Match, error) {
 	case d.Finding == Different && d.Reason == "" && slices.ContainsFunc(matches, func(m screen.Match) bool { return m.Exact }):
 		return nil, fault.New(fault.Missing, "reason", "%s has exactly a listed name: give the reason why it is somebody else", d.Name)
 	}
-	err = s.core.Book.Update(func(tx *book.Tx) error {
+	err = s.book.Update(func(tx *book.Tx) error {
 		for _, m := range matches {
 			decision := screen.Decision{Same: d.Finding == Same, Exact: m.Exact, Day: s.core.Now().Format(time.DateOnly), Reason: d.Reason}
 			if d.Finding == Undecided {
@@ -144,7 +144,7 @@ func (s *Service) partnersOf(ctx context.Context, with *Screener, goods []book.C
 
 // addSellers adds from whom the business bought each item, or what went into it.
 func (s *Service) addSellers(all map[ledger.ItemID]knownPartners) error {
-	purchases, purchasesErr := s.core.Book.Trades(book.Purchases)
+	purchases, purchasesErr := s.book.Trades(book.Purchases)
 	var bought []ledger.ItemID
 	for _, t := range purchases {
 		bought = append(bought, t.Item)

@@ -1,14 +1,18 @@
 // Package screening screens goods and partners by rule files and sanctions lists.
 package screening
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
 
 // Service screens goods and names.
 type Service struct {
 	core *dealer.Service
+	book *book.Book
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+	return &Service{core: core, book: core.Book}
 }

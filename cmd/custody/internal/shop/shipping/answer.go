@@ -238,7 +238,7 @@ func (p *ShipmentPlan) nameSender(n dealer.Namer, sh *Shipment) {
 // FillAccepted puts the values of manifests into the book, for the lines that were accepted. It replaces nothing
 // that a person has entered, and does not depend on whether the manifest or the acceptance came first.
 func (s *Service) FillAccepted() error {
-	offers, err := s.core.Book.UnfilledOffers()
+	offers, err := s.book.UnfilledOffers()
 	if len(offers) == 0 || err != nil {
 		return err
 	}
@@ -254,7 +254,7 @@ func (s *Service) FillAccepted() error {
 			lines[offer] = line
 		}
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for _, o := range offers {
 			t.SetFilled(o.Event.ID)
 			if line, ok := lines[o.Event.ID]; ok {

@@ -12,7 +12,7 @@ func (s *Service) HeldGoods(sh *Shipment) (items []ledger.ItemID, leftOut []stri
 	for _, l := range sh.Lines {
 		all = append(all, l.now())
 	}
-	rows, err := s.core.Book.RowsByID(all)
+	rows, err := s.book.RowsByID(all)
 	for _, l := range sh.Lines {
 		why := ""
 		switch row := rows[l.now()]; {

@@ -24,11 +24,11 @@ const OfferReveals fault.Code = "offer-reveals"
 // firstOfferWarnings says what an offer of the title reveals, unless the receiver has had one before.
 func (s *Service) firstOfferWarnings(ctx context.Context, p *dealer.Plan) ([]dealer.Warning, error) {
 	offer := p.Body().(*custodyv1.Offer)
-	if !wire.MovesTitle(offer.Mode) || p.Fetched() == nil || p.Obstacle != nil || listingOf(p).isCredit() || s.core.Book.Absent() {
+	if !wire.MovesTitle(offer.Mode) || p.Fetched() == nil || p.Obstacle != nil || listingOf(p).isCredit() || s.book.Absent() {
 		return nil, nil
 	}
 	to := wire.PartyID(offer.To)
-	if offered, err := s.core.Book.HasOfferedSale(to); offered || err != nil {
+	if offered, err := s.book.HasOfferedSale(to); offered || err != nil {
 		return nil, err
 	}
 	if from, err := s.core.Client.Confidential(ctx); from != 0 || err != nil {
@@ -41,7 +41,7 @@ func (s *Service) firstOfferWarnings(ctx context.Context, p *dealer.Plan) ([]dea
 
 // describesLot returns a test for documents on more goods than are offered, which would tell how much others got.
 func (s *Service) describesLot(items []ledger.ItemID) (func(ledger.ItemID, book.KeptFile) bool, error) {
-	splits, splitsErr := s.core.Book.Splits()
+	splits, splitsErr := s.book.Splits()
 	divided := map[ledger.ItemID]bool{}
 	for _, split := range splits {
 		divided[split.From] = true
@@ -50,7 +50,7 @@ func (s *Service) describesLot(items []ledger.ItemID) (func(ledger.ItemID, book.
 	for _, item := range items {
 		lots = append(lots, splits[item].From)
 	}
-	ofLots, err := s.core.Book.FilesByItem(lots)
+	ofLots, err := s.book.FilesByItem(lots)
 	return func(item ledger.ItemID, f book.KeptFile) bool {
 		return divided[item] || slices.Contains(ofLots[splits[item].From], f)
 	}, cmp.Or(splitsErr, err)

@@ -60,7 +60,7 @@ func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPla
 	if len(lines) == 0 {
 		return nil, cmp.Or[error](err, fault.New(fault.Missing, "", "choose the lines that go back"))
 	}
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
 		return nil, err
 	}
 	bought := &custodyv1.Portion{Micrograms: item.View.Matter.GetMicrograms(), Count: max(item.View.Matter.GetCount(), 1)}
-	offers, err := s.core.Book.OffersOn(l.Received)
+	offers, err := s.book.OffersOn(l.Received)
 	for _, o := range offers {
 		if o.Entry > l.offer.Entry && o.Received != (ledger.ItemID{}) {
 			bought.Micrograms += o.Part.GetMicrograms()
@@ -173,7 +173,7 @@ func (s *Service) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade,
 // shipment is shown as what the ledger says: an invoice.
 func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[ledger.ItemID]*book.Row) error {
 	for i, l := range m.Lines {
-		sold, err := s.core.Book.OfferOf(l.Reverses.Offer)
+		sold, err := s.book.OfferOf(l.Reverses.Offer)
 		if err != nil {
 			return err
 		}
@@ -198,13 +198,13 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 // takeBack checks a line of a return against its sale, and returns its label. The stock number is empty if the goods
 // need the next one. taken has the numbers and credits of the lines before.
 func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label dealer.Label, err error) {
-	sold, err := s.core.Book.OfferOf(l.reverses)
+	sold, err := s.book.OfferOf(l.reverses)
 	if sold == nil {
 		return label, err
 	}
 	item := wire.ItemID(sold.Item.Item)
 	sale, saleErr := s.tradeOf(item, l.reverses)
-	own, err := s.core.Book.PrivateOf(item)
+	own, err := s.book.PrivateOf(item)
 	if err := cmp.Or(saleErr, err); err != nil {
 		return label, err
 	}
@@ -242,12 +242,12 @@ type takenBack struct {
 
 // adviseCredit replaces the obstacle of a plain return if the goods were bought from a member.
 func (s *Service) adviseCredit(p *dealer.Plan) error {
-	splits, splitsErr := s.core.Book.Splits()
+	splits, splitsErr := s.book.Splits()
 	items := []ledger.ItemID{p.Item}
 	for _, split := range splits.Of(p.Item) {
 		items = append(items, split.From)
 	}
-	offers, err := s.core.Book.OffersOn(items...)
+	offers, err := s.book.OffersOn(items...)
 	for _, o := range slices.Backward(offers) {
 		if !s.core.IsMe(o.To) || !wire.MovesTitle(o.Mode) || !slices.Contains(items, o.Received) {
 			continue
@@ -270,7 +270,7 @@ func (l *ShipmentLine) HasStop() bool {
 
 // ShipmentOfOffer returns the id of the shipment that has an offer, or "".
 func (s *Service) ShipmentOfOffer(offer ledger.EventID) (string, error) {
-	o, err := s.core.Book.OfferOf(offer)
+	o, err := s.book.OfferOf(offer)
 	if o == nil {
 		return "", err
 	}

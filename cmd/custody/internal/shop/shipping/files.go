@@ -60,7 +60,7 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 	for _, p := range plans {
 		items = append(items, p.Fetched().Items()...)
 	}
-	kept, err := s.core.Book.FilesByItem(items)
+	kept, err := s.book.FilesByItem(items)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 	var ofLot func(ledger.ItemID, book.KeptFile) bool
 	if len(kept) > 0 {
 		var errs [3]error
-		kinds, errs[0] = s.core.Book.Notes(book.DocumentKind)
+		kinds, errs[0] = s.book.Notes(book.DocumentKind)
 		confidentialFrom, errs[1] = s.core.Client.Confidential(ctx)
 		ofLot, errs[2] = s.describesLot(items)
 		if err := cmp.Or(errs[:]...); err != nil {
@@ -118,12 +118,12 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 // listDescriptions opens the sealed descriptions of goods for their receiver. PlanOffer does not: its
 // sender discloses a description by hand.
 func (s *Service) listDescriptions(ctx context.Context, plans []*dealer.Plan) error {
-	sealed, err := s.core.Book.Notes(book.Sealed)
+	sealed, err := s.book.Notes(book.Sealed)
 	if err != nil || len(sealed) == 0 {
 		return err
 	}
 	confidentialFrom, modeErr := s.core.Client.Confidential(ctx)
-	opened, err := s.core.Book.OpeningsOf(fieldDescription)
+	opened, err := s.book.OpeningsOf(fieldDescription)
 	if err := cmp.Or(modeErr, err); err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (s *Service) listDescriptions(ctx context.Context, plans []*dealer.Plan) er
 			return nil
 		}
 		passedOn := &manifestOpening{}
-		if found, err := s.core.Book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
+		if found, err := s.book.DecodeNote(book.SealedOpening, p.Item.String(), passedOn); found || err != nil {
 			listingOf(p).Sealed = passedOn
 			return err
 		}

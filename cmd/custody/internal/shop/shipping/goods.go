@@ -38,7 +38,7 @@ func (s *Service) completeLines(ctx context.Context) error {
 
 // fixGoods stores the description of the lines that have none yet, so that later changes to the goods leave it alone.
 func (s *Service) fixGoods() error {
-	offers, err := s.core.Book.UnfixedOffers()
+	offers, err := s.book.UnfixedOffers()
 	if len(offers) == 0 || err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (s *Service) fixGoods() error {
 	for _, o := range offers {
 		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := s.core.Book.RowsByID(items)
+	rows, err := s.book.RowsByID(items)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (s *Service) fixGoods() error {
 	if len(texts) == 0 {
 		return nil
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for o, text := range texts {
 			t.FixGoods(o, text)
 		}
@@ -80,7 +80,7 @@ func (s *Service) fixGoods() error {
 // nameLentParts gives the parts that the business has lent the data of their parcels, as PlanTake would. It numbers
 // them in the order of their acceptance, so that all computers agree. It reports whether goods must be read again.
 func (s *Service) nameLentParts() (graded bool, err error) {
-	offers, err := s.core.Book.UnnamedParts()
+	offers, err := s.book.UnnamedParts()
 	if len(offers) == 0 || err != nil {
 		return false, err
 	}
@@ -99,7 +99,7 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 			return graded, err
 		}
 	}
-	return graded, s.core.Book.Update(func(t *book.Tx) error {
+	return graded, s.book.Update(func(t *book.Tx) error {
 		for _, o := range others {
 			t.SetPartNamed(o.Event.ID)
 		}
@@ -109,8 +109,8 @@ func (s *Service) nameLentParts() (graded bool, err error) {
 
 func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	id := wire.ItemID(o.Item.Item)
-	rows, rowsErr := s.core.Book.RowsByID([]ledger.ItemID{id, o.Received})
-	sealed, err := s.core.Book.Note(book.Sealed, id.String())
+	rows, rowsErr := s.book.RowsByID([]ledger.ItemID{id, o.Received})
+	sealed, err := s.book.Note(book.Sealed, id.String())
 	parcel := rows[id]
 	if err := cmp.Or(rowsErr, err); err != nil || parcel == nil || rows[o.Received] == nil {
 		return false, err
@@ -126,7 +126,7 @@ func (s *Service) nameLentPart(o *book.Offer) (graded bool, err error) {
 	if sealed != "" {
 		kind = book.Sealed
 	}
-	return grades != "", s.core.Book.Update(func(t *book.Tx) error {
+	return grades != "", s.book.Update(func(t *book.Tx) error {
 		t.SetPartNamed(o.Event.ID)
 		t.FillPrivate(o.Received, private)
 		t.CopyPicture(id, o.Received)

@@ -20,7 +20,7 @@ func (s *Service) OpenShipments(notices []dealer.Notice) ([]*Shipment, error) {
 			ids = append(ids, n.Outgoing.Shipment)
 		}
 	}
-	offers, err := s.core.Book.OffersOn(items...)
+	offers, err := s.book.OffersOn(items...)
 	for _, o := range offers {
 		ids = append(ids, o.Shipment)
 	}
@@ -75,13 +75,13 @@ type ShipmentRef struct {
 
 // ShipmentOf returns the shipment of an offer of an item; nil if the book has no such offer. It asks no node.
 func (s *Service) ShipmentOf(item ledger.ItemID, offer ledger.EventID) (*ShipmentRef, error) {
-	offers, err := s.core.Book.OffersOn(item)
+	offers, err := s.book.OffersOn(item)
 	at := slices.IndexFunc(offers, func(o *book.Offer) bool { return o.Event.ID == offer })
 	if at < 0 {
 		return nil, err
 	}
 	found := &ShipmentRef{ID: offers[at].Shipment}
-	numbers, err := s.core.Book.ShipmentNumbers()
+	numbers, err := s.book.ShipmentNumbers()
 	for _, n := range numbers {
 		if n.Shipment == found.ID {
 			found.Number = n.Number

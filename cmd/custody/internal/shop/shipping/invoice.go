@@ -86,7 +86,7 @@ func (s *Service) lastPartsTaken(sh *Shipment) (map[ledger.ItemID]uint64, error)
 	for _, l := range sh.Lines {
 		items = append(items, l.now())
 	}
-	offers, err := s.core.Book.OffersOn(items...)
+	offers, err := s.book.OffersOn(items...)
 	last := map[ledger.ItemID]uint64{}
 	for _, o := range offers {
 		if o.Part != nil && o.Received != (ledger.ItemID{}) {
@@ -98,8 +98,8 @@ func (s *Service) lastPartsTaken(sh *Shipment) (map[ledger.ItemID]uint64, error)
 
 // Numbered returns the received or the sent shipments of a number, oldest first, except those of which nothing stands.
 func (s *Service) Numbered(number string, incoming bool) (found []*Shipment, _ error) {
-	ids, idsErr := s.core.Book.ShipmentIDs()
-	numbers, err := s.core.Book.ShipmentNumbers()
+	ids, idsErr := s.book.ShipmentIDs()
+	numbers, err := s.book.ShipmentNumbers()
 	for _, n := range numbers {
 		if n.Own == incoming || words.Lower(n.Number) != words.Lower(number) || !slices.Contains(ids, n.Shipment) {
 			continue

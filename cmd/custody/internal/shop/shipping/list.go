@@ -174,7 +174,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 	if len(typed) > dealer.PlansMax {
 		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), dealer.PlansMax)
 	}
-	rows, err := s.core.Book.Rows(book.In(book.Shelf, book.Busy).Brief())
+	rows, err := s.book.Rows(book.In(book.Shelf, book.Busy).Brief())
 	if err != nil {
 		return nil, err
 	}
@@ -210,14 +210,14 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 	for _, l := range lines {
 		items = append(items, l.Item)
 	}
-	rows, err := s.core.Book.RowsByID(items)
+	rows, err := s.book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range rows {
 		items = append(items, s.core.WithParts(row.Copy, 0).Items()[1:]...)
 	}
-	byItem, err := s.core.Book.FilesByItem(items)
+	byItem, err := s.book.FilesByItem(items)
 	for _, kept := range byItem {
 		files = append(files, kept...)
 	}

@@ -91,10 +91,10 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 		Service: s, newIDs: s.core.LossCheck.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
-	manifests, manifestsErr := s.core.Book.Notes(book.Manifest)
+	manifests, manifestsErr := s.book.Notes(book.Manifest)
 	for _, text := range manifests {
 		of := &manifest{}
-		if json.Unmarshal([]byte(text), of) != nil || of.To != s.core.Book.Party {
+		if json.Unmarshal([]byte(text), of) != nil || of.To != s.book.Party {
 			continue
 		}
 		for _, l := range of.Lines {
@@ -105,7 +105,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 			}
 		}
 	}
-	purchases, err := s.core.Book.Trades(book.Purchases)
+	purchases, err := s.book.Trades(book.Purchases)
 	for _, p := range purchases {
 		m.bought[p.Event] = true
 	}
@@ -114,7 +114,7 @@ func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 
 // LostAnswers returns the open ones. It asks no node.
 func (s *Service) LostAnswers() (LostAnswers, error) {
-	all, err := s.core.Book.Losses()
+	all, err := s.book.Losses()
 	open := slices.DeleteFunc(slices.Clone(all), func(l book.Loss) bool {
 		return l.Settled || book.LostEvent(l).GetAccept() == nil && book.LostEvent(l).GetDecline() == nil
 	})
@@ -137,7 +137,7 @@ func (m *answerMatcher) renewal(was receivedLine) (latest *book.Offer, err error
 			ids = append(ids, l.Offer)
 		}
 	}
-	offers, err := m.core.Book.OffersAmong(ids)
+	offers, err := m.book.OffersAmong(ids)
 	for _, o := range offers {
 		if o.Event.ID == was.Offer {
 			return o, err
@@ -177,9 +177,9 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if price != was.Total {
 		a.move.NewPrice = price
 	}
-	goods, goodsErr := m.core.Book.Note(book.OfferedGoods, answered.String())
+	goods, goodsErr := m.book.Note(book.OfferedGoods, answered.String())
 	a.same = price == was.Total && proto.Equal(event.GetAccept().GetReceived(), o.Part) && (sameItem || goods == o.Goods)
-	private, err := m.core.Book.PrivateOf(had)
+	private, err := m.book.PrivateOf(had)
 	if m.core.CheckLabel(had, dealer.Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {
 		a.stock = private.Stock
 	}
@@ -197,7 +197,7 @@ func (s *Service) SettleAnswers() error {
 	if len(answers) == 0 || err != nil {
 		return err
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for _, a := range answers {
 			t.DismissLoss(a.event)
 			if a.decline == nil {

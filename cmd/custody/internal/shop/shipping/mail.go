@@ -82,7 +82,7 @@ func (s *Service) Post(ctx context.Context) {
 	}
 	s.posting.Lock()
 	defer s.posting.Unlock()
-	queued, _ := s.core.Book.Notes(book.Unposted)
+	queued, _ := s.book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
 	_ = meter.Each(ctx, "Sending prices, photos and papers", len(names), func(ctx context.Context, i int) error {
@@ -97,7 +97,7 @@ func (s *Service) Post(ctx context.Context) {
 func (s *Service) postOne(ctx context.Context, name, text string) {
 	replace := func(next string) (err error) {
 		if next != text {
-			err = s.core.Book.ReplaceNote(book.Unposted, name, text, next)
+			err = s.book.ReplaceNote(book.Unposted, name, text, next)
 			text = next
 		}
 		return err
@@ -108,7 +108,7 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 		return
 	}
 	id, isKeep := strings.CutSuffix(name, keepSuffix)
-	offers, err := s.core.Book.OffersOf(id)
+	offers, err := s.book.OffersOf(id)
 	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
 		return
 	}
@@ -169,8 +169,8 @@ func (s *Service) sendLetters(ctx context.Context, letters []mail.Letter) (confi
 func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 	var last int64
 	id := offers[0].Shipment
-	_, lastErr := s.core.Book.DecodeNote(book.KeepSerial, id, &last)
-	keeping, err := s.core.Book.Notes(book.Keeping)
+	_, lastErr := s.book.DecodeNote(keepSerialNote, id, &last)
+	keeping, err := s.book.Notes(book.Keeping)
 	if err := cmp.Or(lastErr, err); err != nil {
 		return nil, err
 	}
@@ -180,7 +180,7 @@ func (s *Service) nextKeepNotice(offers []*book.Offer) (*keepNotice, error) {
 			notice.Offers = append(notice.Offers, o.Event.ID)
 		}
 	}
-	return notice, s.core.Book.SetNote(book.KeepSerial, id, book.JSONText(notice.Serial))
+	return notice, s.book.SetNote(keepSerialNote, id, book.JSONText(notice.Serial))
 }
 
 func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
@@ -189,10 +189,10 @@ func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
 // then its files in letters of about bytesMax. Each has the manifest as its body.
 func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 	m, err := s.manifestOf(id)
-	if m == nil || m.From != s.core.Book.Party {
+	if m == nil || m.From != s.book.Party {
 		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment"))
 	}
-	kept, err := s.core.Book.Files()
+	kept, err := s.book.Files()
 	sizes := map[string]int{}
 	for _, f := range kept {
 		sizes[f.SHA256] = f.Bytes
@@ -212,14 +212,14 @@ func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
 			if size := sizes[f.SHA256]; size > 0 { // else it was added for an earlier line, or deleted
 				delete(sizes, f.SHA256)
 				add(f.SHA256, size, func() ([]byte, error) {
-					file, err := s.core.Book.File(f.SHA256)
+					file, err := s.book.File(f.SHA256)
 					return file.Data, err
 				})
 			}
 		}
 		if l.Photo {
 			add(photoName(l.Offer), photoBytes, func() ([]byte, error) {
-				data, _, err := s.core.Book.Picture(l.Item)
+				data, _, err := s.book.Picture(l.Item)
 				return data, err
 			})
 		}
@@ -255,13 +255,13 @@ func (s *Service) ImportShipment(ctx context.Context, r io.ReaderAt, size int64)
 	if err != nil {
 		return nil, err
 	}
-	_ = s.reach(ctx, s.core.Book.Party, func(ctx context.Context) error { return s.core.Mail.Confirm(ctx, message.From, message.ID) })
+	_ = s.reach(ctx, s.book.Party, func(ctx context.Context) error { return s.core.Mail.Confirm(ctx, message.From, message.ID) })
 	return s.Shipment(id)
 }
 
 // syncShipments fetches and posts mail, and finishes what waited for the other side. Trouble with mail fails no sync.
 func (s *Service) syncShipments(ctx context.Context) error {
-	if s.core.Book.Absent() || s.core.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
+	if s.book.Absent() || s.core.Mail.CheckWrite() != nil { // a read-only computer gets the results by a merge
 		return nil
 	}
 	s.mailing.Lock()
@@ -278,7 +278,7 @@ func (s *Service) syncShipments(ctx context.Context) error {
 
 func (s *Service) fetchMail(ctx context.Context) error {
 	var waiting []mail.Listed
-	err := s.reach(ctx, s.core.Book.Party, func(ctx context.Context) (err error) {
+	err := s.reach(ctx, s.book.Party, func(ctx context.Context) (err error) {
 		waiting, err = s.core.Mail.List(ctx)
 		return err
 	})
@@ -327,22 +327,22 @@ type refusal struct {
 func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 	var last refusal
 	text := shortText(cause.Error(), textBytesMax)
-	if _, err := s.core.Book.DecodeNote(book.RefusedMail, from.String(), &last); err != nil ||
+	if _, err := s.book.DecodeNote(refusedMailNote, from.String(), &last); err != nil ||
 		last.Cause != text || s.core.Now().Sub(last.At) > noticeDays {
-		_ = s.core.Book.SetNote(book.RefusedMail, from.String(), book.JSONText(refusal{s.core.Now(), text}))
+		_ = s.book.SetNote(refusedMailNote, from.String(), book.JSONText(refusal{s.core.Now(), text}))
 	}
 }
 
 func (s *Service) mailNotices() (notices []string, err error) {
 	n := s.core.Namer()
-	refused, refusedErr := s.core.Book.Notes(book.RefusedMail)
+	refused, refusedErr := s.book.Notes(refusedMailNote)
 	for subject, text := range refused {
 		var r refusal
 		if from, err := ledger.ParsePartyID(subject); err == nil && json.Unmarshal([]byte(text), &r) == nil && n.At.Sub(r.At) < noticeDays {
 			notices = append(notices, fmt.Sprintf("Prices or documents from %s were refused: %s. Call them.", n.PartyName(from), r.Cause))
 		}
 	}
-	queued, err := s.core.Book.Notes(book.Unposted)
+	queued, err := s.book.Notes(book.Unposted)
 	for name, text := range queued {
 		var p posting
 		id, isKeep := strings.CutSuffix(name, keepSuffix)
@@ -363,7 +363,7 @@ func (s *Service) mailNotices() (notices []string, err error) {
 
 // Exchange is the part of a sync that concerns shipments.
 func (s *Service) Exchange(ctx context.Context) error {
-	if err := s.syncShipments(ctx); err != nil || s.core.Book.Absent() {
+	if err := s.syncShipments(ctx); err != nil || s.book.Absent() {
 		return err
 	}
 	if err := s.completeLines(ctx); !book.IsFull(err) {

@@ -110,7 +110,7 @@ func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
 // manifestOf returns nil if the book has none.
 func (s *Service) manifestOf(shipment string) (*manifest, error) {
 	m := &manifest{}
-	if found, err := s.core.Book.DecodeNote(book.Manifest, shipment, m); !found {
+	if found, err := s.book.DecodeNote(book.Manifest, shipment, m); !found {
 		return nil, err
 	}
 	return m, nil
@@ -132,7 +132,7 @@ func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, 
 		}
 		id := book.ShipmentID(event, offer)
 		if byID[id] == nil {
-			sender, err := s.core.Book.Business()
+			sender, err := s.book.Business()
 			if err != nil {
 				return nil, err
 			}

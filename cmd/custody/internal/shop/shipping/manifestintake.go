@@ -66,7 +66,7 @@ func (s *Service) takeIn(message *mail.Message) (string, error) {
 }
 
 func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*book.Offer, error) {
-	offers, err := s.core.Book.OffersOf(shipment)
+	offers, err := s.book.OffersOf(shipment)
 	switch {
 	case err != nil:
 		return nil, err
@@ -79,22 +79,22 @@ func (s *Service) offersBetween(shipment string, from, to ledger.PartyID) ([]*bo
 }
 
 func (s *Service) takeKeepNotice(holder ledger.PartyID, notice *keepNotice) error {
-	if _, err := s.offersBetween(notice.Shipment, s.core.Book.Party, holder); err != nil {
+	if _, err := s.offersBetween(notice.Shipment, s.book.Party, holder); err != nil {
 		return err
 	}
 	var last keepNotice
-	if _, err := s.core.Book.DecodeNote(book.KeptByHolder, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
+	if _, err := s.book.DecodeNote(keptByHolderNote, notice.Shipment, &last); err != nil || notice.Serial <= last.Serial {
 		return err
 	}
-	return s.core.Book.SetNote(book.KeptByHolder, notice.Shipment, book.JSONText(notice))
+	return s.book.SetNote(keptByHolderNote, notice.Shipment, book.JSONText(notice))
 }
 
 func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) (*manifest, error) {
-	offers, err := s.offersBetween(m.Shipment, from, s.core.Book.Party)
+	offers, err := s.offersBetween(m.Shipment, from, s.book.Party)
 	if err != nil {
 		return nil, err
 	}
-	if m.From != from || m.To != s.core.Book.Party {
+	if m.From != from || m.To != s.book.Party {
 		return nil, fault.New(ManifestReplayed, "", "it was written for another sender or receiver")
 	}
 	switch known, err := s.manifestOf(m.Shipment); {
@@ -109,7 +109,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	for i, o := range offers {
 		items[i] = wire.ItemID(o.Item.Item)
 	}
-	rows, err := s.core.Book.RowsByID(items)
+	rows, err := s.book.RowsByID(items)
 	if err == nil {
 		m, err = m.verified(offers, rows)
 	}
@@ -120,7 +120,7 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 		return nil, err
 	}
 	m.Digest = digest
-	return m, s.core.Book.Update(func(t *book.Tx) error {
+	return m, s.book.Update(func(t *book.Tx) error {
 		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		for _, l := range m.Lines {
 			if l.isCredit() {
@@ -149,7 +149,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 	if len(message.Files) == 0 {
 		return nil
 	}
-	offers, err := s.core.Book.OffersOf(m.Shipment)
+	offers, err := s.book.OffersOf(m.Shipment)
 	if err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (s *Service) takeFiles(m *manifest, message *mail.Message) error {
 		if size += len(data); size < filesBatchBytes && i < len(message.Files)-1 {
 			continue
 		}
-		err = s.core.Book.Update(func(t *book.Tx) error {
+		err = s.book.Update(func(t *book.Tx) error {
 			for _, store := range batch {
 				store(t)
 			}

@@ -223,7 +223,7 @@ func keepNotes(o *book.Offer, keep bool) []book.Note {
 
 // MemoOf returns the memo on which the business holds an item, and its line; nil if there is none. It asks no node.
 func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
-	offers, err := s.core.Book.OffersOn(item)
+	offers, err := s.book.OffersOn(item)
 	for _, o := range slices.Backward(offers) {
 		if o.Mode != custodyv1.Mode_MODE_MEMO || !s.core.IsMe(o.To) || o.Received != item {
 			continue
@@ -314,7 +314,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 // finishKept accepts the title of goods that this computer agreed to buy, and records the sales that waited for it.
 // It signs only if the key opens without a question, the price is the memo's and nothing speaks against the goods.
 func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
-	offers, err := s.core.Book.OffersNoted(book.Keeping)
+	offers, err := s.book.OffersNoted(book.Keeping)
 	if len(offers) == 0 || err != nil || s.core.Secret == nil || s.core.DryRun {
 		return false, err
 	}
@@ -371,7 +371,7 @@ const declinedShown = 7 * 24 * time.Hour
 // declined, what a holder keeps, sales that wait, numbers used twice, and mail that was refused or could not be sent.
 func (s *Service) ShipmentNotices() (notices []string, err error) {
 	n := s.core.Namer()
-	declined, declinedErr := s.core.Book.DeclinedSince(n.At.Add(-declinedShown))
+	declined, declinedErr := s.book.DeclinedSince(n.At.Add(-declinedShown))
 	byPartner := map[ledger.PartyID][]string{}
 	for _, o := range declined {
 		if !s.core.IsMe(o.To) && !o.GoodsLeft { // such an offer stays in the inbox by itself
@@ -381,10 +381,10 @@ func (s *Service) ShipmentNotices() (notices []string, err error) {
 	for partner, labels := range byPartner {
 		notices = append(notices, n.PartyName(partner)+" declined "+words.Some(labels, 12, "and")+".")
 	}
-	told, toldErr := s.core.Book.Notes(book.KeptByHolder)
+	told, toldErr := s.book.Notes(keptByHolderNote)
 	for id, text := range told {
 		var notice keepNotice
-		if json.Unmarshal([]byte(text), &notice) != nil || !s.core.Book.AnyStillLent(notice.Offers) {
+		if json.Unmarshal([]byte(text), &notice) != nil || !s.book.AnyStillLent(notice.Offers) {
 			continue
 		}
 		if sh, err := s.Shipment(id); err == nil && len(sh.In(LineKept)) > 0 {
@@ -407,7 +407,7 @@ func (s *Service) KeepAgain(ctx context.Context) error {
 		if sale.Canceled || sale.Memo() == nil || sale.Memo().Event.ID == sale.Offer {
 			continue
 		}
-		kept, keptErr := s.core.Book.Note(book.Keeping, sale.Memo().Event.ID.String())
+		kept, keptErr := s.book.Note(book.Keeping, sale.Memo().Event.ID.String())
 		_, line, err := s.MemoOf(sale.Item)
 		if err := cmp.Or(keptErr, err); err != nil {
 			return err

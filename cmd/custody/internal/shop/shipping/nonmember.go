@@ -60,7 +60,7 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 	}
 	p := &ShipmentPlan{
 		service: s, Shipment: outgoingHead(*lines[0].Plan.Change().Outgoing), Warnings: reused,
-		notes: []book.Note{{Kind: book.NumberSeries, Subject: number, Value: firstNumbers[r.Kind]}},
+		notes: []book.Note{{Kind: numberSeriesNote, Subject: number, Value: firstNumbers[r.Kind]}},
 	}
 	if len(reused) == 0 {
 		p.newNumber = number
@@ -170,7 +170,7 @@ func outgoingLine(o book.Outgoing, goods *dealer.Line) *ShipmentLine {
 }
 
 func (s *Service) readOutgoing(id string) (*Shipment, error) {
-	lines, err := s.core.Book.OutgoingLines(id)
+	lines, err := s.book.OutgoingLines(id)
 	if err != nil || len(lines) == 0 {
 		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, id))
 	}
@@ -188,7 +188,7 @@ func (s *Service) readOutgoing(id string) (*Shipment, error) {
 		sh.Lines = append(sh.Lines, outgoingLine(o, goods[o.Item]))
 	}
 	sh.Total = totalOfLines(sh.Lines)
-	partial, err := s.core.Book.Note(book.PartialShipment, id)
+	partial, err := s.book.Note(book.PartialShipment, id)
 	sh.Partial = partial != ""
 	return sh, err
 }
@@ -199,7 +199,7 @@ var ErrPartial = fault.New(dealer.CarriedOver, "", "only some of its lines moved
 
 // withOutgoing merges the shipments to non-members into a list, the latest first. A limit of 0 is none.
 func (s *Service) withOutgoing(all []*Shipment, limit int) ([]*Shipment, error) {
-	heads, err := s.core.Book.OutgoingHeads()
+	heads, err := s.book.OutgoingHeads()
 	if len(heads) == 0 || err != nil {
 		return all, err
 	}
@@ -228,7 +228,7 @@ func outgoingNumbers(heads []book.Outgoing) (numbers []book.ShipmentNumber) {
 
 // outgoingNumbered is Numbered for the shipments to non-members.
 func (s *Service) outgoingNumbered(number string) (found []*Shipment, _ error) {
-	heads, err := s.core.Book.OutgoingHeads()
+	heads, err := s.book.OutgoingHeads()
 	for _, head := range heads {
 		if words.Lower(head.Number) != words.Lower(number) {
 			continue

@@ -29,9 +29,9 @@ func (s *Service) refreshNumbers(ctx context.Context) {
 
 // sentNumbers returns the numbers of all shipments that the business has sent or is sending, oldest first.
 func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
-	numbers, numbersErr := s.core.Book.ShipmentNumbers()
+	numbers, numbersErr := s.book.ShipmentNumbers()
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
-	heads, headsErr := s.core.Book.OutgoingHeads()
+	heads, headsErr := s.book.OutgoingHeads()
 	numbers = append(outgoingNumbers(heads), numbers...)
 	requests, err := s.core.PendingRequests()
 	for _, r := range requests {
@@ -54,8 +54,8 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		return "", fault.New(fault.Invalid, "kind", "%.40q: expected sale, memo, service or return", kind)
 	}
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.core.Book.Notes(book.NumberSeries)
-	old, oldErr := s.core.Book.ArchivedNumbers()
+	series, err := s.book.Notes(numberSeriesNote)
+	old, oldErr := s.book.ArchivedNumbers()
 	if err := cmp.Or(numbersErr, oldErr, err); err != nil {
 		return "", err
 	}
@@ -78,7 +78,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 		}
 	}
 	if start == firstNumbers[SaleShipment] { // the invoices of other sales may be of the same series
-		sales, salesErr := s.core.Book.Trades(book.Sales)
+		sales, salesErr := s.book.Trades(book.Sales)
 		sales, err = s.retail.WithWaitingSales(sales)
 		if err := cmp.Or(salesErr, err); err != nil {
 			return "", err
@@ -103,7 +103,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		return "", nil, fault.New(fault.Invalid, "number",
 			"%.40q...: expected a number of at most %d letters and digits", number, numberBytesMax)
 	}
-	old, err := s.core.Book.ArchivedNumbers()
+	old, err := s.book.ArchivedNumbers()
 	if err != nil {
 		return "", nil, err
 	}
@@ -150,7 +150,7 @@ const clashShown = 14 * 24 * time.Hour
 // numberNotices names the numbers that are on several shipments, as happens when two computers send without syncing.
 func (s *Service) numberNotices() (notices []string, err error) {
 	numbers, numbersErr := s.sentNumbers()
-	series, err := s.core.Book.Notes(book.NumberSeries)
+	series, err := s.book.Notes(numberSeriesNote)
 	byNumber := map[string][]string{}
 	for _, n := range numbers {
 		if series[n.Number] != "" { // single offers may share an invoice

@@ -66,7 +66,7 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 		if _, err := s.listContents(ctx, []*dealer.Plan{p}, nil); err != nil {
 			return nil, err
 		}
-		photo, _, _ := s.core.Book.Picture(t.Item) // the goods can go without it
+		photo, _, _ := s.book.Picture(t.Item) // the goods can go without it
 		listingOf(p).Photo = photo != nil && o.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
@@ -125,7 +125,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 		s.core.Expect(ctx, p, ledger.NotOwner, dealer.InRepair)
 	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
-		if o.To == s.core.Book.Party {
+		if o.To == s.book.Party {
 			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
 			p.Obstacle = dealer.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, dealer.NotOnMemo, what)
 		}

@@ -50,7 +50,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	if sh.Partial {
 		return ErrPartial
 	}
-	own, err := s.core.Book.Business()
+	own, err := s.book.Business()
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 	return look.Render(w, shipmentPage(), "shipment", map[string]any{
 		"Title": words.Join(" ", heading, sh.Number), "Facts": facts, "Copy": sh.Incoming, "Memo": sh.Kind == MemoShipment,
 		"Letterhead": look.Letterhead{
-			Name: cmp.Or(sender.Name, s.core.Book.Party.String()), Address: sender.Address, Telephone: sender.Telephone,
+			Name: cmp.Or(sender.Name, s.book.Party.String()), Address: sender.Address, Telephone: sender.Telephone,
 		},
 		"Lines": lines, "LeftOut": leftOutText(sh), "Prices": !packingList && len(sh.Total) > 0, "Total": alignCents(lines, sh.Total),
 		"Positions": positions, "NotInTotal": sh.NotInTotal(),
@@ -102,7 +102,7 @@ func (s *Service) PrintShipment(w io.Writer, id string, packingList bool) error 
 
 // addressOf returns the address in the latest letterhead that a member sent, or "".
 func (s *Service) addressOf(party ledger.PartyID) (string, error) {
-	numbers, err := s.core.Book.ShipmentNumbers()
+	numbers, err := s.book.ShipmentNumbers()
 	for _, n := range slices.Backward(numbers) {
 		if n.Own {
 			continue

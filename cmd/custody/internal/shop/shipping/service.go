@@ -5,14 +5,24 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
+// The notes that only this package reads.
+const (
+	refusedMailNote  book.Kind = "refused mail"  // by sender: JSON
+	keptByHolderNote book.Kind = "kept"          // by shipment: JSON, what its holder said last
+	keepSerialNote   book.Kind = "keep serial"   // by shipment: that of the last notice to its owner
+	numberSeriesNote book.Kind = "number series" // by a shipment's number: the start of the series that it belongs to
+)
+
 // Service sends, receives and settles goods.
 type Service struct {
 	core      *dealer.Service
+	book      *book.Book
 	workshop  *workshop.Service
 	retail    *retail.Service
 	screening *screening.Service
@@ -24,5 +34,5 @@ type Service struct {
 
 // New returns the service of a business.
 func New(core *dealer.Service, workshop *workshop.Service, retail *retail.Service, screening *screening.Service) *Service {
-	return &Service{core: core, workshop: workshop, retail: retail, screening: screening}
+	return &Service{core: core, book: core.Book, workshop: workshop, retail: retail, screening: screening}
 }

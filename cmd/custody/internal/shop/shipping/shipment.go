@@ -223,7 +223,7 @@ func sumOfLines(lines []*ShipmentLine) (total money.Sum) {
 // Shipments returns the latest shipments in and out, the latest first; all of them if limit is 0.
 // It asks no node, so the caller syncs first.
 func (s *Service) Shipments(limit int) ([]*Shipment, error) {
-	ids, err := s.core.Book.ShipmentIDs()
+	ids, err := s.book.ShipmentIDs()
 	if err != nil {
 		return nil, err
 	}
@@ -253,9 +253,9 @@ func (s *Service) Shipment(id string) (*Shipment, error) {
 // FindShipment returns the shipment that a person means: by its number, or the start of its id. Among
 // several it takes the only one that prefer accepts. prefer may be nil.
 func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipment, error) {
-	numbers, numbersErr := s.core.Book.ShipmentNumbers()
-	heads, headsErr := s.core.Book.OutgoingHeads()
-	ids, err := s.core.Book.ShipmentIDs()
+	numbers, numbersErr := s.book.ShipmentNumbers()
+	heads, headsErr := s.book.OutgoingHeads()
+	ids, err := s.book.ShipmentIDs()
 	if err := cmp.Or(numbersErr, headsErr, err); err != nil {
 		return nil, err
 	}
@@ -307,11 +307,11 @@ type shipmentReader struct {
 func (s *Service) shipmentReader() (*shipmentReader, error) {
 	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
 	var errs [4]error
-	r.keeping, errs[0] = s.core.Book.Notes(book.Keeping)
+	r.keeping, errs[0] = s.book.Notes(book.Keeping)
 	r.sales, errs[1] = s.retail.WaitingSales()
-	r.kinds, errs[2] = s.core.Book.Notes(book.DocumentKind)
-	r.credits, errs[3] = s.core.Book.Credits()
-	files, err := s.core.Book.Files()
+	r.kinds, errs[2] = s.book.Notes(book.DocumentKind)
+	r.credits, errs[3] = s.book.Credits()
+	files, err := s.book.Files()
 	for _, f := range files {
 		r.files[f.SHA256] = true
 	}
@@ -319,7 +319,7 @@ func (s *Service) shipmentReader() (*shipmentReader, error) {
 }
 
 func (r *shipmentReader) read(id string) (*Shipment, error) {
-	offers, err := r.core.Book.OffersOf(id)
+	offers, err := r.book.OffersOf(id)
 	if err != nil {
 		return nil, err
 	}
@@ -335,7 +335,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	for _, o := range offers {
 		items = append(items, wire.ItemID(o.Item.Item), o.Received)
 	}
-	rows, err := r.core.Book.RowsByID(items)
+	rows, err := r.book.RowsByID(items)
 	if err != nil {
 		return nil, err
 	}
@@ -351,7 +351,7 @@ func (r *shipmentReader) read(id string) (*Shipment, error) {
 	sh.Total = totalOfLines(sh.Lines)
 	if !sh.Incoming {
 		var p posting
-		_, err = r.core.Book.DecodeNote(book.Unposted, id, &p)
+		_, err = r.book.DecodeNote(book.Unposted, id, &p)
 		sh.Undelivered = p.reason()
 	}
 	return sh, err
@@ -469,7 +469,7 @@ func (s *Service) stateOf(n dealer.Namer, o *book.Offer, rows map[ledger.ItemID]
 
 // followLent finds out what became of lent goods, by the later offers of them.
 func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows map[ledger.ItemID]*book.Row) error {
-	offers, err := r.core.Book.OffersOn(items...)
+	offers, err := r.book.OffersOn(items...)
 	if err != nil {
 		return err
 	}
@@ -478,7 +478,7 @@ func (r *shipmentReader) followLent(sh *Shipment, items []ledger.ItemID, rows ma
 		later[wire.ItemID(o.Item.Item)] = append(later[wire.ItemID(o.Item.Item)], o)
 	}
 	var told keepNotice
-	if _, err := r.core.Book.DecodeNote(book.KeptByHolder, sh.ID, &told); err != nil {
+	if _, err := r.book.DecodeNote(keptByHolderNote, sh.ID, &told); err != nil {
 		return err
 	}
 	for _, l := range sh.In(LineAccepted) {
@@ -524,7 +524,7 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 func (s *Service) KeepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
 	switch body := event.Body.(type) {
 	case *custodyv1.Offer:
-		if event.Party == s.core.Book.Party || s.core.IsMe(body.To) {
+		if event.Party == s.book.Party || s.core.IsMe(body.To) {
 			t.AddOffer(event, body, entry, atMs)
 		}
 	case *custodyv1.Accept:
@@ -561,7 +561,7 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 	for _, l := range sh.Lines {
 		all = append(all, l.now())
 	}
-	rows, err := s.core.Book.RowsByID(all)
+	rows, err := s.book.RowsByID(all)
 	for _, l := range sh.Lines {
 		row, sale := rows[l.now()], l.State == LineSent || l.offer != nil && wire.MovesTitle(l.offer.Mode)
 		switch {

@@ -42,18 +42,18 @@ func (s *Service) newNumberer(partner ledger.PartyID) (*numberer, error) {
 		ahead: map[custodyv1.Material][]string{}, given: map[string]bool{},
 	}
 	materials := map[ledger.ItemID]custodyv1.Material{}
-	goodsErr := s.core.Book.Goods(book.In(book.Shelf, book.Busy, book.Gone), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
+	goodsErr := s.book.Goods(book.In(book.Shelf, book.Busy, book.Gone), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
 		materials[id] = g.Material
 	})
-	theirs, notesErr := s.core.Book.Notes(book.SupplierStock)
-	purchases, purchasesErr := s.core.Book.Trades(book.Purchases)
+	theirs, notesErr := s.book.Notes(book.SupplierStock)
+	purchases, purchasesErr := s.book.Trades(book.Purchases)
 	theirNumber := map[ledger.ItemID]string{}
 	for _, t := range purchases {
 		if t.Partner == partner {
 			theirNumber[t.Item] = theirs[t.Item.String()]
 		}
 	}
-	err := s.core.Book.Items(func(i book.Item) error {
+	err := s.book.Items(func(i book.Item) error {
 		if i.Stock == "" {
 			return nil
 		}

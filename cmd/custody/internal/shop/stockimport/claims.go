@@ -68,7 +68,7 @@ func (s *Service) CheckNumbers(ctx context.Context, lines map[ledger.ItemID]int)
 		return NumberCheck{Incomplete: true}
 	}
 	c := s.core.Client
-	party := s.core.Book.Party
+	party := s.book.Party
 	ctx, cancel := context.WithTimeout(ctx, claimsTimeout)
 	defer cancel()
 	var claims []format.Claim

@@ -57,7 +57,7 @@ func (i *Import) Close() {
 }
 
 func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (dealer.Signer, error) {
-	if err := cmp.Or(dealer.CheckNotCarried(s.core, ledger.ItemID{}), i.Refusal()); err != nil {
+	if err := cmp.Or(s.core.CheckNotCarried(ledger.ItemID{}), i.Refusal()); err != nil {
 		return dealer.Signer{}, err
 	}
 	signer, err := s.core.Signer() // before the lock: it may wait for a person
@@ -66,15 +66,15 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (d
 		return signer, err
 	case signer.Secret == nil:
 		return signer, fault.New(dealer.NoSecret, "", "your key has no secret to hide stock numbers with")
-	case s.core.Book.Absent():
-		return signer, s.core.Book.Update(func(*book.Tx) error { return nil }) // says why
+	case s.book.Absent():
+		return signer, s.book.Update(func(*book.Tx) error { return nil }) // says why
 	}
 	if o.OnWait == nil {
 		o.OnWait = func() {}
 	}
-	unlock, err := s.core.Book.LockImports(ctx, o.OnWait)
+	unlock, err := s.book.LockImports(ctx, o.OnWait)
 	if err == nil {
-		i.book = s.core.Book
+		i.book = s.book
 		i.unlock = unlock
 	}
 	return signer, err
@@ -85,15 +85,15 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Si
 	if err := s.core.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
-	fresh, err := Refresh(ctx, s.core.Client, s.core.Book, i.List)
+	fresh, err := Refresh(ctx, s.core.Client, s.book, i.List)
 	if err != nil {
 		return err
 	}
 	i.BookOnly = !fresh
-	if i.bookVersion, err = s.core.Book.Version(); err != nil {
+	if i.bookVersion, err = s.book.Version(); err != nil {
 		return err
 	}
-	i.Plan, err = Compare(i.List, s.core.Book, signer.Secret)
+	i.Plan, err = Compare(i.List, s.book, signer.Secret)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Si
 // warnOfVoided sets i.Voided, and adds it to the preview.
 func (s *Service) warnOfVoided(i *Import) error {
 	i.Voided = nil
-	voided, err := s.core.Book.VoidedNumbers()
+	voided, err := s.book.VoidedNumbers()
 	if len(voided) == 0 || i.Plan.New == 0 {
 		return err
 	}
@@ -123,7 +123,7 @@ func (s *Service) warnOfVoided(i *Import) error {
 
 // checkImportPlan fails if the plan that a person has read no longer holds.
 func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer dealer.Signer) error {
-	if version, err := s.core.Book.Version(); err != nil || version == i.bookVersion || !i.Attended {
+	if version, err := s.book.Version(); err != nil || version == i.bookVersion || !i.Attended {
 		return err
 	}
 	shown := i.Plan
@@ -155,7 +155,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		return r, err
 	}
 	numbered := map[ledger.ItemID]int{}
-	run := Importer{Client: s.core.Client, Author: signer.Author, Book: s.core.Book, OpeningsFile: o.OpeningsFile}
+	run := Importer{Client: s.core.Client, Author: signer.Author, Book: s.book, OpeningsFile: o.OpeningsFile}
 	_, run.Action = s.core.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
@@ -174,7 +174,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 		err = s.commitCorrections(ctx, i, run.Action, &r.Result)
 	}
 	if err == nil && r.Corrected+r.Updated[Correct]+r.Updated[Reweigh] > 0 {
-		err = s.core.Book.Refresh(ctx, s.core.Client) // for the next Compare
+		err = s.book.Refresh(ctx, s.core.Client) // for the next Compare
 	}
 	r.NumberCheck = s.CheckNumbers(ctx, numbered)
 	return r, err
@@ -183,7 +183,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 // MigrateImports copies into the book what earlier versions kept for a list and for others in its folder,
 // and returns the files that are no longer needed. Empty journal and openings mean those beside the list.
 func (s *Service) MigrateImports(list, journal, openings string) ([]string, error) {
-	migrated, err := s.core.Book.MigrateImport(cmp.Or(journal, list+".journal"), cmp.Or(openings, list+".openings"))
+	migrated, err := s.book.MigrateImport(cmp.Or(journal, list+".journal"), cmp.Or(openings, list+".openings"))
 	if err != nil && (journal != "" || !errors.Is(err, book.ErrForeignJournal)) {
 		return nil, err
 	}
@@ -191,7 +191,7 @@ func (s *Service) MigrateImports(list, journal, openings string) ([]string, erro
 	beside, _ := os.ReadDir(filepath.Dir(list))
 	for _, file := range beside {
 		if list, ok := strings.CutSuffix(filepath.Join(filepath.Dir(list), file.Name()), ".journal"); ok && file.Type().IsRegular() {
-			if taken, err := s.core.Book.MigrateImport(list+".journal", list+".openings"); err == nil {
+			if taken, err := s.book.MigrateImport(list+".journal", list+".openings"); err == nil {
 				migrated = append(migrated, taken...)
 			}
 		}

@@ -106,7 +106,7 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 			continue
 		}
 		r.Corrected++
-		if err := s.core.Book.Update(func(t *book.Tx) error {
+		if err := s.book.Update(func(t *book.Tx) error {
 			i.Plan.NoteCorrection(t, action, c, steps[0])
 			t.Log(action, steps[1:]...)
 			return nil

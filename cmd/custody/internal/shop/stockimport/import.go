@@ -88,7 +88,7 @@ func OpenImport(a *account.Account, r ImportRequest) (_ *Import, closeBook func(
 }
 
 // Read is ReadImport with a service's book.
-func (r ImportRequest) Read(s *Service) (*Import, error) { return ReadImport(s.core.Book, r) }
+func (r ImportRequest) Read(s *Service) (*Import, error) { return ReadImport(s.book, r) }
 
 // ReadImport reads a list. It needs neither key nor node, and b may be nil.
 func ReadImport(b *book.Book, r ImportRequest) (*Import, error) {

@@ -4,16 +4,18 @@ package stockimport
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
 
 // Service imports stock lists.
 type Service struct {
 	core     *dealer.Service
+	book     *book.Book
 	registry *registry.Service
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service, fixes *registry.Service) *Service {
-	return &Service{core: core, registry: fixes}
+	return &Service{core: core, book: core.Book, registry: fixes}
 }

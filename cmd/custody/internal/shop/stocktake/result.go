@@ -54,7 +54,7 @@ func (t *StockTake) Lists() []CountedList {
 
 // Result returns the result of the scans so far.
 func (s *Service) Result() (*StockTake, error) {
-	began, beganErr := s.core.Book.StockTakeBegan()
+	began, beganErr := s.book.StockTakeBegan()
 	here, hereErr := s.linesHere()
 	seen, seenErr := s.Sightings(-1)
 	if err := cmp.Or(beganErr, hereErr, seenErr); err != nil {
@@ -128,7 +128,7 @@ func remarkOn(l *dealer.Line) string {
 
 // sinceStart returns today's ids of what was expected when the stock-take began, and those of them that have left.
 func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]bool, left []*dealer.Line, err error) {
-	ids, err := s.core.Book.ExpectedAtStart()
+	ids, err := s.book.ExpectedAtStart()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -140,7 +140,7 @@ func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]boo
 	for _, l := range here {
 		delete(changed, l.ID)
 	}
-	rows, err := s.core.Book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
+	rows, err := s.book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
 	if err == nil {
 		rows, err = s.core.CurrentRows(rows)
 	}

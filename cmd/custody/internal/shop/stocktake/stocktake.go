@@ -226,7 +226,7 @@ func (s *Service) CountLot(code, quantity string) error {
 }
 
 func (s *Service) saveScans(scans []book.Scan) error {
-	began, err := s.core.Book.StockTakeBegan()
+	began, err := s.book.StockTakeBegan()
 	if err != nil || len(scans) == 0 {
 		return err
 	}
@@ -241,7 +241,7 @@ func (s *Service) saveScans(scans []book.Scan) error {
 		}
 	}
 	now := s.core.Now()
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		t.BeginStockTake(now, expected)
 		for _, scan := range scans {
 			t.AddScan(scan)
@@ -263,7 +263,7 @@ func (s *Service) UndoScan(code string) error {
 	if len(seen) == 0 {
 		return fault.New(fault.Invalid, "code", "%.60q is not among the scans", code)
 	}
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		for _, one := range seen {
 			t.RemoveScan(one.Code)
 		}
@@ -273,7 +273,7 @@ func (s *Service) UndoScan(code string) error {
 
 // ClearStockTake deletes all scans. The next one begins a new stock-take.
 func (s *Service) ClearStockTake() error {
-	return s.core.Book.Update(func(t *book.Tx) error {
+	return s.book.Update(func(t *book.Tx) error {
 		t.ClearStockTake()
 		return nil
 	})
@@ -281,7 +281,7 @@ func (s *Service) ClearStockTake() error {
 
 // Sightings returns up to limit scans, the latest first; a negative limit is none.
 func (s *Service) Sightings(limit int) ([]Sighting, error) {
-	scans, err := s.core.Book.Scans(limit)
+	scans, err := s.book.Scans(limit)
 	if err != nil {
 		return nil, err
 	}

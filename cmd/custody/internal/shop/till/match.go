@@ -119,7 +119,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
 		soldAs: map[string][]ledger.ItemID{}, returned: map[string]bool{}, skus: map[string]*skuState{},
 	}
-	notes, err := s.core.Book.Notes(importedOrder)
+	notes, err := s.book.Notes(importedOrder)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 			m.records[r.SKU] = append(m.records[r.SKU], r)
 		}
 	}
-	installments, err := book.JSONNotes[installment](s.core.Book, seenInstallment)
+	installments, err := book.JSONNotes[installment](s.book, seenInstallment)
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +152,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		}
 	}
 	m.ahead = maps.Clone(m.listed)
-	trades, err := s.core.Book.Trades(book.CustomerSales)
+	trades, err := s.book.Trades(book.CustomerSales)
 	if err != nil {
 		return nil, err
 	}
@@ -160,21 +160,21 @@ func (s *Service) newOrderMatcher(file *orderfile.File) (*orderMatcher, error) {
 		m.trades[t.Item] = append(m.trades[t.Item], t)
 		m.returned[orderKey(t.Invoice)] = m.returned[orderKey(t.Invoice)] || !t.TakenBack.IsZero()
 	}
-	voided, err := s.core.Book.VoidedSales()
+	voided, err := s.book.VoidedSales()
 	if err != nil {
 		return nil, err
 	}
 	for _, t := range voided { // a piece that was taken out of its lot still has the lot's SKU
 		m.trades[t.Item] = append([]book.Trade{}, m.trades[t.Item]...)
 	}
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err != nil {
 		return nil, err
 	}
 	if m.deliveries, err = retail.LoadDeliveries(s.core); err != nil {
 		return nil, err
 	}
-	return m, s.core.Book.Items(func(i book.Item) error {
+	return m, s.book.Items(func(i book.Item) error {
 		if m.trades[i.ID] == nil {
 			return nil
 		}
@@ -195,7 +195,7 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	m.skus[sku] = st
 	sold := slices.Clone(m.soldAs[sku])
 	for i, r := range st.records {
-		_, encoded, err := m.core.Book.Results(r.id())
+		_, encoded, err := m.book.Results(r.id())
 		if err != nil {
 			return nil, err
 		}

@@ -286,7 +286,7 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	}
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item
-		lot, lotErr := s.core.Book.Rows(book.WithID(step.lot.item))
+		lot, lotErr := s.book.Rows(book.WithID(step.lot.item))
 		rest, err := s.core.CurrentRows(lot)
 		step.lot.item = ledger.ItemID{}
 		if len(rest) == 1 {
@@ -408,15 +408,15 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 		return p, err
 	}
 	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
-	sales, err := s.core.Book.TradesOf(p.Item, book.CustomerSales)
+	sales, err := s.book.TradesOf(p.Item, book.CustomerSales)
 	for _, e := range p.Fetched().History {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
 		})
 		if on := telling.Date(e.RecordedAt); release != nil && wire.IsSale(release.Reason) &&
-			e.Event.Party == s.core.Book.Party && on >= from.Day && !explained {
-			if _, voided, _ := s.core.Book.Sale(e.Event.ID); voided {
+			e.Event.Party == s.book.Party && on >= from.Day && !explained {
+			if _, voided, _ := s.book.Sale(e.Event.ID); voided {
 				continue
 			}
 			return nil, fault.New(dealer.SoldBefore, "",

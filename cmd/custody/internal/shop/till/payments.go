@@ -251,7 +251,7 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 			if err != nil {
 				return err
 			}
-			_, earlier, err := m.core.Book.Results(id)
+			_, earlier, err := m.book.Results(id)
 			if err != nil || len(earlier) > 0 || !sale.imported || sale.back != "" {
 				return err
 			}

@@ -3,16 +3,18 @@ package till
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 )
 
 // Service imports orders.
 type Service struct {
 	core   *dealer.Service
+	book   *book.Book
 	retail *retail.Service
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service, retail *retail.Service) *Service {
-	return &Service{core: core, retail: retail}
+	return &Service{core: core, book: core.Book, retail: retail}
 }

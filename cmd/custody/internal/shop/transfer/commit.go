@@ -45,7 +45,7 @@ func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) err
 	if signer.Secret == nil {
 		return fault.New(dealer.NoSecret, "", "your key has no secret to recognize imported goods with")
 	}
-	unlock, err := s.core.Book.LockImports(ctx, func() {})
+	unlock, err := s.book.LockImports(ctx, func() {})
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) err
 		return err
 	}
 	var kept []string
-	err = s.core.Book.Update(func(tx *book.Tx) error { // first, so that no hash is on the ledger without its file
+	err = s.book.Update(func(tx *book.Tx) error { // first, so that no hash is on the ledger without its file
 		archive := book.File{Name: fmt.Sprintf("declaration-%.8s.zip", p.Fingerprint), Data: p.declaration.archive}
 		for _, f := range append([]book.File{archive}, p.files...) {
 			tx.AddFile(book.BaseNamed(f), p.Supplier)

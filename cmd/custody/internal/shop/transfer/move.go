@@ -86,7 +86,7 @@ func PlanMove(ctx context.Context, from, to *dealer.Service, profile string) (*M
 }
 
 func (m *Move) load(ctx context.Context) error {
-	if !dealer.IsSelfKept(m.from) || dealer.IsSelfKept(m.to) {
+	if !m.from.IsSelfKept() || m.to.IsSelfKept() {
 		return fault.New(CannotCarry, "", "stock moves only from records that you kept alone to an association's; join one first")
 	}
 	if err := cmp.Or(m.checkTarget(), m.from.SyncCopy(ctx), m.to.SyncCopy(ctx)); err != nil {
@@ -119,7 +119,7 @@ func (m *Move) load(ctx context.Context) error {
 func (m *Move) checkTarget() error {
 	by, err := m.from.Book.Note(book.CarriedBy, "")
 	if by != "" && by != m.to.Book.FileName() {
-		return dealer.CheckNotCarried(m.from, ledger.ItemID{})
+		return m.from.CheckNotCarried(ledger.ItemID{})
 	}
 	return err
 }
@@ -129,7 +129,7 @@ func checkSettled(s *dealer.Service) error {
 	if len(pending) > 0 {
 		return fault.New(dealer.ItemPending, "", "an earlier request is not confirmed yet: %s", pending[0].Title)
 	}
-	if err != nil || !dealer.IsSelfKept(s) {
+	if err != nil || !s.IsSelfKept() {
 		return err
 	}
 	sales, err := s.Book.WaitingSales()

@@ -61,7 +61,7 @@ func accountOf(a *account.Account, p *account.Profile) *account.Account {
 
 // Waiting returns the names of the self-kept profiles whose stock a member has yet to carry over. It starts no node.
 func Waiting(a *account.Account, to *dealer.Service) (names []string) {
-	if a.Profile == nil || a.Discreet || dealer.IsSelfKept(to) {
+	if a.Profile == nil || a.Discreet || to.IsSelfKept() {
 		return nil
 	}
 	alone, _, _ := Profiles(a) // it is only an offer

@@ -23,7 +23,7 @@ import (
 func (r *planner) planNews(ctx context.Context, l *Line, known ledger.ItemID, goods *summary.Summary) error {
 	l.Outcome = Known
 	l.Item = known
-	if private, err := r.core.Book.PrivateOf(known); err == nil { // otherwise the supplier's number stands
+	if private, err := r.book.PrivateOf(known); err == nil { // otherwise the supplier's number stands
 		l.Stock = cmp.Or(private.Stock, l.Stock)
 	}
 	first, err := r.recordOf(ctx, known)
@@ -40,7 +40,7 @@ func (r *planner) planNews(ctx context.Context, l *Line, known ledger.ItemID, go
 		return nil
 	}
 	heirs, heirsErr := r.core.HeirsOf([]ledger.ItemID{known})
-	rows, err := r.core.Book.Rows(book.WithID(heirs[known]...))
+	rows, err := r.book.Rows(book.WithID(heirs[known]...))
 	if err := cmp.Or(heirsErr, err); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (r *planner) recordOf(ctx context.Context, item ledger.ItemID) (found recei
 		case *custodyv1.Transform, *custodyv1.Amend:
 			found.reworked = true
 		case *custodyv1.Attest:
-			if entry.Event.Party == r.core.Book.Party {
+			if entry.Event.Party == r.book.Party {
 				found.filed = append(found.filed, body)
 			}
 		}

@@ -28,7 +28,7 @@ import (
 
 // Plan compares a declaration with the stock. It signs nothing. What bought leaves out is taken from the declaration.
 func (s *Service) Plan(ctx context.Context, d *Declaration, bought origin.Bought) (*Purchase, error) {
-	if d.Ledger == s.core.Client.LedgerID().String() || d.Declarant.Party == s.core.Book.Party.String() {
+	if d.Ledger == s.core.Client.LedgerID().String() || d.Declarant.Party == s.book.Party.String() {
 		return nil, fault.New(SameLedger, "", "this declaration is of your own ledger, which has the goods already; "+
 			"if you bought them, have the seller send them to you there")
 	}
@@ -81,7 +81,7 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	if secret == nil && s.core.Secret != nil {
 		secret = s.core.Secret()
 	}
-	own, ownErr := s.core.Book.Business()
+	own, ownErr := s.book.Business()
 	chosen, chosenErr := s.core.Watchlists.Rules()
 	policy, err := chosen.Parse()
 	if err := cmp.Or(ownErr, chosenErr, err); err != nil {
@@ -175,8 +175,8 @@ func (r *planner) reference(identity string) []byte {
 
 // imported returns the item that an earlier import registered, or zero if there is none or that was undone.
 func (r *planner) imported(ctx context.Context, identity string) (none ledger.ItemID, _ error) {
-	rows, rowsErr := r.core.Book.Rows(book.WithReference(ledger.Reference(r.reference(identity))))
-	noted, err := r.core.Book.Note(book.ReceivedItem, identity)
+	rows, rowsErr := r.book.Rows(book.WithReference(ledger.Reference(r.reference(identity))))
+	noted, err := r.book.Note(book.ReceivedItem, identity)
 	if err := cmp.Or(rowsErr, err); err != nil {
 		return none, err
 	}
@@ -259,7 +259,7 @@ func (r *planner) planRegistration(ctx context.Context, l *Line, item *declarati
 // checkNumbers refuses goods that were typed in before, and remarks on other businesses' claims to their numbers.
 func (r *planner) checkNumbers(ctx context.Context, l *Line, goods *custodyv1.ItemRegister) error {
 	if report := typedgoods.ReportOf(goods); report != "" {
-		rows, err := r.core.Book.Rows(book.WithReport(report))
+		rows, err := r.book.Rows(book.WithReport(report))
 		if err != nil {
 			return err
 		}
@@ -286,7 +286,7 @@ func (r *planner) chooseStock(l *Line) error {
 	for n := 2; ; n++ {
 		if key := strings.ToLower(l.Stock); !r.numbers[key] {
 			r.numbers[key] = true
-			rows, err := r.core.Book.Rows(book.WithStock(l.Stock))
+			rows, err := r.book.Rows(book.WithStock(l.Stock))
 			if err != nil || !slices.ContainsFunc(rows, stands) {
 				return err
 			}

@@ -20,12 +20,12 @@ func (r *planner) lineSlot(stock string) book.Slot {
 // checkRepeat refuses a line whose supplier, invoice and stock number were imported before as other goods.
 func (r *planner) checkRepeat(stock string) error {
 	slot := r.lineSlot(stock)
-	noted, err := r.core.Book.Note(slot.Kind, slot.Subject)
+	noted, err := r.book.Note(slot.Kind, slot.Subject)
 	if noted == "" || r.Invoice == "" {
 		return err
 	}
 	item, idErr := ledger.ParseItemID(noted)
-	rows, err := r.core.Book.Rows(book.WithID(item))
+	rows, err := r.book.Rows(book.WithID(item))
 	if err := cmp.Or(idErr, err); err != nil || len(rows) > 0 && !stands(rows[0]) {
 		return err
 	}
@@ -35,10 +35,10 @@ func (r *planner) checkRepeat(stock string) error {
 
 // isArchived reports whether goods were imported before the business moved, and stayed in its old records.
 func (r *planner) isArchived(identity string) (bool, error) {
-	noted, err := r.core.Book.Note(book.ReceivedItem, identity)
+	noted, err := r.book.Note(book.ReceivedItem, identity)
 	if noted == "" {
 		return false, err
 	}
-	archived, err := r.core.Book.Note(book.ArchivedItem, noted)
+	archived, err := r.book.Note(book.ArchivedItem, noted)
 	return archived != "", err
 }

@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -25,10 +26,11 @@ const (
 // Service imports declarations.
 type Service struct {
 	core     *dealer.Service
+	book     *book.Book
 	supplier *origin.Suppliers
 }
 
 // New returns the feature for a core.
 func New(core *dealer.Service, suppliers *origin.Suppliers) *Service {
-	return &Service{core, suppliers}
+	return &Service{core, core.Book, suppliers}
 }

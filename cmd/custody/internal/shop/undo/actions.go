@@ -43,7 +43,7 @@ func (a *Action) Day() string { return format.ISODay(a.At) }
 func (s *Service) Recent(limit int) ([]*Action, error) { return s.logged("", limit) }
 
 func (s *Service) logged(kind book.ActionKind, limit int) ([]*Action, error) {
-	heads, err := s.core.Book.Actions(kind, limit)
+	heads, err := s.book.Actions(kind, limit)
 	all := []*Action{}
 	for _, head := range heads {
 		a, err := s.load(head)
@@ -60,10 +60,10 @@ func (s *Service) logged(kind book.ActionKind, limit int) ([]*Action, error) {
 func isWorthShowing(step book.Step) bool { return step.Verb != book.Edited || restored(step) != "" }
 
 func (s *Service) load(head book.Action) (*Action, error) {
-	steps, stepsErr := s.core.Book.Steps(head.ID)
-	mark, err := s.core.Book.Note(book.Undone, head.ID)
+	steps, stepsErr := s.book.Steps(head.ID)
+	mark, err := s.book.Note(book.Undone, head.ID)
 	a := &Action{Action: head, Undone: mark != "", steps: steps, logged: true}
-	begun, begunErr := s.core.Book.Note(book.Undone, a.begunMark())
+	begun, begunErr := s.book.Note(book.Undone, a.begunMark())
 	err = cmp.Or(stepsErr, err, begunErr, s.describe(a))
 	a.Partly = begun != "" && !a.Undone
 	return a, err
@@ -96,7 +96,7 @@ func (s *Service) describe(a *Action) error {
 	}
 	title := a.Title
 	if a.Kind == book.SaleAction && len(a.steps) == 1 {
-		sale, voided, err := s.core.Book.Sale(a.steps[0].Event)
+		sale, voided, err := s.book.Sale(a.steps[0].Event)
 		if err != nil {
 			return err
 		}
@@ -105,7 +105,7 @@ func (s *Service) describe(a *Action) error {
 	}
 	if a.Kind == book.ReleaseAction || a.Kind == book.SaleAction && len(a.steps) > 1 { // it can be undone as a shipment too
 		a.Undone = a.Undone || !slices.ContainsFunc(a.steps, func(step book.Step) bool {
-			_, voided, _ := s.core.Book.Sale(step.Event)
+			_, voided, _ := s.book.Sale(step.Event)
 			return !voided
 		})
 	}
@@ -119,7 +119,7 @@ func (s *Service) describe(a *Action) error {
 
 // label returns the stock number of a step's item, or else its short id.
 func (s *Service) label(step book.Step) string {
-	private, _ := s.core.Book.PrivateOf(step.Item) // the id will do
+	private, _ := s.book.PrivateOf(step.Item) // the id will do
 	if step.Verb == book.Assembled && len(step.Edits) > 0 {
 		private.Stock = cmp.Or(private.Stock, step.Edits[0].Now)
 	}
@@ -131,7 +131,7 @@ func (s *Service) label(step book.Step) string {
 
 // Has reports whether the log has an action.
 func (s *Service) Has(id string) bool {
-	_, found, _ := s.core.Book.Action(id)
+	_, found, _ := s.book.Action(id)
 	return found
 }
 
@@ -141,7 +141,7 @@ func (s *Service) find(id string) (*Action, error) {
 	if event, err := ledger.ParseEventID(id); err == nil {
 		return s.saleAction(event)
 	}
-	if head, found, err := s.core.Book.Action(id); err != nil {
+	if head, found, err := s.book.Action(id); err != nil {
 		return nil, err
 	} else if found {
 		return s.load(head)
@@ -158,7 +158,7 @@ func (s *Service) find(id string) (*Action, error) {
 
 // shipmentAction returns the shipment to a non-member with a number or the start of an id, or nil.
 func (s *Service) shipmentAction(name string) (*Action, error) {
-	heads, err := s.core.Book.OutgoingHeads()
+	heads, err := s.book.OutgoingHeads()
 	heads = slices.DeleteFunc(heads, func(o book.Outgoing) bool {
 		return name == "" || !strings.EqualFold(o.Number, name) && (len(name) < 8 || !strings.HasPrefix(o.Shipment, name))
 	})
@@ -174,7 +174,7 @@ func (s *Service) shipmentAction(name string) (*Action, error) {
 		verb = book.Sold
 	}
 	a := &Action{Action: book.Action{ID: head.Shipment, Kind: book.ReleaseAction, At: head.At, Title: words.Join(", ", head.Number, head.To)}}
-	lines, err := s.core.Book.OutgoingLines(head.Shipment)
+	lines, err := s.book.OutgoingLines(head.Shipment)
 	for _, o := range lines {
 		a.steps = append(a.steps, book.Step{Verb: verb, Item: o.Item, Event: o.Event, Entry: o.Entry})
 	}
@@ -182,7 +182,7 @@ func (s *Service) shipmentAction(name string) (*Action, error) {
 }
 
 func (s *Service) saleAction(event ledger.EventID) (*Action, error) {
-	sale, _, err := s.core.Book.Sale(event)
+	sale, _, err := s.book.Sale(event)
 	if sale.Event != event || sale.Entry == 0 {
 		return nil, cmp.Or[error](err, fault.New(retail.NoSale, "", "your book has no such sale to a customer"))
 	}
@@ -196,8 +196,8 @@ func (s *Service) saleAction(event ledger.EventID) (*Action, error) {
 // LastSale returns the id under which an item's last sale is undone. That sale may be voided already, so that a repeat
 // never reaches an earlier one.
 func (s *Service) LastSale(item ledger.ItemID) (string, error) {
-	sales, salesErr := s.core.Book.TradesOf(item, book.Sales)
-	voided, err := s.core.Book.VoidedSales()
+	sales, salesErr := s.book.TradesOf(item, book.Sales)
+	voided, err := s.book.VoidedSales()
 	var last book.Trade
 	for _, sale := range slices.Concat(sales, voided) {
 		if sale.Item == item && sale.Entry > last.Entry {

@@ -76,9 +76,9 @@ func (u *unlogged) addNote(title, file string, item ledger.ItemID, slot book.Slo
 
 // addFilings makes one answer of the declarations that have the same supplier, file and origin.
 func (u *unlogged) addFilings() error {
-	filings, filingsErr := u.core.Book.FiledAnswers()
-	texts, textsErr := u.core.Book.Notes(book.StandingAnswer)
-	standing, err := book.JSONNotes[origin.StandingAnswer](u.core.Book, book.StandingAnswer)
+	filings, filingsErr := u.book.FiledAnswers()
+	texts, textsErr := u.book.Notes(book.StandingAnswer)
+	standing, err := book.JSONNotes[origin.StandingAnswer](u.book, book.StandingAnswer)
 	for _, f := range filings {
 		if u.events[f.Event] {
 			continue
@@ -100,7 +100,7 @@ func (u *unlogged) addFilings() error {
 // addObjections makes an answer of each item's statements that were never recorded. The book does not say which came
 // together, and clearing a slip must not clear a true one.
 func (u *unlogged) addObjections() error {
-	notes, err := u.core.Book.Notes(book.SupplierSaid)
+	notes, err := u.book.Notes(book.SupplierSaid)
 	for _, subject := range slices.Sorted(maps.Keys(notes)) {
 		said := notes[subject]
 		id, _, _ := strings.Cut(subject, " ")
@@ -125,10 +125,10 @@ func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 	}
 	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
 		l.Caveat = "The goods were split or worked on since, so buyers get a warning" +
-			dealer.ReaderOf(r.core).Choose(" until the associations dismiss it.", ".")
+			r.core.Reader().Choose(" until the associations dismiss it.", ".")
 	}
 	for _, item := range r.heirs[l.Item] {
-		sales, err := r.core.Book.TradesOf(item, book.Sales)
+		sales, err := r.book.TradesOf(item, book.Sales)
 		if err != nil {
 			return err
 		}
@@ -155,7 +155,7 @@ func (r *planner) loadAnswers(items []ledger.ItemID) (err error) {
 	if r.heirs, err = r.core.HeirsOf(items); err != nil {
 		return err
 	}
-	filings, err := r.core.Book.FiledAnswers()
+	filings, err := r.book.FiledAnswers()
 	r.withdrawn = map[ledger.EventID]bool{}
 	for _, f := range filings {
 		r.withdrawn[f.Event] = f.Withdrawn

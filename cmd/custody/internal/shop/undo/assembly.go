@@ -84,7 +84,7 @@ func (r *planner) planPutBacks(ctx context.Context, lines []*Line) (kept []*Line
 		}
 	}
 	for _, l := range lots {
-		if err := l.stay(dealer.ReaderOf(r.core), r.putBack(ctx, l, parts[l.Item], pending)); err != nil {
+		if err := l.stay(r.core.Reader(), r.putBack(ctx, l, parts[l.Item], pending)); err != nil {
 			return nil, err
 		}
 		if l.Outcome != UndoneBefore {
@@ -107,8 +107,8 @@ func batchLots(lines []*Line) map[ledger.ItemID]ledger.ItemID {
 
 // rests maps each lot that was split to the item that continues it.
 func (r *planner) rests() (map[ledger.ItemID]ledger.ItemID, error) {
-	splits, splitsErr := r.core.Book.Splits()
-	isRest, err := r.core.Book.Notes(book.Rest)
+	splits, splitsErr := r.book.Splits()
+	isRest, err := r.book.Notes(book.Rest)
 	restOf := map[ledger.ItemID]ledger.ItemID{}
 	for item, split := range splits {
 		if isRest[item.String()] != "" && split.Entry > splits[split.From].Entry {
@@ -120,7 +120,7 @@ func (r *planner) rests() (map[ledger.ItemID]ledger.ItemID, error) {
 
 // putBack plans the return of those parts that are loose. It waits while some are in pieces that are pending.
 func (r *planner) putBack(ctx context.Context, l *Line, parts []ledger.ItemID, pending map[ledger.ItemID]*Line) error {
-	rows, err := r.core.Book.RowsByID(append(parts, l.Item))
+	rows, err := r.book.RowsByID(append(parts, l.Item))
 	if err != nil {
 		return err
 	}

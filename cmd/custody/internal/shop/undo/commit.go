@@ -31,7 +31,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 			return err
 		}
 	}
-	unlock, err := s.core.Book.LockImports(ctx, func() {})
+	unlock, err := s.book.LockImports(ctx, func() {})
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		}
 		if len(open) > 0 && r.Action.logged {
 			r.Action.Partly = true
-			if err := s.core.Book.SetNote(book.Undone, r.Action.begunMark(), "yes"); err != nil {
+			if err := s.book.SetNote(book.Undone, r.Action.begunMark(), "yes"); err != nil {
 				return err
 			}
 		}
@@ -56,7 +56,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 			slices.ContainsFunc(open, func(l *Line) bool { return l.plan != nil })
 	}
 	s.core.Step("reversed")
-	if err := s.core.Book.Update(func(tx *book.Tx) error { return r.restore(tx, s.core.Now()) }); err != nil {
+	if err := s.book.Update(func(tx *book.Tx) error { return r.restore(tx, s.core.Now()) }); err != nil {
 		return err
 	}
 	for _, l := range r.Lines {
@@ -140,7 +140,7 @@ func (s *Service) recordGroup(ctx context.Context, lines []*Line) error {
 	case !errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrOutcomeUnknown):
 		return err
 	case len(lines) == 1:
-		return lines[0].stay(dealer.ReaderOf(s.core), err)
+		return lines[0].stay(s.core.Reader(), err)
 	}
 	if err := s.recordGroup(ctx, lines[:len(lines)/2]); err != nil {
 		return err

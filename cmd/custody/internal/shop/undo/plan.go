@@ -42,7 +42,7 @@ func (s *Service) Plan(ctx context.Context, id string) (*Reversal, error) {
 
 func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 	r := &planner{Service: s, action: a}
-	changed, err := s.core.Book.ChangedSince(a.steps)
+	changed, err := s.book.ChangedSince(a.steps)
 	if err := cmp.Or(err, r.loadBook(ctx)); err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 			Item: step.Item, Stock: s.label(step), Was: step.Verb, Event: step.Event, Outcome: UndoneBefore,
 			step: step, mark: a.ID + " " + step.Key(),
 		}
-		return lines[i].stay(dealer.ReaderOf(r.core), r.planLine(ctx, lines[i], changed[i]))
+		return lines[i].stay(r.core.Reader(), r.planLine(ctx, lines[i], changed[i]))
 	})
 	if err == nil {
 		lines, err = r.planPutBacks(ctx, lines)
@@ -84,7 +84,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 }
 
 func (r *planner) loadBook(ctx context.Context) (err error) {
-	if r.marks, err = r.core.Book.Notes(book.Undone); err != nil {
+	if r.marks, err = r.book.Notes(book.Undone); err != nil {
 		return err
 	}
 	var items []ledger.ItemID
@@ -95,7 +95,7 @@ func (r *planner) loadBook(ctx context.Context) (err error) {
 	case book.AnswerAction:
 		return r.loadAnswers(items)
 	case book.ImportAction, book.AssemblyAction:
-		rows, rowsErr := r.core.Book.RowsByID(items)
+		rows, rowsErr := r.book.RowsByID(items)
 		plans, err := r.core.PlansFromCopy(ctx, slices.Collect(maps.Keys(rows)))
 		r.copies = map[ledger.ItemID]*dealer.Line{}
 		for _, p := range plans {
@@ -186,7 +186,7 @@ func (r *planner) voidRegistration(l *Line, p *dealer.Plan) error {
 	if p.Line.State != dealer.InStock || slices.ContainsFunc(p.Fetched().History, dealer.EndsVoiding) {
 		return fault.New(UsedSince, "", "it was sent, sold, weighed or worked on since, so its record stays; correct the item instead")
 	}
-	purchases, err := r.core.Book.TradesOf(l.Item, book.Purchases)
+	purchases, err := r.book.TradesOf(l.Item, book.Purchases)
 	if err := cmp.Or(err, r.checkEnd(p.Line)); err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ func isRelease(step book.Step) bool { return step.Verb == book.Sold || step.Verb
 
 // voidSale reverses a sale, or a memo or return to a non-member.
 func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
-	sale, voided, err := r.core.Book.Sale(l.Event)
+	sale, voided, err := r.book.Sale(l.Event)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (r *planner) forgetReturn(l *Line) error {
 }
 
 func (r *planner) removePayment(l *Line) error {
-	sale, _, err := r.core.Book.Sale(l.Event)
+	sale, _, err := r.book.Sale(l.Event)
 	for _, p := range sale.Payments {
 		if p.ID == l.step.Payment {
 			l.will(fmt.Sprintf("remove the payment of %s (%s)", dealer.Signs(r.core).Price(p.Amount), p.Means), nil)

@@ -3,6 +3,7 @@ package undo
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -12,6 +13,7 @@ import (
 // Service lists recent actions, and plans and records their reversal.
 type Service struct {
 	core     *dealer.Service
+	book     *book.Book
 	registry *registry.Service
 	retail   *retail.Service
 	workshop *workshop.Service
@@ -19,7 +21,7 @@ type Service struct {
 
 // New returns the service of a business.
 func New(core *dealer.Service, registry *registry.Service, retail *retail.Service, workshop *workshop.Service) *Service {
-	return &Service{core, registry, retail, workshop}
+	return &Service{core, core.Book, registry, retail, workshop}
 }
 
 // Codes of errors, and of lines that stay.

@@ -107,7 +107,7 @@ func (j *job) checkAtBench(ctx context.Context, l *dealer.Line) error {
 
 func (j *job) goodsOf(l *dealer.Line) (*goods, error) {
 	label, labelErr := j.labelOf(l.ID)
-	sealed, err := j.core.Book.Note(book.Sealed, l.ID.String())
+	sealed, err := j.book.Note(book.Sealed, l.ID.String())
 	ref := &custodyv1.ItemRef{Item: l.ID[:], Prev: l.View.Prev}
 	return &goods{MatterView: proto.CloneOf(l.View.Matter), ref: ref, line: l, label: label, sealed: sealed}, cmp.Or(labelErr, err)
 }

@@ -60,7 +60,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		return nil, err
 	}
 	whole, labelErr := s.labelOf(item)
-	sealed, err := s.core.Book.Note(book.Sealed, item.String())
+	sealed, err := s.book.Note(book.Sealed, item.String())
 	if err := cmp.Or(labelErr, err); err != nil {
 		return nil, err
 	}
@@ -181,7 +181,7 @@ func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.Mat
 }
 
 func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
-	private, err := s.core.Book.PrivateOf(item)
+	private, err := s.book.PrivateOf(item)
 	if err != nil {
 		return dealer.Label{}, err
 	}
@@ -191,7 +191,7 @@ func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
 			return dealer.Label{}, err
 		}
 	}
-	l.Picture, _, err = s.core.Book.Picture(item)
+	l.Picture, _, err = s.book.Picture(item)
 	return l, err
 }
 
@@ -216,7 +216,7 @@ func (s *Service) partNumberAfter(stock string, last int) (number string, n int,
 	}
 	for n := last + 1; ; n++ {
 		next := fmt.Sprint(stock, ".", n)
-		if rows, err := s.core.Book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
+		if rows, err := s.book.Rows(book.WithStock(next)); len(rows) == 0 || err != nil {
 			return next, n, err
 		}
 	}
@@ -227,7 +227,7 @@ func (s *Service) partNumberAfter(stock string, last int) (number string, n int,
 func (s *Service) CostShare(l *dealer.Line) (string, error) {
 	purchases, purchasesErr := s.core.TradesOf(l.ID, book.Purchases)
 	purchase, inheritedErr := s.core.InheritedPurchase(l.ID)
-	splits, err := s.core.Book.Splits()
+	splits, err := s.book.Splits()
 	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
 		return "", err
 	}

@@ -1,14 +1,18 @@
 // Package workshop plans work on goods: splitting, cutting, assembling, melting, weighing and repairs.
 package workshop
 
-import "github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
 
 // Service plans work on goods.
 type Service struct {
 	core *dealer.Service
+	book *book.Book
 }
 
 // New returns the service of a business.
 func New(core *dealer.Service) *Service {
-	return &Service{core: core}
+	return &Service{core: core, book: core.Book}
 }

@@ -208,7 +208,7 @@ func (b *company) label(all []*goods) {
 	defer a.Close()
 	must(0, a.ChooseProfile())
 	s := must(shop.Open(&a.Account))
-	defer s.Book.Close()
+	defer s.Close()
 	must(0, s.Sync(b.t.Context()))
 	for i, g := range all {
 		g.label = fmt.Sprintf("G-%03d", i)

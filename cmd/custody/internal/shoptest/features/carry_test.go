@@ -187,7 +187,7 @@ func TestVoidedSale(t *testing.T) {
 			j.old.Stone("W")
 			bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), left)
 			bt.WantEqual(t, "sales", len(bt.Must(j.member.Trades(book.Sales))), 0)
-			bt.WantEqual(t, "usable in the old profile", dealer.CheckNotCarried(j.old.Core, stone.Item) == nil, left == 1)
+			bt.WantEqual(t, "usable in the old profile", j.old.CheckNotCarried(stone.Item) == nil, left == 1)
 		})
 	}
 }

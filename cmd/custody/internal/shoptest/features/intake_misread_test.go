@@ -38,7 +38,7 @@ func (s store) importsMisread(rows ...string) {
 			item := s.item(number).ID
 			Must(0, s.Book.Update(func(t *book.Tx) error {
 				t.SetPrivate(item, book.Private{Details: `{"Stone Origin":""}`})
-				t.SetSetting(book.MisreadItems, "")
+				t.SetSetting("misread items", "")
 				return nil
 			}))
 		}
@@ -245,7 +245,7 @@ func TestMisreadRussiaStaysInTheHistory(t *testing.T) {
 	item := s.item("R-1").ID
 	Must(0, s.Book.Update(func(t *book.Tx) error {
 		t.SetPrivate(item, book.Private{Details: `{"Stone Origin":""}`})
-		t.SetSetting(book.MisreadItems, "")
+		t.SetSetting("misread items", "")
 		return nil
 	}))
 	got := s.settles(registry.Misread{Items: []ledger.ItemID{item}})

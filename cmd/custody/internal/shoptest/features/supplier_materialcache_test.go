@@ -55,7 +55,7 @@ func TestCachedStockEqualsAFreshOne(t *testing.T) {
 		func() { s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Country: "BE"})) },
 	} {
 		change()
-		got, want := view(s.Fresh()), view(NewShop(&dealer.Service{Data: dealer.DataOf(s.Book), Book: s.Book, Client: s.Client, Now: s.Now}))
+		got, want := view(s.Fresh()), view(NewShop(&dealer.Service{Book: s.Book, Config: s.Config}))
 		if got != want || got == before {
 			t.Fatalf("after change %d:\n%s\nwant\n%s", i, got, want)
 		}

@@ -18,9 +18,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
@@ -104,11 +104,11 @@ func (s *loneShop) start() {
 }
 
 // run is one command. Like a person, the model believes a status that says that all is backed up.
-func (s *loneShop) run(work func(*shop.Service)) {
+func (s *loneShop) run(work func(*shoptest.Shop)) {
 	a := newAccount(s.home)
 	defer a.Close()
 	noError(a.ChooseProfile())
-	service := must(shop.Open(a))
+	service := shoptest.NewShop(must(dealer.Open(a)))
 	defer service.Close()
 	work(service)
 	service.CopyWrites(s.t.Context())
@@ -129,12 +129,12 @@ func pricesIn(b *book.Book) (prices []string) {
 }
 
 func (s *loneShop) chooseFolder() {
-	s.run(func(service *shop.Service) { noError(service.OwnBackup.SetFolder(s.t.Context(), s.drive)) })
+	s.run(func(service *shoptest.Shop) { noError(service.OwnBackup.SetFolder(s.t.Context(), s.drive)) })
 }
 
 func (s *loneShop) sell() {
 	ctx := s.t.Context()
-	s.run(func(service *shop.Service) {
+	s.run(func(service *shoptest.Shop) {
 		commit := func(p *dealer.Plan, err error) *dealer.Result {
 			return must(service.Execute(ctx, dealer.Operation{Plan: dealer.Planned(must(p, err)), Decide: dealer.AcceptAll})).Results[0]
 		}
@@ -233,7 +233,7 @@ func keepPrivate(dir string) {
 func (s *loneShop) settle(want fault.Code) {
 	var stop error
 	recovers := want == backup.BookDamaged || s.coin()
-	s.run(func(service *shop.Service) {
+	s.run(func(service *shoptest.Shop) {
 		if _, stop = service.Signer(); stop != nil && !recovers {
 			must(service.OwnBackup.GoOn(s.t.Context()))
 			s.done["went on"]++
@@ -259,7 +259,7 @@ func (s *loneShop) restore() {
 	result := must(must(enroll.PlanRecovery(s.t.Context(), a, request)).Commit(s.t.Context(), enroll.Approval{}))
 	good := s.goodBackups()
 	require(result.RestoredFrom == good[0].Path, "restored %s, want %s", result.RestoredFrom, good[0].Path)
-	s.run(func(service *shop.Service) {
+	s.run(func(service *shoptest.Shop) {
 		requireSame("the restored sales and the backup's", pricesIn(service.Book), s.salesIn(good[0]))
 	})
 	s.chooseFolder()
@@ -281,7 +281,7 @@ func (s *loneShop) damageBackup() {
 	content[len(content)/2+s.random.IntN(len(content)/2)] ^= 1
 	noError(os.WriteFile(newest, content, 0o600))
 	if s.coin() {
-		s.run(func(service *shop.Service) {
+		s.run(func(service *shoptest.Shop) {
 			require(must(service.OwnBackup.Verify(s.t.Context())), "a damaged backup passes its check")
 		})
 		return

@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -56,7 +55,7 @@ type firm struct {
 
 // computer is a settings folder, and the program if that is running.
 type computer struct {
-	*shop.Service // nil unless it runs
+	*shoptest.Shop // nil unless it runs
 	*firm
 	name      string
 	home      string
@@ -156,7 +155,7 @@ func (c *computer) partner() *computer {
 
 // open starts the program, unless it runs.
 func (c *computer) open() *computer {
-	if c.Service != nil {
+	if c.Shop != nil {
 		return c
 	}
 	c.account = newAccount(c.home)
@@ -166,12 +165,12 @@ func (c *computer) open() *computer {
 	noError(c.account.ChooseProfile())
 	c.key = must(c.account.OpenKey()).Private.Public().ID()
 	c.ctx, c.cancel = context.WithCancel(c.t.Context())
-	c.Service = must(shop.Open(c.account))
+	c.Shop = shoptest.NewShop(must(dealer.Open(c.account)))
 	return c
 }
 
 func (c *computer) quit() {
-	if c.Service == nil {
+	if c.Shop == nil {
 		return
 	}
 	if c.ctx.Err() == nil {
@@ -180,7 +179,7 @@ func (c *computer) quit() {
 	c.cancel()
 	c.account.Close()
 	c.Book.Close()
-	c.Service = nil
+	c.Shop = nil
 }
 
 func (w *world) quitAll() {

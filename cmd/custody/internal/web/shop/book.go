@@ -107,5 +107,5 @@ func markHandled(t *task) error {
 
 func keepWords(t *task) error {
 	t.Text = "Your names and notes stay as they are."
-	return dealer.DismissReworded(t.Dealer.Core)
+	return t.Dealer.DismissReworded()
 }

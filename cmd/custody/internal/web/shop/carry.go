@@ -1,7 +1,6 @@
 package shop
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -24,7 +23,7 @@ func carryStock(t *task) error {
 		return err
 	}
 	defer from.Close()
-	report, err := transfer.Run(t.Ctx, t.Account, from.Core, t.Dealer.Core, func(r transfer.Report) error {
+	report, err := t.Dealer.CarryFrom(t.Ctx, t.Account, from, func(r transfer.Report) error {
 		return t.Agree(site.Review{Lead: r.Summary(), Lines: r.Lines(), Button: "Carry it over"})
 	})
 	if report.Done {
@@ -35,10 +34,10 @@ func carryStock(t *task) error {
 }
 
 // StockToCarry returns the self-kept profiles whose stock waits to be carried over.
-func (v *visit) StockToCarry() []string { return transfer.Waiting(v.Account, v.Dealer.Core) }
+func (v *visit) StockToCarry() []string { return v.Dealer.WaitingProfiles(v.Account) }
 
 // MayJoin reports whether the shop keeps real records alone, and still works in them.
 func (v *visit) MayJoin() bool {
-	return dealer.IsSelfKept(v.Dealer.Core) && v.Account.Profile != nil && !v.Account.Profile.Sample &&
-		dealer.CheckNotCarried(v.Dealer.Core, ledger.ItemID{}) == nil
+	return v.Dealer.IsSelfKept() && v.Account.Profile != nil && !v.Account.Profile.Sample &&
+		v.Dealer.CheckNotCarried(ledger.ItemID{}) == nil
 }

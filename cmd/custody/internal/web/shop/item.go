@@ -110,7 +110,7 @@ func (v *visit) showItem() error {
 		return err
 	}
 	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
-	deliveries, err := retail.LoadDeliveries(v.Dealer.Core)
+	deliveries, err := v.Dealer.Retail.Deliveries()
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ type offer struct {
 const formsWithOthers = "share contact notices countersign close-draft open-shipment answer-shipment receive decline " +
 	"invite-computer admit-computer remove-computer"
 
-func (s *server) offer() offer { return offer{s.scopes(), dealer.IsSelfKept(s.Dealer.Core)} }
+func (s *server) offer() offer { return offer{s.scopes(), s.Dealer.IsSelfKept()} }
 
 func (o offer) check(form string) error {
 	if o.selfKept && slices.Contains(strings.Fields(formsWithOthers), form) {

@@ -23,7 +23,7 @@ var tagField = site.Field{
 
 // fitSale asks for the tag of a restocked product.
 func fitSale(v *visit, f *filled) error {
-	shelf, err := retail.ShelfOf(v.Dealer.Core, f.Line.Stock)
+	shelf, err := v.Dealer.Retail.ShelfOf(f.Line.Stock)
 	if shelf != nil && f.Line.State == dealer.InStock {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}

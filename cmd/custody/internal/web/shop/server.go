@@ -70,7 +70,7 @@ func warmUp(ctx context.Context, s *shop.Service) error {
 		defer cancel()
 	}
 	_ = s.Sync(ctx) // the page tries again, and says what is wrong
-	return s.Preload()
+	return nil
 }
 
 func (s *server) Start(shared *site.Server) {
@@ -85,7 +85,7 @@ func (s *server) Start(shared *site.Server) {
 
 func (*server) Names() (business, home string) { return "My shop", "my shop" }
 
-func (s *server) Reader() words.Reader { return dealer.ReaderOf(s.Dealer.Core) }
+func (s *server) Reader() words.Reader { return s.Dealer.Reader() }
 
 func (s *server) ReadLedger(state *site.CopyState) error {
 	s.refreshDrafts()

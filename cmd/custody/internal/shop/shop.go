@@ -24,13 +24,21 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
 
-// Core names the embedded field of a Service.
-type Core = dealer.Service
-
-// Service is one business at work: the core, with a field for each feature.
+// Service is one business at work, as front ends see it.
 type Service struct {
-	*Core
+	*dealer.Config
+	dealer.Parts
+	dealer.Goods
+	dealer.Naming
+	dealer.Syncing
+	dealer.Recording
+	Features
 
+	core *dealer.Service
+}
+
+// Features has a service for each kind of work.
+type Features struct {
 	Workshop  *workshop.Service
 	Retail    *retail.Service
 	Screening *screening.Service
@@ -59,7 +67,7 @@ func Open(a *account.Account) (*Service, error) {
 
 // New adds the features to a core that has none yet.
 func New(core *dealer.Service) *Service {
-	s := &Service{Core: core}
+	s := &Service{Config: &core.Config, Goods: core, Naming: core, Syncing: core, Recording: core, core: core}
 	s.Workshop = workshop.New(core)
 	s.Retail = retail.New(core, s.Workshop)
 	s.Screening = screening.New(core)
@@ -91,7 +99,21 @@ func New(core *dealer.Service) *Service {
 		Notices:         s.Shipping.ShipmentNotices,
 		Warnings:        s.warnings,
 	})
+	s.Parts = core.Parts
 	return s
+}
+
+// Close closes the book. Every change is on disk already.
+func (s *Service) Close() error { return s.core.Close() }
+
+// WaitingProfiles is transfer.Waiting for a move to this business.
+func (s *Service) WaitingProfiles(a *account.Account) []string { return transfer.Waiting(a, s.core) }
+
+// CarryFrom is transfer.Run for a move to this business.
+func (s *Service) CarryFrom(
+	ctx context.Context, a *account.Account, from *Service, approve func(transfer.Report) error,
+) (transfer.Report, error) {
+	return transfer.Run(ctx, a, from.core, s.core, approve)
 }
 
 func (s *Service) afterSync(ctx context.Context) error {
