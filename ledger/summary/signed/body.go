@@ -1,86 +1,121 @@
 package signed
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
 )
 
 // The body is a summaryv1.Summary. Each of its fields maps to the Go field of the same name, so the proto file alone
 // decides what nodes sign: a Go field that it lacks is never disclosed.
 
+// layout ties a message to a struct. Its bindings ascend by number.
+type layout struct{ bindings []binding }
+
 // binding ties a field of a message to one of a struct.
 type binding struct {
-	protoreflect.FieldDescriptor
-	index int
+	name         protoreflect.Name
+	number       protowire.Number
+	kind         protoreflect.Kind
+	list, packed bool
+	values       protoreflect.EnumValueDescriptors // of an enum
+	message      *layout
+	index        int
 }
 
-var bindings sync.Map // reflect.Type to []binding
+var bodyLayout = sync.OnceValue(func() *layout {
+	return layoutOf(reflect.TypeFor[summary.Summary](), new(summaryv1.Summary).ProtoReflect().Descriptor(), map[reflect.Type]*layout{})
+})
 
-func bindingsOf(t reflect.Type, message protoreflect.MessageDescriptor) []binding {
-	if list, ok := bindings.Load(t); ok {
-		return list.([]binding)
+// layoutOf adds to known, because an origin contains former origins.
+func layoutOf(t reflect.Type, message protoreflect.MessageDescriptor, known map[reflect.Type]*layout) *layout {
+	for t.Kind() != reflect.Struct {
+		t = t.Elem()
 	}
-	list := make([]binding, message.Fields().Len())
-	for i := range list {
+	if known[t] != nil {
+		return known[t]
+	}
+	l := &layout{}
+	known[t] = l
+	for i := range message.Fields().Len() {
 		field := message.Fields().Get(i)
 		match, ok := t.FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, field.JSONName()) })
 		if !ok || len(match.Index) != 1 {
 			panic(fmt.Sprintf("signed: %v has no field for %s", t, field.FullName()))
 		}
-		list[i] = binding{field, match.Index[0]}
+		b := binding{name: field.Name(), number: field.Number(), kind: field.Kind(), list: field.IsList(), packed: field.IsPacked(), index: match.Index[0]}
+		if field.Message() != nil {
+			b.message = layoutOf(match.Type, field.Message(), known)
+		} else if field.Enum() != nil {
+			b.values = field.Enum().Values()
+		}
+		l.bindings = append(l.bindings, b)
 	}
-	slices.SortFunc(list, func(a, b binding) int { return cmp.Compare(a.Number(), b.Number()) })
-	bindings.Store(t, list)
-	return list
+	slices.SortFunc(l.bindings, func(a, b binding) int { return cmp.Compare(a.number, b.number) })
+	return l
 }
 
-// appendMessage appends the canonical encoding of a struct. Package proto does not promise to keep its own.
-func appendMessage(out []byte, message protoreflect.MessageDescriptor, from reflect.Value) []byte {
+func (b *binding) wireType() protowire.Type {
+	if b.packed || b.message != nil || b.kind == protoreflect.StringKind || b.kind == protoreflect.BytesKind {
+		return protowire.BytesType
+	}
+	return protowire.VarintType
+}
+
+// append appends the canonical encoding of a struct. Package proto does not promise to keep its own.
+func (l *layout) append(out []byte, from reflect.Value) []byte {
 	from = reflect.Indirect(from)
-	for _, b := range bindingsOf(from.Type(), message) {
+	for i := range l.bindings {
+		b := &l.bindings[i]
 		switch value := from.Field(b.index); {
-		case value.IsZero(), value.Kind() == reflect.Slice && value.Len() == 0:
-		case b.IsPacked():
+		case value.Kind() == reflect.Slice && value.Len() == 0, value.IsZero():
+		case b.packed:
 			var packed []byte
 			for i := range value.Len() {
 				packed = protowire.AppendVarint(packed, number(value.Index(i)))
 			}
-			out = protowire.AppendBytes(protowire.AppendTag(out, b.Number(), protowire.BytesType), packed)
-		case b.IsList():
+			out = protowire.AppendBytes(protowire.AppendTag(out, b.number, protowire.BytesType), packed)
+		case b.list:
 			for i := range value.Len() {
-				out = appendField(out, b.FieldDescriptor, value.Index(i))
+				out = b.append(out, value.Index(i))
 			}
 		default:
-			out = appendField(out, b.FieldDescriptor, value)
+			out = b.append(out, value)
 		}
 	}
 	return out
 }
 
-func appendField(out []byte, field protoreflect.FieldDescriptor, v reflect.Value) []byte {
-	tag := func(t protowire.Type) []byte { return protowire.AppendTag(out, field.Number(), t) }
-	switch field.Kind() {
+func (b *binding) append(out []byte, v reflect.Value) []byte {
+	before := len(out)
+	out = protowire.AppendTag(out, b.number, b.wireType())
+	switch b.kind {
 	case protoreflect.MessageKind:
-		inner := appendMessage(make([]byte, 0, 64), field.Message(), v)
-		if len(inner) == 0 && !field.IsList() {
-			return out
+		start := len(out)
+		if out = b.message.append(out, v); len(out) == start && !b.list {
+			return out[:before]
 		}
-		return protowire.AppendBytes(tag(protowire.BytesType), inner)
+		return slices.Insert(out, start, protowire.AppendVarint(make([]byte, 0, 10), uint64(len(out)-start))...)
 	case protoreflect.StringKind:
-		return protowire.AppendString(tag(protowire.BytesType), v.String())
+		return protowire.AppendString(out, v.String())
 	case protoreflect.BytesKind:
-		return protowire.AppendBytes(tag(protowire.BytesType), v.Bytes())
+		return protowire.AppendBytes(out, v.Bytes())
 	case protoreflect.BoolKind:
-		return protowire.AppendVarint(tag(protowire.VarintType), protowire.EncodeBool(v.Bool()))
+		return protowire.AppendVarint(out, protowire.EncodeBool(v.Bool()))
 	}
-	return protowire.AppendVarint(tag(protowire.VarintType), number(v))
+	return protowire.AppendVarint(out, number(v))
 }
 
 func number(v reflect.Value) uint64 {
@@ -90,43 +125,112 @@ func number(v reflect.Value) uint64 {
 	return v.Uint()
 }
 
-// extract copies a message into a struct. It rejects unknown values of enums, and text with control characters.
-func extract(m protoreflect.Message, to reflect.Value) error {
+var (
+	errNotCanonical = errors.New("it is not in canonical form")
+	errCutShort     = errors.New("a field is cut short")
+)
+
+// decode reads a message into a struct. It rejects unknown values of enums, and text with control characters. It accepts
+// some encodings that are not canonical.
+func (l *layout) decode(in []byte, to reflect.Value, depth int) error {
+	if depth > protowire.DefaultRecursionLimit {
+		return errors.New("it is nested too deeply")
+	}
 	if to.Kind() == reflect.Pointer {
 		to.Set(reflect.New(to.Type().Elem()))
 		to = to.Elem()
 	}
-	for _, b := range bindingsOf(to.Type(), m.Descriptor()) {
-		field, target := b.FieldDescriptor, to.Field(b.index)
-		var err error
-		switch {
-		case !m.Has(field):
-		case field.IsList():
-			list := m.Get(field).List()
-			target.Set(reflect.MakeSlice(target.Type(), list.Len(), list.Len()))
-			for i := 0; i < list.Len() && err == nil; i++ {
-				err = extractValue(field, list.Get(i), target.Index(i))
-			}
-		default:
-			err = extractValue(field, m.Get(field), target)
+	for next := 0; len(in) > 0; next++ {
+		number, wireType, tagBytes := protowire.ConsumeTag(in)
+		for next < len(l.bindings) && l.bindings[next].number < number {
+			next++
 		}
-		if err != nil {
+		if tagBytes < 0 || next == len(l.bindings) || l.bindings[next].number != number || l.bindings[next].wireType() != wireType {
+			return errNotCanonical
+		}
+		var err error
+		if in, err = l.bindings[next].decode(in, tagBytes, to.Field(l.bindings[next].index), depth); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func extractValue(field protoreflect.FieldDescriptor, v protoreflect.Value, to reflect.Value) error {
-	switch {
-	case field.Message() != nil:
-		return extract(v.Message(), to)
-	case field.Enum() != nil && field.Enum().Values().ByNumber(v.Enum()) == nil:
-		return fmt.Errorf("%s has the unknown value %d", field.Name(), v.Enum())
-	case field.Kind() == protoreflect.StringKind && strings.ContainsFunc(v.String(), isControl):
-		return fmt.Errorf("%s has a control character", field.Name())
+// decode reads a field, with all that follow under the same tag if it is a list.
+func (b *binding) decode(in []byte, tagBytes int, to reflect.Value, depth int) (rest []byte, err error) {
+	if !b.list {
+		return b.decodeValue(in[tagBytes:], to, depth)
 	}
-	to.Set(reflect.ValueOf(v.Interface()).Convert(to.Type()))
+	count := 0
+	if b.packed {
+		values, n := protowire.ConsumeBytes(in[tagBytes:])
+		if n < 0 || len(values) == 0 || values[len(values)-1] >= 0x80 {
+			return nil, errCutShort
+		}
+		for _, c := range values {
+			count += 1 - int(c>>7)
+		}
+		in, rest, tagBytes = values, in[tagBytes+n:], 0
+	} else {
+		for rest = in; bytes.HasPrefix(rest, in[:tagBytes]); count++ {
+			n := protowire.ConsumeFieldValue(b.number, b.wireType(), rest[tagBytes:])
+			if n < 0 {
+				return nil, errCutShort
+			}
+			rest = rest[tagBytes+n:]
+		}
+	}
+	to.Set(reflect.MakeSlice(to.Type(), count, count))
+	for i := 0; i < count && err == nil; i++ {
+		in, err = b.decodeValue(in[tagBytes:], to.Index(i), depth)
+	}
+	return rest, err
+}
+
+func (b *binding) decodeValue(in []byte, to reflect.Value, depth int) (rest []byte, err error) {
+	if b.packed || b.wireType() == protowire.VarintType {
+		v, n := protowire.ConsumeVarint(in)
+		if n < 0 {
+			return nil, errCutShort
+		}
+		return in[n:], b.setNumber(v, to)
+	}
+	content, n := protowire.ConsumeBytes(in)
+	switch {
+	case n < 0:
+		return nil, errCutShort
+	case b.message != nil:
+		err = b.message.decode(content, to, depth+1)
+	case b.kind == protoreflect.BytesKind:
+		to.SetBytes(bytes.Clone(content))
+	case !utf8.Valid(content):
+		err = fmt.Errorf("%s is not UTF-8", b.name)
+	case bytes.ContainsFunc(content, isControl):
+		err = fmt.Errorf("%s has a control character", b.name)
+	default:
+		to.SetString(string(content))
+	}
+	return in[n:], err
+}
+
+// setNumber cuts a value to the width of its field, so that one that is too wide encodes differently.
+func (b *binding) setNumber(v uint64, to reflect.Value) error {
+	switch b.kind {
+	case protoreflect.BoolKind:
+		to.SetBool(v != 0)
+		return nil
+	case protoreflect.Uint32Kind:
+		v = uint64(uint32(v))
+	case protoreflect.EnumKind, protoreflect.Int32Kind:
+		if v = uint64(int32(v)); b.values != nil && b.values.ByNumber(protoreflect.EnumNumber(v)) == nil {
+			return fmt.Errorf("%s has the unknown value %d", b.name, int32(v))
+		}
+	}
+	if to.CanInt() {
+		to.SetInt(int64(v))
+	} else {
+		to.SetUint(v)
+	}
 	return nil
 }
 

@@ -32,19 +32,23 @@ func inherited(before, next *summary.Origin) []string {
 	return all
 }
 
-// pack returns a copy of a summary with SameCountries in place of each list that it can stand for.
+// pack returns a summary with SameCountries in place of each list that it can stand for. It changes no slice of s.
 func pack(s summary.Summary) *summary.Summary {
-	s.Parts = slices.Clone(s.Parts)
-	for n, part := range s.Parts {
-		packed := slices.Clone(part.Origins)
-		for i := 1; i < len(packed); i++ {
-			o := &packed[i]
-			if len(o.Earlier.Countries) > 0 && slices.Equal(o.Earlier.Countries, inherited(&part.Origins[i-1], o)) {
-				o.SameCountries = true
-				o.Earlier.Countries = nil
+	parts := s.Parts
+	for n, part := range parts {
+		for i := 1; i < len(part.Origins); i++ {
+			if o := &part.Origins[i]; len(o.Earlier.Countries) == 0 || !slices.Equal(o.Earlier.Countries, inherited(&part.Origins[i-1], o)) {
+				continue
 			}
+			if &s.Parts[0] == &parts[0] {
+				s.Parts = slices.Clone(parts)
+			}
+			if &s.Parts[n].Origins[0] == &part.Origins[0] {
+				s.Parts[n].Origins = slices.Clone(part.Origins)
+			}
+			s.Parts[n].Origins[i].SameCountries = true
+			s.Parts[n].Origins[i].Earlier.Countries = nil
 		}
-		s.Parts[n].Origins = packed
 	}
 	return &s
 }

@@ -9,15 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-
-	"google.golang.org/protobuf/proto"
+	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
 )
 
 const (
@@ -81,11 +79,11 @@ func ComputeWith(cache *summary.Cache, g *provenance.Graph, root merkle.Hash, su
 
 // Encode returns a payload.
 func Encode(head Head, body *summary.Summary) ([]byte, error) {
-	payload, err := binary.Append(nil, binary.BigEndian, head)
+	payload, err := binary.Append(make([]byte, 0, 1024), binary.BigEndian, head)
 	if err != nil {
 		return nil, err
 	}
-	payload = appendMessage(payload, new(summaryv1.Summary).ProtoReflect().Descriptor(), reflect.ValueOf(pack(*body)))
+	payload = bodyLayout().append(payload, reflect.ValueOf(pack(*body)))
 	if len(payload) > PayloadBytesMax {
 		return nil, fmt.Errorf("item %s: %w: %d bytes, at most %d", head.Item, ErrTooLarge, len(payload), PayloadBytesMax)
 	}
@@ -109,21 +107,40 @@ func (s *Summary) decode() error {
 	if err != nil || s.Version != Version || len(s.Payload) > PayloadBytesMax {
 		return errors.New("its length or version is wrong")
 	}
-	message := &summaryv1.Summary{}
-	if err := proto.Unmarshal(s.Payload[n:], message); err != nil {
-		return err
-	}
-	if err := extract(message.ProtoReflect(), reflect.ValueOf(&s.Body).Elem()); err != nil {
-		return err
-	}
-	if err := unpack(s.Body); err != nil {
+	if err := s.decodeBody(s.Payload[n:]); err != nil {
 		return err
 	}
 	if again, _ := Encode(s.Head, s.Body); !bytes.Equal(again, s.Payload) {
-		return errors.New("it is not in canonical form")
+		return errNotCanonical
 	}
 	return s.validate()
 }
+
+func (s *Summary) decodeBody(body []byte) error {
+	if err := bodyLayout().decode(body, reflect.ValueOf(&s.Body).Elem(), 1); err != nil {
+		return err
+	}
+	return unpack(s.Body)
+}
+
+// WithoutBody returns a copy of a parsed summary that takes a tenth of the memory.
+func (s *Summary) WithoutBody() *Summary {
+	return &Summary{Head: s.Head, Payload: s.Payload, Signatures: s.Signatures}
+}
+
+// WithBody undoes WithoutBody in a copy. It returns a summary that has its Body as it is.
+func (s *Summary) WithBody() *Summary {
+	if s.Body != nil {
+		return s
+	}
+	whole := *s
+	if err := whole.decodeBody(s.Payload[headBytes():]); err != nil {
+		panic("signed: the payload of a parsed summary was changed: " + err.Error())
+	}
+	return &whole
+}
+
+var headBytes = sync.OnceValue(func() int { return binary.Size(Head{}) })
 
 func (s *Summary) validate() error {
 	if s.CutOff >= s.Size {

@@ -3,14 +3,20 @@ package signed
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/suitetest"
+	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
 )
 
 type hexBytes []byte
@@ -53,11 +59,44 @@ func TestVerify(t *testing.T) {
 			refusals = append(refusals, err.Error())
 		}
 	}
+	refusals = append(refusals, changeEachByte(t, files[0].Payload)...)
+	refusals = append(refusals, fmt.Sprint(new(Summary).decodeBody(deepBody())))
 	exempt := []string{
 		"too large for", "bytes, at most", "items take more", "too many signatures", "item %s is repeated", // of writers
 		"keeps its ledger alone", // takes another genesis; see TestSelfKeptIssuerConfirmsNothing
 	}
 	suitetest.WantEveryError(t, refusals, exempt, "file.go", "payload.go", "body.go", "countries.go")
+}
+
+// changeEachByte checks that Parse accepts no body that package proto rejects or encodes otherwise, and returns its errors.
+func changeEachByte(t *testing.T, payload []byte) (refusals []string) {
+	start := binary.Size(Head{})
+	for i := start; i < len(payload); i++ {
+		for _, mask := range []byte{1, 0x08, 0x40, 0x80} {
+			changed := bytes.Clone(payload)
+			changed[i] ^= mask
+			if _, err := Parse(changed); err != nil {
+				refusals = append(refusals, err.Error())
+				continue
+			}
+			var body summaryv1.Summary
+			err := proto.Unmarshal(changed[start:], &body)
+			if again, _ := proto.Marshal(&body); err != nil || !bytes.Equal(again, changed[start:]) {
+				t.Errorf("Parse accepts byte %d changed by %#x, but package proto differs: %v", i, mask, err)
+			}
+		}
+	}
+	return refusals
+}
+
+// deepBody returns a body whose origins are nested beyond the limit.
+func deepBody() []byte {
+	origin := &summaryv1.Origin{}
+	for range protowire.DefaultRecursionLimit / 2 {
+		origin = &summaryv1.Origin{Former: []*summaryv1.Former{{Origin: origin}}}
+	}
+	body, _ := proto.Marshal(&summaryv1.Summary{Parts: []*summaryv1.Part{{Origins: []*summaryv1.Origin{origin}}}})
+	return body
 }
 
 func TestEveryDamageIsRefused(t *testing.T) {
