@@ -73,6 +73,7 @@ type Screener struct {
 	partners  Partners
 	parties   []ledger.PartyID // see WithParties
 	declared  Declared         // see WithDeclared
+	memo      *memo            // see ForMany
 	// partnerListed reports whether a list may name one of partners.Parties.
 	partnerListed func() bool
 }

@@ -18,6 +18,7 @@ type Partners struct {
 // WithLists returns a Screener that also compares producers, refiners and partners with sanctions lists.
 func (s *Screener) WithLists(lists *Watchlist, partners Partners) *Screener {
 	with := *s
+	with.memo = nil
 	if len(lists.Lists()) > 0 {
 		with.lists = lists
 		with.partners = partners

@@ -117,20 +117,18 @@ func onceStated(part summary.Part) string {
 }
 
 func (s *Screener) component(part summary.Part, o summary.Origin, f *Facts) ComponentResult {
-	verdict, reasons := s.Judge(f)
-	loose, looseReasons := s.judgeLoose(*f, part.Screening.PlacedLoose, verdict)
+	j := s.judgment(f, part.Screening.PlacedLoose)
 	var producer string
 	if who := telling.ProducerSaysSoOf(o); who != "" {
 		producer = o.Producer + ", " + who
 		o.Producer = ""
 	}
-	ruled := s.rulesCover(f)
 	c := ComponentResult{
 		Line: part.Line, What: what(part.Matter, o), Material: telling.Material(part.Matter, o.Metal),
 		Origin: originText(o), Unknown: o.Unknown(), SaysSo: telling.WhoSaysOf(o.Word), Producer: producer,
-		Verdict: verdict, Covered: ruled || s.Covers(f), Reasons: append(reasons, looseReasons...), Loose: loose,
+		Verdict: j.verdict, Covered: j.covered, Reasons: j.reasons, Loose: j.loose,
 	}
-	c.NoRule = len(s.policy.Rules) > 0 && !ruled && loose == Clear
+	c.NoRule = len(s.policy.Rules) > 0 && !j.ruled && j.loose == Clear
 	if !o.Unknown() {
 		c.Basis = o.Word.Basis
 	}

@@ -1,0 +1,72 @@
+package screen
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// memoMax bounds the judgments that a screener keeps.
+const memoMax = 1 << 13
+
+// ForMany returns a screener whose Summary judges equal materials once. The summaries must not change while it is in use.
+func (s *Screener) ForMany() *Screener {
+	with := *s
+	with.memo = &memo{known: map[memoKey]*judgment{}}
+	return &with
+}
+
+type memo struct {
+	mu    sync.Mutex
+	known map[memoKey]*judgment
+}
+
+// memoKey only spreads the judgments. All facts are compared.
+type memoKey struct {
+	material          custodyv1.Material
+	metal             custodyv1.Metal
+	species, supplier string
+	stone             Range
+}
+
+// judgment is what the rules and lists say of one component, as it is and as a loose stone.
+type judgment struct {
+	facts          *Facts
+	placedLoose    bool
+	verdict, loose Verdict
+	reasons        []Reason
+	ruled, covered bool
+}
+
+func (s *Screener) judgment(f *Facts, placedLoose bool) judgment {
+	if s.memo == nil || !f.anonymous { // entries make the facts of each item differ
+		return *s.judgeAnew(f, placedLoose)
+	}
+	key := memoKey{material: f.Material, metal: f.Metal, species: f.Species, stone: f.Stone}
+	if len(f.Suppliers) > 0 {
+		key.supplier = f.Suppliers[0]
+	}
+	s.memo.mu.Lock()
+	defer s.memo.mu.Unlock()
+	j := s.memo.known[key]
+	if j == nil || j.placedLoose != placedLoose || !reflect.DeepEqual(j.facts, f) {
+		if len(s.memo.known) == memoMax {
+			clear(s.memo.known)
+		}
+		j = s.judgeAnew(f, placedLoose)
+		s.memo.known[key] = j
+	}
+	own := *j
+	own.reasons = slices.Clone(j.reasons)
+	return own
+}
+
+func (s *Screener) judgeAnew(f *Facts, placedLoose bool) *judgment {
+	j := &judgment{facts: f, placedLoose: placedLoose, ruled: s.rulesCover(f)}
+	j.verdict, j.reasons = s.Judge(f)
+	loose, looseReasons := s.judgeLoose(*f, placedLoose, j.verdict)
+	j.loose, j.reasons, j.covered = loose, append(j.reasons, looseReasons...), j.ruled || s.Covers(f)
+	return j
+}
