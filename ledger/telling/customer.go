@@ -59,36 +59,7 @@ func NameOf(s *summary.Summary, own string) string {
 }
 
 // PartNameOf is NameOf for one part. As in the trade, a stone is natural unless the name says otherwise.
-func PartNameOf(part summary.Part) string {
-	m, d := part.Matter, part.Description
-	if part.Unlisted {
-		return unlistedName
-	}
-	weight := TagWeight(m.Mass, m.Material)
-	if m.Mass == 0 {
-		weight = "(" + weight + ")"
-	}
-	if m.Material == custodyv1.Material_MATERIAL_METAL {
-		return phrase(AlloyName(m), weight)
-	}
-	var count, nature string
-	if m.Count > 1 {
-		count = Pieces(m)
-	}
-	if m.Nature != custodyv1.Nature_NATURE_NATURAL {
-		nature = Declared(m.Nature)
-	}
-	cut := d.GetShape()
-	switch {
-	case m.Stage == custodyv1.Stage_STAGE_ROUGH:
-		cut = "rough"
-	case cut == "emerald" || cut == "rose":
-		cut += "-cut"
-	case cut == "other":
-		cut = ""
-	}
-	return phrase(count, cut, nature, Noun(m), unknownNature(m), weight, d.GetColour(), d.GetClarity(), Grade(d))
-}
+func PartNameOf(part summary.Part) string { return Tag{}.PartName(part) }
 
 // TagWeight is Weight with at least two decimals, as on a price tag. A converted weight is cut to three
 // decimals in carats, which must not be overstated, and rounded to three in grams. A mass of 0 is unknown.

@@ -31,28 +31,26 @@ func BasisLegend(b provenance.Basis) string {
 }
 
 // TagNameOf is PartNameOf, and marks the total weight of several stones as ctw.
-func TagNameOf(part summary.Part) string {
-	name, m := PartNameOf(part), part.Matter
-	if weight := TagWeight(m.Mass, m.Material); m.Count > 1 && strings.HasSuffix(weight, " ct") {
-		return strings.Replace(name, weight, weight+"w", 1)
-	}
-	return name
-}
+func TagNameOf(part summary.Part) string { return Tag{Total: true}.PartName(part) }
 
 // OriginRows returns a row for each stone and metal of an item.
-func OriginRows(s *summary.Summary) (rows []OriginRow) {
+func OriginRows(s *summary.Summary) (rows []OriginRow) { return Tag{}.OriginRows(s) }
+
+// OriginRows is like the function OriginRows, with the tag's weights of metal.
+func (t Tag) OriginRows(s *summary.Summary) (rows []OriginRow) {
+	t.Total = true
 	for _, g := range originGroups(s) {
-		rows = append(rows, g.row())
+		rows = append(rows, g.row(t))
 	}
 	return rows
 }
 
-func (g originGroup) row() OriginRow {
+func (g originGroup) row(t Tag) OriginRow {
 	r := OriginRow{Material: g.name, Stone: IsStone(g.parts[0].Matter.Material), Place: "unknown"}
 	var parts []string
 	for _, p := range g.parts {
 		if !p.Unlisted {
-			parts = append(parts, strings.TrimSuffix(TagNameOf(p)+NatureMark(p)+", "+TreatmentWords(p.Treatments()), ", "))
+			parts = append(parts, strings.TrimSuffix(t.PartName(p)+NatureMark(p)+", "+TreatmentWords(p.Treatments()), ", "))
 		}
 	}
 	r.Parts = strings.Join(parts, "; ")

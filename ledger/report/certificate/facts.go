@@ -17,7 +17,10 @@ import (
 func Facts(item *provenance.Item) look.Facts { return FactsOf(summary.Of(item)) }
 
 // FactsOf describes an item: its main stone in full, then its other parts.
-func FactsOf(s *summary.Summary) (facts look.Facts) {
+func FactsOf(s *summary.Summary) (facts look.Facts) { return FactsIn(s, telling.Tag{}) }
+
+// FactsIn is FactsOf with a tag's weights of metal.
+func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
 	stones := telling.StonesOf(s)
 	if len(stones) > 0 {
 		facts = stoneFacts(stones[0])
@@ -27,9 +30,9 @@ func FactsOf(s *summary.Summary) (facts look.Facts) {
 		facts.Add("Other stones", otherStones(stones))
 	}
 	facts.Add("Treatment", telling.Capital(telling.Treatments(s)))
-	facts.Add("Metal", metals(s))
+	facts.Add("Metal", metals(s, tag))
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
-		facts.Add("Total weight", weightFact(s.Matter.Mass, 0, 1))
+		facts.Add("Total weight", weightFact(tag, s.Matter.Mass, 0, 1))
 	}
 	if s.Matter.Incomplete {
 		facts.Add("Further parts", "It may have parts that are not listed")
@@ -50,7 +53,7 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 	}
 	facts.Add("Stone", telling.Capital(name)+telling.NatureMark(stone))
 	facts.Add("Shape", telling.Capital(d.GetShape()))
-	facts.Add("Weight", weightFact(m.Mass, m.Material, m.Count))
+	facts.Add("Weight", weightFact(telling.Tag{Total: true}, m.Mass, m.Material, m.Count))
 	facts.Add("Color", telling.Capital(d.GetColour()))
 	facts.Add("Clarity", d.GetClarity())
 	facts.Add("Grade", telling.Grade(d))
@@ -60,15 +63,11 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 }
 
 // weightFact returns the value for a label that already says "weight".
-func weightFact(micrograms uint64, material custodyv1.Material, count uint32) string {
-	weight := telling.TagWeight(micrograms, material)
-	switch {
-	case weight == telling.WeightUnknown:
+func weightFact(tag telling.Tag, micrograms uint64, material custodyv1.Material, count uint32) string {
+	if micrograms == 0 {
 		return "Unknown"
-	case count > 1 && strings.HasSuffix(weight, " ct"):
-		return weight + "w"
 	}
-	return weight
+	return tag.Weight(micrograms, material, count)
 }
 
 // numbers lists those of the item and of its parts.
@@ -81,7 +80,7 @@ func numbers(s *summary.Summary) []string {
 }
 
 // metals adds up the parts of each alloy.
-func metals(s *summary.Summary) string {
+func metals(s *summary.Summary, tag telling.Tag) string {
 	var alloys []string
 	masses, unweighed := map[string]uint64{}, map[string]bool{}
 	for _, part := range telling.MetalsOf(s) {
@@ -96,7 +95,7 @@ func metals(s *summary.Summary) string {
 		masses[name] += part.Matter.Mass
 	}
 	for i, name := range alloys {
-		weight := telling.TagWeight(masses[name], custodyv1.Material_MATERIAL_METAL)
+		weight := tag.Weight(masses[name], custodyv1.Material_MATERIAL_METAL, 1)
 		if unweighed[name] && masses[name] > 0 {
 			weight = "more than " + weight
 		}
