@@ -55,7 +55,7 @@ func TestCheckerKeepsTheOrderOfGroups(t *testing.T) {
 		want                int
 	}{
 		{"dealer", "a.go", "shop/retail", 1},
-		{"dealer", "a.go", "shoptest", 1},
+		{"dealer", "a.go", "shoptest", 2},
 		{"dealer", "a_test.go", "shop/retail", 0},
 		{"dealer", "a_test.go", "shoptest", 0},
 		{"dealer", "a_test.go", "enroll", 1},

@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"github.com/schollz/progressbar/v3"
+	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 )
 
 // Bar is a progress bar on a terminal, and nothing elsewhere.
@@ -41,4 +44,29 @@ func (b Bar) Done() {
 	if b.shown != nil {
 		_ = b.shown.Finish()
 	}
+}
+
+// longStep is the size from which a step gets a bar.
+const longStep = 1_000
+
+// WithProgress makes a command show a bar for each long step of its services.
+func (a *App) WithProgress(cmd *cobra.Command) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		var bar Bar
+		var shown meter.Reading
+		m := &meter.Meter{Changed: func(now meter.Reading) {
+			if now.What != shown.What || now.Total != shown.Total {
+				bar.Done()
+				if bar, shown = (Bar{}), now; now.Total >= longStep {
+					bar = a.NewBar(uint64(now.Total), now.What)
+				}
+			}
+			bar.Set(uint64(now.Done))
+		}}
+		a.ctx = m.Attach(cmd.Context())
+		cmd.SetContext(a.ctx)
+		return run(cmd, args)
+	}
+	return cmd
 }

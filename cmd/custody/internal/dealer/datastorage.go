@@ -30,10 +30,7 @@ func (s Storage) HasPending() bool {
 func (s Storage) Version() (string, error) { return s.book.Version() }
 
 // Serial differs after a change to the goods.
-func (s Storage) Serial() (uint64, error) {
-	changes, err := s.book.ChangesSince(0)
-	return changes.Serial, err
-}
+func (s Storage) Serial() (uint64, error) { return s.book.Serial() }
 
 // DismissMissing ends the warning about unreadable parts of the backup.
 func (s Storage) DismissMissing() error { return backup.DismissMissing(s.book) }

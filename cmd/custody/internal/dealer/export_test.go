@@ -2,8 +2,6 @@ package dealer
 
 import "github.com/custodyledger/custodyledger/ledger"
 
-func (s *Service) ForgetShelf() { s.shelf = shelf{} }
-
 func (s *Service) DisputeNotes() (map[ledger.EventID]disputeNote, error) {
 	return disputeNotes(s.Book)
 }

@@ -37,13 +37,17 @@ func (f *Fetched) Items() []ledger.ItemID {
 
 // Fetch asks for an item, unless its view is given, and for what is set in it.
 func (s *Service) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (*Fetched, error) {
-	return s.fetchListed(ctx, id, view, depth, nil)
+	return s.fetchListed(ctx, id, view, depth, listed{})
 }
 
-// fetchListed is like Fetch, but does not ask for the views of parts that a list has just given.
-func (s *Service) fetchListed(
-	ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed map[ledger.ItemID]*custodyv1.ItemView,
-) (f *Fetched, err error) {
+// listed is what a sync knows before it fetches items.
+type listed struct {
+	views    map[ledger.ItemID]*custodyv1.ItemView
+	unsealed bool // the book has nothing to add to any goods
+}
+
+// fetchListed is like Fetch, but does not ask for what is known.
+func (s *Service) fetchListed(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed listed) (f *Fetched, err error) {
 	if view == nil {
 		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
 		if err != nil {
@@ -55,14 +59,16 @@ func (s *Service) fetchListed(
 	if f.Goods, f.History, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
 		return nil, err
 	}
-	if err := s.unseal(id, f.Goods); err != nil {
-		return nil, err
+	if !listed.unsealed {
+		if err := s.unseal(id, f.Goods); err != nil {
+			return nil, err
+		}
 	}
 	for _, child := range view.Matter.GetChildren() {
 		if depth == wire.NestingMax {
 			break
 		}
-		known := listed[wire.ItemID(child)]
+		known := listed.views[wire.ItemID(child)]
 		if wire.ItemID(known.GetWithin()) != id { // it was set in after it was listed
 			known = nil
 		}
@@ -130,21 +136,12 @@ func (f *Fetched) describe() {
 			reports = append(reports, part.Report)
 		}
 	}
-	for _, line := range g.Bill {
-		name := format.Name(line)
-		if g.Mass.GetMicrograms() == 0 { // the piece's own name says so once
-			name = strings.Replace(name, " ("+telling.WeightUnknown+")", "", 1)
-		}
-		parts = append(parts, name)
-	}
-	f.Stone = format.Name(g)
+	parts = append(parts, lineNames(g, telling.Tag{})...)
 	if telling.IsStone(g.Material) {
 		f.Micrograms = g.Mass.GetMicrograms()
 	}
-	if keywords = append(keywords, parts...); len(parts) > 0 {
-		f.Stone += " with " + words.Some(parts, 3, "and")
-	}
-	f.Stone = words.OneLine(f.Stone)
+	keywords = append(keywords, parts...)
+	f.Stone = withParts(format.Name(g), parts)
 	f.Report = words.OneLine(strings.Join(reports, ", "))
 	f.Keywords = words.OneLine(strings.Join(keywords, " "))
 }
@@ -168,6 +165,27 @@ func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Cont
 	return found, askers.Wait()
 }
 
+func lineNames(g *custodyv1.ItemRegister, tag telling.Tag) (names []string) {
+	tag.Terse = g.Mass.GetMicrograms() == 0 // the piece's own name says so once
+	for _, line := range g.Bill {
+		names = append(names, format.NameIn(line, tag))
+	}
+	return names
+}
+
+func withParts(name string, parts []string) string {
+	return words.OneLine(name + words.After(" with ", words.Some(parts, 3, "and")))
+}
+
+// nameIn returns Stone with the weights of a tag.
+func (f *Fetched) nameIn(tag telling.Tag) string {
+	var parts []string
+	for _, part := range f.Parts {
+		parts = append(parts, part.nameIn(tag))
+	}
+	return withParts(format.NameIn(f.Goods, tag), append(parts, lineNames(f.Goods, tag)...))
+}
+
 // WithParts returns an item with what is set in it, as far as the book has that.
 func (s *Service) WithParts(item book.Copy, depth int) *Fetched {
 	f := &Fetched{Copy: item}
@@ -179,6 +197,7 @@ func (s *Service) WithParts(item book.Copy, depth int) *Fetched {
 		return f
 	}
 	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again
+	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(ids, a.ID) - slices.Index(ids, b.ID) })
 	for _, row := range rows {
 		f.Parts = append(f.Parts, s.WithParts(row.Copy, depth+1))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -41,6 +42,8 @@ type Goods interface {
 	Owns(v *custodyv1.ItemView) bool
 	IsCustomers(v *custodyv1.ItemView) bool
 	MetalUnit() format.MetalUnit
+	SpecsIn(l *Line, tag telling.Tag) string
+	StoneIn(l *Line, tag telling.Tag) string
 }
 
 // Naming says what the business calls things.

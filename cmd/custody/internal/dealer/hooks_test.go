@@ -3,6 +3,8 @@ package dealer
 import (
 	"reflect"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
 func TestConnectRefusesEachMissingHook(t *testing.T) {
@@ -14,7 +16,7 @@ func TestConnectRefusesEachMissingHook(t *testing.T) {
 			}
 		}
 		defer func() { ok = recover() == nil }()
-		new(Service).Connect(hooks)
+		(&Service{Book: new(book.Book)}).Connect(hooks)
 		return
 	}
 	if !connects("") {

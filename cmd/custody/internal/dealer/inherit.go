@@ -72,11 +72,15 @@ func (s *Service) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.S
 }
 
 // InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it came out of.
-// Such a trade keeps the Item that was bought, and its price is for all of that.
-func (s *Service) InheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledger.ItemID]book.Trade, error) {
+// Such a trade keeps the Item that was bought, and its price is for all of that. It looks only among the given items,
+// if there are any.
+func (s *Service) InheritedPurchases(own map[ledger.ItemID]book.Trade, among ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
 	splits, err := s.Book.Descents()
+	if len(among) == 0 {
+		among = slices.Collect(maps.Keys(splits))
+	}
 	inherited := map[ledger.ItemID]book.Trade{}
-	for item := range splits {
+	for _, item := range among {
 		if _, has := own[item]; has {
 			continue
 		}
@@ -88,6 +92,21 @@ func (s *Service) InheritedPurchases(own map[ledger.ItemID]book.Trade) (map[ledg
 		}
 	}
 	return inherited, err
+}
+
+// TradesBehind returns the trades of items and of all that they came out of, in the order of the ledger.
+func (s *Service) TradesBehind(items []ledger.ItemID) ([]book.Trade, error) {
+	splits, err := s.Book.Descents()
+	if err != nil {
+		return nil, err
+	}
+	all, seen := slices.Clone(items), setOf(items)
+	for i := 0; i < len(all); i++ {
+		if split, ok := splits[all[i]]; ok && !seen[split.From] {
+			seen[split.From], all = true, append(all, split.From)
+		}
+	}
+	return s.Book.TradesAbout(all, book.AllTrades)
 }
 
 // latestByItem returns the last of each item's trades.

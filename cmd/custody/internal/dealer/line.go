@@ -183,7 +183,7 @@ func (n Namer) addConcerns(l *Line) {
 
 func (n Namer) placed(row *book.Row) *Line {
 	l := &Line{Row: *row, State: InStock, Status: "in stock"}
-	if n.Service.IsSelfKept() && row.Place != book.Gone {
+	if row.Place != book.Gone && n.IsSelfKept() && n.carried() {
 		if to, _ := n.Book.Note(book.CarriedTo, row.ID.String()); to != "" { // signing reports the error
 			defer func() { l.Status = "moved to " + to }()
 		}

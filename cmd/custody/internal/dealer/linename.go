@@ -18,12 +18,36 @@ func (l *Line) What() string { return words.Join(", ", words.OneLine(l.Name), l.
 
 // Specs returns the facts that follow a name: "14K yellow · 3.6 dwt". Loose goods, pieces without a name and
 // pieces with items set in them keep their full description.
-func (l *Line) Specs() string {
-	g := l.NamedGoods()
-	if l.Name == "" || g.GetForm() != custodyv1.Form_FORM_PIECE || Unregistered(g).Stone != l.Stone {
+func (l *Line) Specs() string { return cmp.Or(l.shortSpecs(telling.Tag{}), l.Stone) }
+
+func (l *Line) shortSpecs(tag telling.Tag) string {
+	switch g := l.Goods; {
+	case g == nil:
+		return l.ShortSpecs
+	case l.Name == "" || g.Form != custodyv1.Form_FORM_PIECE || Unregistered(g).Stone != l.Stone:
+		return ""
+	}
+	return format.Specs(l.Goods, l.Name+"\n"+l.Details, tag)
+}
+
+// SpecsIn returns a line's Specs with the weights of a tag.
+func (s *Service) SpecsIn(l *Line, tag telling.Tag) string {
+	if specs := l.shortSpecs(tag); specs != "" {
+		return specs
+	}
+	return s.StoneIn(l, tag)
+}
+
+// StoneIn returns a line's Stone with the weights of a tag, or as it is if the book lacks a part.
+func (s *Service) StoneIn(l *Line, tag telling.Tag) string {
+	if l.Goods == nil {
 		return l.Stone
 	}
-	return cmp.Or(format.Specs(g, l.Name+"\n"+l.Details), l.Stone)
+	whole := s.WithParts(l.Copy, 0)
+	if whole.nameIn(telling.Tag{}) != l.Stone {
+		return l.Stone
+	}
+	return whole.nameIn(tag)
 }
 
 // Title names the item in a sentence, as it is recorded: AL-101 (round diamond 1.01 ct, GIA 2141438171).

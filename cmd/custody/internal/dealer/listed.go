@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"maps"
@@ -43,7 +44,7 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 	if err := cmp.Or(err, knownErr); err != nil {
 		return nil, err
 	}
-	n, wanted := s.Namer(), newSearch(q.Text)
+	n, wanted := s.Namer(), newSearch(q.Text, false)
 	n.private = own.Namer().private
 	advisories, listErr := s.listAdvisories(ctx, of)
 	oversees, _ := own.oversees(ctx) // if that is not known, others' goods stay not checked
@@ -67,12 +68,18 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 		return nil, err
 	}
 	for _, l := range all {
-		if q.admits(l) && (wanted == nil || wanted.finds(l, textOf(l))) {
+		if q.admits(l) && (wanted == nil || wanted.Finds(&book.Listing{Item: l.ID, Report: l.Report, Words: textOf(l)})) {
 			l.Label = cmp.Or(words.OneLine(l.Stock), l.ID.String())
 			lines = append(lines, l)
 		}
 	}
-	slices.SortFunc(lines, Compare)
-	page, more := q.page(lines)
-	return &Stock{Lines: page, Totals: Total(lines), More: more}, nil
+	rows, err := s.tableRows(lines, false)
+	keyOf := positionOf
+	if q.After != nil {
+		keyOf = func(l *Line) []byte { return l.ID[:] }
+		lines = slices.DeleteFunc(lines, func(l *Line) bool { return bytes.Compare(l.ID[:], q.After[:]) <= 0 })
+	}
+	slices.SortFunc(lines, func(a, b *Line) int { return bytes.Compare(keyOf(a), keyOf(b)) })
+	page, more := pageOf(lines, q)
+	return &Stock{Lines: page, Totals: total(nil, rows, true).Totals, More: more}, err
 }

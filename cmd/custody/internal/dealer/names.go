@@ -26,6 +26,7 @@ type Namer struct {
 	home    func() string                                      // the business's country
 	private func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
 	queued  func() (map[ledger.ItemID]Reservation, error)      // nil to leave those sales out
+	carried func() bool                                        // goods were moved to an association
 	Known   map[ledger.PartyID]string
 	At      time.Time
 
@@ -36,6 +37,10 @@ type Namer struct {
 func (s *Service) Namer() Namer {
 	n := Namer{Service: s, Known: s.Contacts(), At: s.Now()}
 	n.home = sync.OnceValue(func() string { return ownRecord(s.Book).Country })
+	n.carried = sync.OnceValue(func() bool {
+		some, _ := s.Book.HasNotes(book.CarriedTo) // signing reports the error
+		return some
+	})
 	n.queued = sync.OnceValues(s.hooks.Reservations)
 	n.private = sync.OnceValues(s.NotedConcerns)
 	if !s.ForPrograms {

@@ -101,11 +101,10 @@ func digest(values ...any) string {
 	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendln(nil, values...)))
 }
 
-// screeningSetup must be called without s.reading held.
 func (s *Service) screeningSetup() (*screeningSetup, error) {
-	changes, err := s.Book.ChangesSince(0)
+	serial, err := s.Book.Serial()
 	me := ownRecord(s.Book)
-	version := fmt.Sprint(changes.Serial, me.Country, s.Now().UTC().Format(time.DateOnly))
+	version := fmt.Sprint(serial, me.Country, s.Now().UTC().Format(time.DateOnly))
 	if last := s.setup.Load(); err != nil || last != nil && last.version == version {
 		return last, err
 	}
@@ -151,7 +150,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 // findListed compares suppliers and the address book with the lists. Indexing those is slow, so the book keeps the result.
 func (p *screeningSetup) findListed(edition string) error {
 	s := p.service
-	purchases, err := s.AllPurchases()
+	suppliers, err := s.Book.SupplierNames()
 	if err != nil {
 		return err
 	}
@@ -161,8 +160,8 @@ func (p *screeningSetup) findListed(edition string) error {
 	for _, name := range p.members {
 		listed[name] = false
 	}
-	for _, t := range purchases {
-		listed[t.Name] = false
+	for _, name := range suppliers {
+		listed[name] = false
 	}
 	names := slices.Sorted(maps.Keys(listed))
 	key := digest(program(), edition, names)
@@ -184,13 +183,17 @@ func (p *screeningSetup) findListed(edition string) error {
 		listed[name] = strings.Contains(result, digest(name))
 	}
 	maps.DeleteFunc(p.members, func(_ ledger.PartyID, name string) bool { return !listed[name] })
+	if result == key { // nobody is listed
+		return nil
+	}
+	purchases, err := s.Book.Trades(book.Purchases)
 	p.suppliers = map[ledger.ItemID][]string{}
 	for _, t := range purchases {
 		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
 			p.suppliers[t.Item] = append(p.suppliers[t.Item], words.OneLine(name))
 		}
 	}
-	return nil
+	return err
 }
 
 func (p *screeningSetup) findObjections() error {

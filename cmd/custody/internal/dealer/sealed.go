@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"context"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -12,6 +13,14 @@ import (
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// hasSealed reports whether unseal may find something.
+func hasSealed(b *book.Book) bool {
+	return slices.ContainsFunc([]book.Kind{book.Sealed, book.Grades}, func(kind book.Kind) bool {
+		has, err := b.HasNotes(kind)
+		return has || err != nil
+	})
+}
 
 // unseal adds to goods what the book knows of them.
 func (s *Service) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error {

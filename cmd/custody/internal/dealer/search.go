@@ -9,19 +9,16 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
-// search is the words of a query, each as fold writes it.
-type search struct {
-	terms []string
-	id    string // the query as the start of an id
-}
-
-func newSearch(text string) *search {
+// newSearch returns nil for no text. Its terms are as fold writes them.
+func newSearch(text string, inTrades bool) *book.Search {
 	if strings.TrimSpace(text) == "" {
 		return nil
 	}
-	s := &search{id: idPrefix(text)}
+	s := &book.Search{ID: idPrefix(text), Trades: inTrades}
 	for _, word := range strings.Fields(text) {
 		// A word may go on, but a colour such as F must not find "fancy".
 		term := fold(word)
@@ -29,27 +26,17 @@ func newSearch(text string) *search {
 			term = strings.TrimSuffix(term, " ")
 		}
 		if term != " " {
-			s.terms = append(s.terms, term)
+			s.Terms = append(s.Terms, term)
 		}
 	}
 	return s
-}
-
-func (s *search) finds(l *Line, text string) bool {
-	lacks := func(term string) bool { return !strings.Contains(text, term) && !endsReport(l, term[1:]) }
-	return len(s.terms) > 0 && !slices.ContainsFunc(s.terms, lacks) || s.id != "" && strings.HasPrefix(l.ID.String(), s.id)
-}
-
-// endsReport lets people search by the last digits of a report number.
-func endsReport(l *Line, digits string) bool {
-	return len(digits) >= 4 && strings.HasSuffix(l.Report, digits)
 }
 
 func textOf(l *Line) string {
 	texts := []string{l.Stock, l.Name, l.Stone, l.Report, l.Keywords, l.Price.String(), l.Customer, l.Standing()}
 	var details map[string]string
 	if len(l.Details) > len("{}") && json.Unmarshal([]byte(l.Details), &details) == nil {
-		texts = slices.AppendSeq(texts, maps.Values(details))
+		texts = append(texts, slices.Sorted(maps.Values(details))...)
 	}
 	return fold(texts...)
 }

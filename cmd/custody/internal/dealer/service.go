@@ -80,12 +80,10 @@ type Service struct {
 	syncerOnce sync.Once
 	syncer     *backup.Syncer
 
-	syncing   sync.Mutex
-	synced    uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
-	reading   sync.Mutex
-	shelf     shelf         // guarded by reading
-	table     tableCache    // guarded by reading
-	purchases purchaseCache // guarded by reading
+	syncing sync.Mutex
+	synced  uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
+
+	building sync.Mutex // the read model
 
 	summarizing    sync.Mutex
 	recheckedUntil time.Time // guarded by summarizing; see recheckPause

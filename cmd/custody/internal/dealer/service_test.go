@@ -148,11 +148,10 @@ func BenchmarkLargeStock(b *testing.B) {
 	s.Fresh()
 	b.Log("the first Sync took", time.Since(began))
 	for name, ask := range map[string]func(){
-		"inbox":                 func() { Must(s.Fresh().Inbox()) },
-		"page":                  func() { Must(s.Fresh().Stock(dealer.Query{Limit: 50})) },
-		"page after a change":   func() { s.ForgetShelf(); Must(s.Fresh().Stock(dealer.Query{Limit: 50})) },
-		"search after a change": func() { s.ForgetShelf(); Must(s.Stock(dealer.Query{Text: "a 77", Limit: 50})) },
-		"resolve":               func() { Must(s.ResolveItem(b.Context(), "A-777")) },
+		"inbox":   func() { Must(s.Fresh().Inbox()) },
+		"page":    func() { Must(s.Fresh().Stock(dealer.Query{Limit: 50})) },
+		"search":  func() { Must(s.Stock(dealer.Query{Text: "a 77", Limit: 50})) },
+		"resolve": func() { Must(s.ResolveItem(b.Context(), "A-777")) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {

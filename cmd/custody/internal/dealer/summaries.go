@@ -43,8 +43,7 @@ type PartPlace struct {
 	Line uint32        `json:"line,omitzero"` // from 1
 }
 
-// Summaries returns the summaries of those items that the book has. It asks no node. book.Changes names an item
-// whenever its summary changes.
+// Summaries returns the summaries of those items that the book has. It asks no node.
 func (s *Service) Summaries(items ...ledger.ItemID) (map[ledger.ItemID]*ItemSummary, error) {
 	rows, err := s.Book.Rows(book.WithID(items...))
 	if err != nil {

@@ -131,6 +131,7 @@ type update struct {
 	*Service
 	recovered  bool                                  // all is read again, on a ledger that has had a recovery
 	screens    bool                                  // even plain goods must be looked at
+	unsealed   bool                                  // see listed
 	sold       bool                                  // a history has a sale to a member
 	size       uint64                                // of the ledger before any item was asked for
 	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
@@ -229,7 +230,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 		under = unscreened()
 		remember(u.Book, book.SummarizedUnder, under)
 	}
-	u.screens = under != unscreened()
+	u.screens, u.unsealed = under != unscreened(), !hasSealed(u.Book)
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
 	ids = slices.DeleteFunc(ids, u.comesWithPiece)
 	for {
@@ -269,7 +270,7 @@ func (u *update) comesWithPiece(id ledger.ItemID) bool {
 
 func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (f *Fetched, err error) {
 	if view := u.stale[id]; view != nil && len(view.Within) == 0 {
-		f, err = u.fetchListed(ctx, id, view, 0, u.stale)
+		f, err = u.fetchListed(ctx, id, view, 0, listed{u.stale, u.unsealed})
 	} else {
 		f, err = u.FetchWhole(ctx, id, view)
 	}

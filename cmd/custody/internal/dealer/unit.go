@@ -1,9 +1,8 @@
 package dealer
 
 import (
-	"strings"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // unitSample is the number of goods that decide a shop's unit.
@@ -11,12 +10,14 @@ const unitSample = 200
 
 // MetalUnit returns the unit in which most of the first goods on the shelf were evidently weighed.
 func (s *Service) MetalUnit() format.MetalUnit {
-	lines, _ := s.Matching(Query{State: InStock}) // a failure leaves grams
+	lines, _ := s.Matching(Query{State: InStock, Limit: unitSample}) // a failure leaves grams
 	lead := 0
-	for _, l := range lines[:min(len(lines), unitSample)] {
-		if strings.Contains(l.Stone, " dwt") {
+	for _, l := range lines {
+		switch mass := l.Goods.GetMass().GetMicrograms(); {
+		case mass == 0 || kindOf(l.Goods) == LooseStones:
+		case telling.TroyWeight(mass) != "":
 			lead++
-		} else if strings.Contains(l.Stone+" ", " g ") {
+		default:
 			lead--
 		}
 	}

@@ -144,6 +144,7 @@ func TestWaitingSaleOfALostMemo(t *testing.T) {
 }
 
 func TestWaitingSaleFollowsLostGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, end := range []string{"invoice", "cancel"} {
 		t.Run(end, func(t *testing.T) {

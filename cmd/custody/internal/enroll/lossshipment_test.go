@@ -46,6 +46,7 @@ func (c counter) wantShipment(status, total string) *shipping.Shipment {
 }
 
 func TestLostShipmentStaysWhole(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, way := range []string{"record", "accept", "receive"} {
 		t.Run(way, func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -171,6 +172,7 @@ func TestEndedDraftsCannotBeSigned(t *testing.T) {
 }
 
 func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
+	suitetest.NeedLong(t)
 	d, ctx := newDesks(t, nil), t.Context()
 	owner := d.Dealer()
 	shop, registration := d.open(owner), d.Register(owner)

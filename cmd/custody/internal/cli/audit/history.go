@@ -82,7 +82,7 @@ func readDeclaration(a *cli.App, path string) (*declaration.Proof, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := files.verifyProof(trust, nil, trust.Verify)
+	p, err := files.verifyProof(a.Context(), trust, nil, trust.Verify)
 	if err == nil && p.Bundles() > 0 {
 		return nil, errHasHistory
 	}

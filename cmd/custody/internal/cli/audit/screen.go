@@ -111,6 +111,7 @@ func (f *screenFlags) screenAll(a *cli.App, with *screening.Screener) error {
 	}
 	var r *screening.Screening
 	if f.stock {
+		with.TallyOnly = a.Output != "json"
 		r, err = s.Screening.ScreenStock(a.Context(), with)
 	} else {
 		r, err = s.Screening.ScreenIncoming(a.Context(), with)

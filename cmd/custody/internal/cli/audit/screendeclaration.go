@@ -44,7 +44,7 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 			moves[item.ID.String()] = with.Moves(item.Graph(), item)
 		}
 	}
-	p, err := files.verifyProof(trust, nil, trust.Verify)
+	p, err := files.verifyProof(a.Context(), trust, nil, trust.Verify)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 		declared[item.ID] = item.Declared()
 	}
 	for _, s := range p.Summaries() {
-		results[s.Item.String()] = with.WithDeclared(declared[s.Item.String()]).Summary(s.Item, s.Body, s.At, f.asOf)
+		results[s.Item.String()] = with.WithDeclared(declared[s.Item.String()]).Summary(s.Item, s.WithBody().Body, s.At, f.asOf)
 	}
 	var items []screening.ScreenedItem
 	for _, item := range p.Items {

@@ -87,7 +87,7 @@ the members that this computer knows.`,
 			}
 			if declared != nil {
 				declared.history = history
-				return cmp.Or(a.Show(declared.verify(trust, out, documents)), documents.verdict())
+				return cmp.Or(a.Show(declared.verify(cmd.Context(), trust, out, documents)), documents.verdict())
 			}
 			if !ofGoods { // all other proofs are text
 				file = keyfile.DecodeText(file)

@@ -2,6 +2,8 @@ package audit
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -115,9 +117,9 @@ type declaredItem struct {
 }
 
 // verify writes the recomputed files to the folder out, unless that is "".
-func (files *declarationFiles) verify(trust proof.Trust, out string, documents checkedFiles) (*declarationResult, error) {
+func (files *declarationFiles) verify(ctx context.Context, trust proof.Trust, out string, documents checkedFiles) (*declarationResult, error) {
 	var recoveries []bundle.Recovery
-	p, err := files.verifyProof(trust, documents, func(file []byte) (*bundle.Report, error) {
+	p, err := files.verifyProof(ctx, trust, documents, func(file []byte) (*bundle.Report, error) {
 		proved, err := trust.Verify(file)
 		if err == nil && len(proved.Recoveries) > len(recoveries) {
 			recoveries = proved.Recoveries
@@ -129,7 +131,9 @@ func (files *declarationFiles) verify(trust proof.Trust, out string, documents c
 	}
 	r := &declarationResult{Kind: "declaration", Overview: p.Overview, Bundles: p.Bundles(), NotChecked: []string{}, Written: out, Documents: documents}
 	for _, s := range p.Summaries() {
-		documents.searchSummary(s)
+		if len(documents) > 0 {
+			documents.searchSummary(s.WithBody())
+		}
 	}
 	if files.history != "" {
 		if r.History, err = checkHistory(files.history, p, trust); err != nil {
@@ -187,7 +191,7 @@ func (r *declarationResult) add(name string, match declaration.Match) {
 }
 
 func (files *declarationFiles) verifyProof(
-	trust proof.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
+	ctx context.Context, trust proof.Trust, documents checkedFiles, verify func([]byte) (*bundle.Report, error),
 ) (p *declaration.Proof, err error) {
 	visit := files.visit
 	if visit == nil {
@@ -196,16 +200,16 @@ func (files *declarationFiles) verifyProof(
 	switch archive, size, openErr := openRegular(files.archive); {
 	case openErr == nil:
 		defer archive.Close()
-		p, err = declaration.VerifyEach(archive, size, verify, visit)
+		p, err = declaration.VerifyEach(ctx, archive, size, verify, visit)
 	case declaration.IsUnpacked(os.DirFS(files.archive)):
-		p, err = declaration.VerifyFolder(os.DirFS(files.archive), verify, visit)
+		p, err = declaration.VerifyFolder(ctx, os.DirFS(files.archive), verify, visit)
 	case errors.Is(openErr, os.ErrNotExist):
 		return nil, fmt.Errorf("%s is missing: a declaration is checked with its proof; ask the sender for it, and put it there", files.archive)
 	default:
 		return nil, openErr
 	}
 	if err != nil {
-		return nil, cli.NotProvenWith(trust, files.archive, err)
+		return nil, cmp.Or(ctx.Err(), cli.NotProvenWith(trust, files.archive, err))
 	}
 	return p, nil
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"context"
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -20,7 +21,7 @@ func selfKeptVerdict() (proves, notShown []string) {
 
 // firstProof returns the first bundle of the archive, unverified, or nil.
 func (files *declarationFiles) firstProof() (first []byte) {
-	_, _ = files.verifyProof(proof.Trust{}, nil, func(file []byte) (*bundle.Report, error) { // the real check reports damage
+	_, _ = files.verifyProof(context.Background(), proof.Trust{}, nil, func(file []byte) (*bundle.Report, error) { // the real check reports damage
 		first = file
 		return nil, io.EOF
 	})

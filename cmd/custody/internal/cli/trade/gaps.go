@@ -30,7 +30,11 @@ and imitation stones are left out.
 'custody ask' writes the requests to your suppliers.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) (err error) {
-			if r.Suppliers, err = s.Supplier.Gaps(strings.Join(args, " ")); err != nil {
+			list := s.Supplier.CountGaps
+			if r.rows || a.Output == "json" {
+				list = s.Supplier.GapsIn
+			}
+			if r.Suppliers, err = list(strings.Join(args, " "), ""); err != nil {
 				return err
 			}
 			if r.Concerns, err = s.Supplier.Questioned(strings.Join(args, " ")); err != nil {

@@ -77,7 +77,6 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 	f.query.Brief = !export
-	f.query.Shared = !export && a.Output == "json"
 	if err := cmp.Or(f.readFilters(a, cmd), f.readCursor(a, cmd)); err != nil {
 		return err
 	}

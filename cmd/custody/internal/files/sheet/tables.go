@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/klauspost/compress/flate"
 	"github.com/xuri/excelize/v2"
 )
 
@@ -25,7 +26,11 @@ const columnWidthMax = 60
 // WriteTables saves a workbook for reading: headers stay in view and columns fit their text.
 // No cell becomes a formula. Equal tables give equal bytes.
 func WriteTables(w io.Writer, tables ...Table) error {
-	file := excelize.NewFile()
+	file := excelize.NewFile().SetZipWriter(func(w io.Writer) excelize.ZipWriter {
+		z := zip.NewWriter(w) // the default compressor takes three times as long
+		z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
+		return z
+	})
 	defer file.Close()
 	bold, err := file.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}})
 	if err != nil {

@@ -93,8 +93,8 @@ func (k *Keeper) fileVersion() string {
 func (k *Keeper) checkAge(s state) error {
 	older := fault.New(BookOlder, "", "your private book is older than the one that this computer used last, and may lack sales, prices and names")
 	if s.Stamp.IsZero() {
-		changes, err := k.book.ChangesSince(0)
-		if err == nil && changes.Serial < s.Serial {
+		serial, err := k.book.Serial()
+		if err == nil && serial < s.Serial {
 			return older
 		}
 		return err

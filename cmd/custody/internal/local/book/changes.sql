@@ -1,7 +1,7 @@
 -- What version 9 adds.
 
--- The items whose rows or trades have changed lately, so that a program with a large stock in memory reads only those
--- again. An empty item stands for a note or filing. It is this computer's own, and is not merged.
+-- The items whose rows or trades have changed lately; model.sql follows them.
+-- An empty item stands for a note or filing. It is this computer's own, and is not merged.
 CREATE TABLE changes (
   serial INTEGER PRIMARY KEY,
   item   TEXT NOT NULL

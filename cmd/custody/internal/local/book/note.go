@@ -118,3 +118,20 @@ func LocaleOf(b *Book) format.Locale {
 	country, _ := b.Note(Country, b.Party.String()) // without a book, the zero locale is safe
 	return format.Locale(country)
 }
+
+// HasNotes reports whether the book has a value of a kind.
+func (b *Book) HasNotes(kind Kind) (has bool, err error) {
+	err = b.one(&has, `SELECT EXISTS (SELECT 1 FROM notes WHERE kind = ? AND value != '')`, string(kind))
+	return has, err
+}
+
+// NotesAbout is like Notes for those whose subjects are some items.
+func (b *Book) NotesAbout(kind Kind, items []ledger.ItemID) (map[string]string, error) {
+	all := map[string]string{}
+	var subject, value string
+	chosen := oneOf("subject", items)
+	return all, b.each(`SELECT subject, value FROM notes WHERE kind = ? AND `+chosen.where, []any{&subject, &value}, func() error {
+		all[subject] = value
+		return nil
+	}, append([]any{string(kind)}, chosen.args...)...)
+}

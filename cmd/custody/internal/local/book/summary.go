@@ -100,6 +100,7 @@ func (t *Tx) InheritSummary(item ledger.ItemID, entry uint64, inputs []ledger.It
 		SELECT ?1, '[' || group_concat(DISTINCT json_remove(c.value, '$.part')) || ']' FROM cache_summaries, json_each(concerns) c
 		WHERE item IN (SELECT value FROM json_each(?3)) AND c.value ->> 'rank' != 'note' AND `+unread+` HAVING count(*) > 0
 		ON CONFLICT DO UPDATE SET concerns = excluded.concerns`, args...)
+	t.exec(`INSERT INTO changes (item) VALUES (?)`, args[0])
 }
 
 // ResetSummaries makes every summary stale, and sets SummarizedUnder.
@@ -181,14 +182,19 @@ func (b *Book) MadeOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemI
 	}, chosen.args...)
 }
 
-// prepareCache makes the tables of the cache if the book lacks them.
+// prepareCache makes the tables of the cache and of the read model if the book lacks them.
 func (t *Tx) prepareCache() error {
-	var exists bool
-	err := t.tx.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = 'cache_summaries'`).Scan(&exists)
-	if err == nil && !exists {
-		_, err = t.tx.Exec(summarySchema)
+	for _, c := range [][2]string{{"cache_summaries", summarySchema}, {"cache_lines", modelSchema}} {
+		var exists bool
+		err := t.tx.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = ?`, c[0]).Scan(&exists)
+		if err == nil && !exists {
+			_, err = t.tx.Exec(c[1])
+		}
+		if err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // dropCache removes the cache from a temporary copy of a book.

@@ -191,14 +191,14 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 		&event, &item, &r.Purchase, &partner, &r.Name, &r.Address, &at, &r.Part, &r.Price, &r.Invoice, &r.Note, &r.Entry, &takenBack,
 		&p.ID, &paidAt, &p.Amount, &p.Means, &p.Note,
 	}
-	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+noteOf(tradeName, "event")+`, name),
-		coalesce(`+noteOf(tradeAddress, "event")+`, address),
-		coalesce(CAST(`+noteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
-		coalesce(`+noteOf(tradePrice, "event")+`, price), coalesce(`+noteOf(tradeInvoice, "event")+`, invoice),
+	err = b.each(`SELECT event, item, purchase, partner, coalesce(`+rareNoteOf(tradeName, "event")+`, name),
+		coalesce(`+rareNoteOf(tradeAddress, "event")+`, address),
+		coalesce(CAST(`+rareNoteOf(tradeDay, "event")+` AS INTEGER), t.at), part,
+		coalesce(`+rareNoteOf(tradePrice, "event")+`, price), coalesce(`+rareNoteOf(tradeInvoice, "event")+`, invoice),
 		t.note, entry, taken_back,
 		coalesce(p.id, ''), coalesce(p.at, 0), coalesce(amount, ''), coalesce(means, ''), coalesce(p.note, '')
-		FROM trades t LEFT JOIN payments p ON trade IN (event, `+noteOf(paidUnder, "event")+`) AND `+noteOf(paymentRemoved, "p.id")+` IS NULL
-		WHERE entry > 0 AND `+noteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
+		FROM trades t LEFT JOIN payments p ON trade IN (event, `+rareNoteOf(paidUnder, "event")+`) AND `+rareNoteOf(paymentRemoved, "p.id")+` IS NULL
+		WHERE entry > 0 AND `+rareNoteOf(tradeMoved, "event")+` IS NULL AND `+where+` ORDER BY entry, event, p.at, p.rowid`,
 		targets, func() error {
 			var errs [3]error
 			r := r
@@ -221,6 +221,11 @@ func (b *Book) storedTrades(where string, args ...any) (all []Trade, err error) 
 	return all, err
 }
 
+// rareNoteOf is noteOf for a kind that many books lack, which SQLite then finds out once.
+func rareNoteOf(kind Kind, column string) string {
+	return `iif(EXISTS (SELECT 1 FROM notes WHERE kind = '` + string(kind) + `'), ` + noteOf(kind, column) + `, NULL)`
+}
+
 func timeOf(ms int64) time.Time {
 	if ms == 0 {
 		return time.Time{}
@@ -232,4 +237,16 @@ func timeOf(ms int64) time.Time {
 func (b *Book) HasOfferedSale(to ledger.PartyID) (offered bool, err error) {
 	err = b.one(&offered, `SELECT EXISTS (SELECT 1 FROM trades WHERE NOT purchase AND partner = ?)`, to.String())
 	return offered, err
+}
+
+// TradesAbout is like Trades for some items.
+func (b *Book) TradesAbout(items []ledger.ItemID, kind TradeKind) ([]Trade, error) {
+	chosen := oneOf("item", items)
+	return b.trades(string(kind)+` AND `+chosen.where, chosen.args...)
+}
+
+// SupplierNames returns the distinct names that purchases have, and perhaps some that they had.
+func (b *Book) SupplierNames() ([]string, error) {
+	return b.column(`SELECT name FROM trades WHERE purchase
+		UNION SELECT value FROM notes CROSS JOIN trades ON event = subject WHERE kind = ? AND purchase`, string(tradeName))
 }

@@ -1,6 +1,7 @@
 package book
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -48,17 +49,8 @@ type Row struct {
 	HasPicture bool
 	Advisories Advisories
 	Cached     Cached
-
-	named []byte // the encoded goods of a brief row of jewelry or metal that has a name
-}
-
-// NamedGoods returns Goods. A brief row has them only for jewelry or metal with a name.
-func (r *Row) NamedGoods() *custodyv1.ItemRegister {
-	if r.Goods != nil || r.named == nil {
-		return r.Goods
-	}
-	goods, _ := Recorded{Goods: r.named}.Decode() // reading the whole row reports damage
-	return goods
+	// ShortSpecs is what a list shows of a brief row in place of Stone, if that differs.
+	ShortSpecs string
 }
 
 // Selection chooses rows.
@@ -80,11 +72,11 @@ func oneOf[T any](column string, values []T) Selection {
 
 // jsonList writes values that need no escaping as an array of strings.
 func jsonList[T any](values []T) string {
-	quoted := make([]string, len(values))
-	for i, value := range values {
-		quoted[i] = fmt.Sprintf(`"%v"`, value)
+	list := []byte("[")
+	for _, value := range values {
+		list = fmt.Appendf(list, `"%v",`, value)
 	}
-	return "[" + strings.Join(quoted, ",") + "]"
+	return string(bytes.TrimSuffix(list, []byte(","))) + "]"
 }
 
 // WithPrefix selects items by the start of their id.
@@ -123,7 +115,15 @@ func (s Selection) Or(other Selection) Selection {
 	return Selection{where: `(` + s.where + `) OR (` + other.where + `)`, args: slices.Concat(s.args, other.args)}
 }
 
-// Brief leaves out View and Goods of items on the shelf that have no news, which is several times faster.
+// And selects what both select. Neither may number its parameters.
+func (s Selection) And(other Selection) Selection {
+	return Selection{where: `(` + s.where + `) AND (` + other.where + `)`, args: slices.Concat(s.args, other.args)}
+}
+
+// At narrows a selection by id to some places. The plus keeps SQLite from walking their index.
+func (s Selection) At(places ...Place) Selection { return s.And(oneOf("+place", places)) }
+
+// Brief leaves out View and Goods of items that have a Listing and no news, which is several times faster.
 func (s Selection) Brief() Selection {
 	s.brief = true
 	return s
@@ -131,10 +131,11 @@ func (s Selection) Brief() Selection {
 
 // Rows gives the rows of a selection, in no order.
 func (b *Book) Rows(s Selection) (rows []*Row, err error) {
-	blobs := `view, v.goods`
+	blobs, listed := `view, v.goods, ''`, ``
 	if s.brief {
-		const calm = `place = 'shelf' AND mark ISNULL AND found ISNULL AND (c.at IS NOT 0 OR concerns = '[]')`
-		blobs = `iif(` + calm + `, NULL, view), iif(` + calm + ` AND (micrograms > 0 OR coalesce(name, '') = ''), NULL, v.goods)`
+		const calm = `specs NOTNULL AND mark ISNULL AND found ISNULL AND (c.at IS NOT 0 OR concerns = '[]')`
+		blobs = `iif(` + calm + `, NULL, view), iif(` + calm + `, NULL, v.goods), coalesce(specs, '')`
+		listed = `LEFT JOIN (SELECT item, specs FROM cache_lines) USING (item)`
 	}
 	var r Row
 	var id string
@@ -144,8 +145,8 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 		coalesce(stock, ''), coalesce(price, ''), coalesce(name, ''), coalesce(customer, ''), coalesce(details, '{}'),
 		v.item IN (SELECT item FROM pictures), found, nullif(concerns, '[]'), route, coalesce(c.at, 0), coalesce(mark, 0)
 		FROM views v LEFT JOIN items USING (item) LEFT JOIN advisories USING (item)
-		LEFT JOIN cache_summaries c USING (item) LEFT JOIN cache_stale USING (item) WHERE `+s.where,
-		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods,
+		LEFT JOIN cache_summaries c USING (item) LEFT JOIN cache_stale USING (item) `+listed+` WHERE `+s.where,
+		[]any{&id, &entry, (*string)(&r.Place), &r.Contested, &r.Stone, &r.Report, &r.Keywords, &micrograms, &view, &goods, &r.ShortSpecs,
 			&r.Stock, &r.Price, &r.Name, &r.Customer, &r.Details, &r.HasPicture, &advisories,
 			&concerns, &route, &r.Cached.At, &r.Cached.Stale},
 		func() (err error) {
@@ -159,7 +160,6 @@ func (b *Book) Rows(s Selection) (rows []*Row, err error) {
 				}
 			}
 			if row.ID, err = ledger.ParseItemID(id); err != nil || view == nil {
-				row.named = goods
 				return err
 			}
 			row.View, row.Goods = &custodyv1.ItemView{}, &custodyv1.ItemRegister{}
@@ -245,11 +245,15 @@ func (t *Tx) SetCopy(v Copy, size uint64) {
 		v.View = proto.CloneOf(v.View)
 		v.View.News = nil
 	}
+	id, outdated := v.ID.String(), false
+	if t.each(`SELECT size > ? FROM views WHERE item = ?`, []any{&outdated}, func() bool { return false }, size, id); outdated {
+		return
+	}
 	view, viewErr := proto.Marshal(v.View)
 	goods, goodsErr := proto.Marshal(v.Goods)
 	t.err = cmp.Or(t.err, viewErr, goodsErr)
-	t.exec(`INSERT OR REPLACE INTO views SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM views WHERE item = ?1 AND size > ?2)`,
-		v.ID.String(), size, v.Entry, string(v.Place), v.Contested, v.Stone, v.Report, v.Keywords, v.Micrograms, v.Goods.Reference, view, goods)
+	t.exec(`INSERT OR REPLACE INTO views VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		id, size, v.Entry, string(v.Place), v.Contested, v.Stone, v.Report, v.Keywords, v.Micrograms, v.Goods.Reference, view, goods)
 }
 
 // AddPartner puts a party into the address book, without a name.

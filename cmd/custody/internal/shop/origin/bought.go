@@ -60,8 +60,8 @@ func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
 		return err
 	}
 	at, _ := s.PastDay(b.Day) // checked
-	rows, rowsErr := s.rowsByID(book.WithID(items...))
-	purchases, err := s.supplierPurchases()
+	rows, rowsErr := s.book.RowsByID(items)
+	purchases, err := s.supplierPurchases(items...)
 	if err := cmp.Or(rowsErr, err); err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ const Overwrites fault.Code = "overwrites"
 
 // Overwritten returns a warning for each supplier, invoice and date that SetBought would replace.
 func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []dealer.Warning, err error) {
-	purchases, err := s.supplierPurchases()
+	purchases, err := s.supplierPurchases(items...)
 	counts := map[string]int{}
 	count := func(field, was, now string) {
 		if was != "" && now != "" && !equalNames(was, now) {
@@ -155,13 +155,14 @@ func (s *Suppliers) BoughtFrom(supplier, invoice string) (items []ledger.ItemID,
 }
 
 // supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
-// Taking back what a customer bought is none.
-func (s *Suppliers) supplierPurchases() (map[ledger.ItemID]book.Trade, error) {
-	return s.changedSupplierPurchases(book.Changes{All: true})
-}
-
-func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.ItemID]book.Trade, error) {
-	all, err := s.book.ChangedTrades(changes, book.AllTrades)
+// Taking back what a customer bought is none. With items, it has at least theirs.
+func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.ItemID]book.Trade, err error) {
+	var all []book.Trade
+	if len(items) == 0 {
+		all, err = s.book.Trades(book.AllTrades)
+	} else {
+		all, err = s.core.TradesBehind(items)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -180,7 +181,7 @@ func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.I
 			purchases[t.Item] = t
 		}
 	}
-	inherited, err := s.core.InheritedPurchases(purchases)
+	inherited, err := s.core.InheritedPurchases(purchases, items...)
 	if len(inherited) == 0 || err != nil {
 		return purchases, err
 	}
@@ -188,7 +189,7 @@ func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.I
 	for _, p := range inherited {
 		wholes = append(wholes, p.Item)
 	}
-	rows, err := s.rowsByID(book.WithID(wholes...))
+	rows, err := s.book.RowsByID(wholes)
 	for item, p := range inherited {
 		if whole := rows[p.Item]; whole == nil || !isTradeIn(whole) { // a part does not show that it came from a customer
 			purchases[item] = p
@@ -199,15 +200,6 @@ func (s *Suppliers) changedSupplierPurchases(changes book.Changes) (map[ledger.I
 
 func isTradeIn(row *book.Row) bool {
 	return row.View.GetRegistration().GetAcquisition() == custodyv1.Acquisition_ACQUISITION_TRADE_IN
-}
-
-func (s *Suppliers) rowsByID(selection book.Selection) (map[ledger.ItemID]*book.Row, error) {
-	rows, err := s.book.Rows(selection)
-	byID := make(map[ledger.ItemID]*book.Row, len(rows))
-	for _, row := range rows {
-		byID[row.ID] = row
-	}
-	return byID, err
 }
 
 // PastDay returns noon of a day that has begun, or the zero time for "".

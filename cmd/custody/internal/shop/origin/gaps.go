@@ -29,7 +29,7 @@ type SupplierGaps struct {
 	Materials []MaterialGaps `json:"materials"`
 	Asked     string         `json:"asked,omitzero"`    // the day of the last request
 	Answered  string         `json:"answered,omitzero"` // the day of the last answer since
-	Gaps      []*Material    `json:"gaps"`
+	Gaps      []*Material    `json:"gaps"`              // CountGaps leaves them out
 }
 
 // MaterialGaps counts a supplier's gaps of one material.
@@ -50,81 +50,171 @@ func (s *Suppliers) Gaps(supplier string) ([]*SupplierGaps, error) {
 	return s.GapsIn(supplier, "")
 }
 
+// GapsIn is Gaps for one material, named as in OriginShares; "" stands for all.
+func (s *Suppliers) GapsIn(supplier, material string) ([]*SupplierGaps, error) {
+	c, err := s.choose(supplier, choice{material: material, gaps: true})
+	if err != nil {
+		return nil, err
+	}
+	materials, err := s.materials(c)
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.countGaps(groupsOf(materials), c)
+	byKey := map[string]*SupplierGaps{}
+	for _, g := range all {
+		byKey[parse.Key(g.Supplier)] = g
+	}
+	for _, m := range materials {
+		if g := byKey[parse.Key(m.Supplier)]; g != nil {
+			g.Gaps = append(g.Gaps, m)
+		}
+	}
+	return all, err
+}
+
+// CountGaps is GapsIn without the materials themselves, and is much faster.
+func (s *Suppliers) CountGaps(supplier, material string) ([]*SupplierGaps, error) {
+	c, err := s.choose(supplier, choice{material: material, gaps: true})
+	if err != nil {
+		return nil, err
+	}
+	groups, err := s.groups()
+	if err != nil {
+		return nil, err
+	}
+	return s.countGaps(groups, c)
+}
+
+// Unsupplied returns the gaps without a supplier in the first of the items that have any. material is as for GapsIn.
+func (s *Suppliers) Unsupplied(material string, itemsMax int) ([]*Material, error) {
+	c := choice{supplier: new(""), material: material, gaps: true}
+	items, err := s.items(c)
+	if len(items) > itemsMax && err == nil {
+		var first *dealer.Table
+		if first, err = s.core.Table(dealer.TableQuery{Query: dealer.Query{Limit: itemsMax}, Items: items}); err == nil {
+			items = items[:0]
+			for _, row := range first.Rows {
+				items = append(items, row.ID)
+			}
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.materialsAmong(items, c)
+}
+
 // Questioned returns the stops and warnings of a supplier's goods, or for "" of all own goods, the most serious first.
 // An origin that is no gap may still be in question. It asks no node.
 func (s *Suppliers) Questioned(supplier string) ([]dealer.ConcernGroup, error) {
-	materials, _, err := s.materialsFrom(supplier)
+	c, err := s.choose(supplier, choice{concerned: true})
+	if err != nil {
+		return nil, err
+	}
+	materials, err := s.materials(c)
 	return dealer.GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
 }
 
-// groupGaps groups the gaps among materials by supplier. supplier is its full name, if all are from one.
-func (s *Suppliers) groupGaps(materials []*Material, supplier string) ([]*SupplierGaps, error) {
+// countGaps counts the chosen materials by supplier.
+func (s *Suppliers) countGaps(groups []*group, c choice) ([]*SupplierGaps, error) {
 	exchanges, exchangesErr := s.exchanges()
 	emails, emailsErr := book.JSONNotes[supplierEmail](s.book, book.SupplierEmail)
 	standing, standingErr := s.standingAnswers()
 	if err := cmp.Or(exchangesErr, emailsErr, standingErr); err != nil {
 		return nil, err
 	}
-	groups := map[string]*SupplierGaps{}
-	for _, m := range materials {
-		if !m.gap {
-			continue
+	byKey := map[string]*SupplierGaps{}
+	for _, g := range groups {
+		counted := map[[2]string]bool{} // an item counts once for a supplier, and once for each of its materials
+		for i, p := range g.Parts {
+			if !c.admits(&g.outline, p) {
+				continue
+			}
+			key := parse.Key(p.Supplier)
+			if byKey[key] == nil {
+				byKey[key] = &SupplierGaps{}
+			}
+			from := byKey[key]
+			from.Supplier = *cmp.Or(c.supplier, new(max(from.Supplier, p.Supplier)))
+			m := from.material(p.Name)
+			if !counted[[2]string{key}] {
+				from.Items += g.stored.Count
+			}
+			if !counted[[2]string{key, p.Name}] {
+				m.Items += g.stored.Count
+			}
+			counted[[2]string{key}], counted[[2]string{key, p.Name}] = true, true
+			m.count(g, i, standing)
 		}
-		key := parse.Key(m.Supplier)
-		if groups[key] == nil {
-			groups[key] = &SupplierGaps{Supplier: cmp.Or(supplier, m.Supplier)}
-		}
-		groups[key].Gaps = append(groups[key].Gaps, m)
 	}
 	all := []*SupplierGaps{}
-	for _, key := range slices.Sorted(maps.Keys(groups)) {
-		g := groups[key]
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		g := byKey[key]
 		id := book.SupplierID(g.Supplier)
 		g.Email = emails[id].Address
 		g.Asked = format.ISODay(exchanges[id].asked)
 		g.Answered = format.ISODay(exchanges[id].answered)
-		g.count(standing)
 		all = append(all, g)
 	}
-	if groups[""] != nil {
+	if byKey[""] != nil {
 		all = append(all[1:], all[0])
 	}
 	return all, nil
 }
 
-// materialsFrom is like materials for one supplier, whose full name it returns; "" stands for all.
-func (s *Suppliers) materialsFrom(text string) (materials []*Material, supplier string, err error) {
-	if materials, err = s.Materials(); err != nil || text == "" {
-		return materials, "", err
+// choose narrows a choice to the supplier that a text names; "" stands for all.
+func (s *Suppliers) choose(text string, c choice) (choice, error) {
+	if text == "" {
+		return c, nil
 	}
 	purchases, err := s.supplierPurchases()
-	if err == nil {
-		supplier, err = findSupplier(text, purchases)
+	if err != nil {
+		return c, err
 	}
-	return slices.DeleteFunc(materials, func(m *Material) bool { return !equalNames(m.Supplier, supplier) }), supplier, err
+	name, err := findSupplier(text, purchases)
+	c.supplier = &name
+	return c, err
 }
 
-func (g *SupplierGaps) count(standing standingAnswers) {
-	g.Items = CountItems(g.Gaps)
-	byName := map[string][]*Material{}
-	for _, m := range g.Gaps {
-		byName[m.Name] = append(byName[m.Name], m)
+// materialsFrom is like Materials for one supplier, whose full name it returns; "" stands for all.
+func (s *Suppliers) materialsFrom(text string) (materials []*Material, supplier string, err error) {
+	c, err := s.choose(text, choice{})
+	if err != nil {
+		return nil, "", err
 	}
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		c := MaterialGaps{Material: name, Items: CountItems(byName[name])}
-		answer, has := standing[standingKey(g.Supplier, name)]
-		for _, m := range byName[name] {
-			switch {
-			case m.Said == book.SaidUnknown:
-				c.Unknown++
-			case m.Said != "":
-				c.Disputed++
-			case has && answer.covers(m):
-				c.Proposed++
-				c.Standing = answer.Origin.Of(name)
+	materials, err = s.materials(c)
+	return materials, *cmp.Or(c.supplier, &text), err
+}
+
+// material returns the counts of a material, which stay in the order of their names.
+func (g *SupplierGaps) material(name string) *MaterialGaps {
+	at, found := slices.BinarySearchFunc(g.Materials, name, func(m MaterialGaps, name string) int { return strings.Compare(m.Material, name) })
+	if !found {
+		g.Materials = slices.Insert(g.Materials, at, MaterialGaps{Material: name})
+	}
+	return &g.Materials[at]
+}
+
+// count adds what the supplier has said of one part of each item of a group.
+func (m *MaterialGaps) count(g *group, part int, standing standingAnswers) {
+	p := g.Parts[part]
+	switch answer, has := standing[standingKey(p.Supplier, p.Name)]; {
+	case p.Said == book.SaidUnknown:
+		m.Unknown += g.stored.Count
+	case p.Said != "":
+		m.Disputed += g.stored.Count
+	case has:
+		g.eachPart(func(i int, figures []int64) {
+			day := ""
+			if i == part && figures[boughtAt] != 0 {
+				day = format.ISODay(time.Unix(figures[boughtAt], 0))
 			}
-		}
-		g.Materials = append(g.Materials, c)
+			if i == part && answer.precedes(day, uint64(figures[registeredAt])) {
+				m.Proposed++
+				m.Standing = answer.Origin.Of(p.Name)
+			}
+		})
 	}
 }
 
@@ -214,7 +304,7 @@ func (s *Suppliers) Unanswered() (open []Unanswered, err error) {
 	if len(exchanges) == 0 || err != nil { // the usual case needs no look at the goods
 		return nil, err
 	}
-	all, err := s.Gaps("")
+	all, err := s.CountGaps("", "")
 	for _, g := range all {
 		if g.Asked != "" && g.Answered == "" {
 			open = append(open, Unanswered{g.Supplier, g.Asked, g.Items})

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -20,7 +21,7 @@ import (
 )
 
 // linesBatch bounds the summaries that are in memory at a time.
-const linesBatch = 4_096
+const linesBatch = 2_048
 
 // Material is one metal or stone in the business's own goods: a line of a bill, a set stone, or loose goods.
 type Material struct {
@@ -46,6 +47,8 @@ type Material struct {
 	nature        custodyv1.Nature
 	splits        []book.Split // that led to the item, the latest first
 	registered    uint64       // the item's first entry
+	boughtAt      int64        // Day in Unix seconds, or 0
+	order         []byte       // see dealer.NumberKey
 	asked         bool         // suppliers are asked about such matter
 	gap           bool         // the origin of some of it is unknown
 	current       bool         // its summary is
@@ -85,86 +88,106 @@ func (s *Suppliers) loadParts(materials []*Material) error {
 	return nil
 }
 
-// materialsOf is like allMaterials for some items, whoever owns them now, and leaves out their purchases.
+// materialsOf returns the materials of some items, whoever owns them now, without their purchases.
 func (s *Suppliers) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
-	lines, err := s.core.Lines(book.WithID(items...))
-	if len(lines) == 0 || err != nil {
+	noted, err := s.core.NotedConcerns()
+	if err != nil {
 		return nil, err
 	}
-	return (&materialLister{Suppliers: s}).list(lines)
+	return (&materialLister{Suppliers: s, noted: noted}).list(items, false)
 }
 
-func (l *materialLister) list(lines []*dealer.Line) ([]*Material, error) {
-	slices.SortFunc(lines, dealer.ByNumber)
-	if err := l.load(lines); err != nil {
-		return nil, err
-	}
-	for batch := range slices.Chunk(lines, linesBatch) {
-		rows := make([]*book.Row, len(batch))
-		for i, line := range batch {
-			rows[i] = &line.Row
-		}
-		summaries, err := l.core.SummariesOf(rows)
-		if err != nil {
-			return nil, err
-		}
-		for _, line := range batch {
-			l.add(line, summaries[line.ID])
-		}
-	}
-	return l.found, nil
-}
-
+// materialLister works materials out from the book.
 type materialLister struct {
 	*Suppliers
-	onVersion4    bool
+	onVersion4 bool
+	noted      map[ledger.ItemID]summary.Concerns
+
+	// The rest is about one batch of items.
 	parts         map[ledger.ItemID]*book.Row
 	purchases     map[ledger.ItemID]book.Trade
 	supplierStock map[string]string
 	said          map[string]string
 	splits        book.Splits
 	numbers       book.LineNumbers
-	noted         map[ledger.ItemID]summary.Concerns
-	found         []*Material
 }
 
-// load reads what the book has on lines, in a few queries.
-func (l *materialLister) load(lines []*dealer.Line) error {
-	var errs [5]error
+func (s *Suppliers) newLister(noted map[ledger.ItemID]summary.Concerns) *materialLister {
+	return &materialLister{Suppliers: s, onVersion4: s.recordsPast(), noted: noted}
+}
+
+// listOwn returns the materials of those items that the business owns, by stock number.
+func (l *materialLister) listOwn(items []ledger.ItemID) ([]*Material, error) {
+	return l.list(items, true)
+}
+
+func (l *materialLister) list(items []ledger.ItemID, own bool) (found []*Material, err error) {
+	items = slices.Compact(slices.SortedFunc(slices.Values(items), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) }))
+	for batch := range slices.Chunk(items, linesBatch) {
+		chosen := book.WithID(batch...)
+		if own {
+			chosen = chosen.At(book.Shelf, book.Busy)
+		}
+		rows, err := l.book.Rows(chosen)
+		rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return own && !l.core.Owns(row.View) })
+		if err == nil && len(rows) > 0 {
+			err = l.load(rows, own)
+		}
+		summaries, summariesErr := l.core.SummariesOf(rows)
+		if err := cmp.Or(err, summariesErr); err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			found = l.add(found, row, summaries[row.ID])
+		}
+	}
+	slices.SortStableFunc(found, func(a, b *Material) int { return bytes.Compare(a.order, b.order) })
+	return found, nil
+}
+
+// load reads what the book has on rows, in a few queries.
+func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
+	var errs [3]error
 	l.splits, errs[0] = l.book.Splits()
-	l.supplierStock, errs[1] = l.book.Notes(book.SupplierStock)
-	l.said, errs[2] = l.book.Notes(book.SupplierSaid)
-	l.noted, errs[3] = l.core.NotedConcerns()
-	l.numbers, errs[4] = l.book.LineNumbers()
+	l.said, errs[1] = l.book.Notes(book.SupplierSaid)
+	l.numbers, errs[2] = l.book.LineNumbers()
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
-	var children []ledger.ItemID
-	addChildren := func(row *book.Row) {
-		for _, child := range row.View.Matter.GetChildren() {
-			children = append(children, wire.ItemID(child))
-		}
-	}
-	for _, line := range lines {
-		addChildren(&line.Row)
-	}
 	l.parts = map[ledger.ItemID]*book.Row{}
-	for depth := 0; depth < wire.NestingMax && len(children) > 0; depth++ {
-		rows, err := l.book.Rows(book.WithID(children...))
-		if err != nil {
-			return err
-		}
-		children = nil
+	var all []ledger.ItemID
+	for depth := 0; len(rows) > 0; depth++ {
+		var children []ledger.ItemID
 		for _, row := range rows {
-			l.parts[row.ID] = row
-			addChildren(row)
+			if all = append(all, row.ID); depth > 0 {
+				l.parts[row.ID] = row
+			}
+			for _, child := range row.View.Matter.GetChildren() {
+				children = append(children, wire.ItemID(child))
+			}
+		}
+		if len(children) == 0 || depth == wire.NestingMax {
+			break
+		}
+		if rows, errs[0] = l.book.Rows(book.WithID(children...)); errs[0] != nil {
+			return errs[0]
 		}
 	}
-	return nil
+	if !withPurchases {
+		return nil
+	}
+	l.purchases, errs[0] = l.supplierPurchases(all...)
+	for _, p := range l.purchases {
+		all = append(all, p.Item)
+	}
+	l.supplierStock, errs[1] = l.book.NotesAbout(book.SupplierStock, all)
+	return cmp.Or(errs[:]...)
 }
 
-// add lists the materials of an item.
-func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
+// add appends the materials of an item.
+func (l *materialLister) add(all []*Material, line *book.Row, found *dealer.ItemSummary) []*Material {
+	label := l.core.RowLabel(line)
+	order := dealer.NumberKey(line)
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
 	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
@@ -172,7 +195,7 @@ func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 	for i, part := range found.Parts {
 		place := found.Places[i]
 		m := &Material{
-			Item: line.ID, Line: place.Line, Stock: line.Label, Name: askedName(part.Matter), Quantity: quantityOf(part.Matter),
+			Item: line.ID, Line: place.Line, Stock: label, order: order, Name: askedName(part.Matter), Quantity: quantityOf(part.Matter),
 			Concerns: worded, stableLine: l.numbers.Removed(place.Item).Stable(place.Line),
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
 			asked: isAsked(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
@@ -189,9 +212,10 @@ func (l *materialLister) add(line *dealer.Line, found *dealer.ItemSummary) {
 		if m.Said == book.SaidGrown && m.nature == custodyv1.Nature_NATURE_LAB_GROWN { // it was corrected since
 			m.Said = ""
 		}
-		l.addPurchase(m, &line.Row)
-		l.found = append(l.found, m)
+		l.addPurchase(m, line)
+		all = append(all, m)
 	}
+	return all
 }
 
 // addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
@@ -201,7 +225,9 @@ func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
 		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
 			m.Supplier = p.Name
 			m.Invoice = words.OneLine(p.Invoice)
-			m.Day = format.ISODay(p.At)
+			if m.Day = format.ISODay(p.At); m.Day != "" {
+				m.boughtAt = p.At.Unix()
+			}
 			m.SupplierStock = words.OneLine(cmp.Or(l.supplierStock[row.ID.String()], l.supplierStock[p.Item.String()]))
 			m.fromMember = p.WithMember()
 			m.registered = p.Entry

@@ -18,7 +18,7 @@ import (
 type OriginShares struct {
 	Materials  []*MaterialShares // by name
 	Items      int
-	WithGaps   []ledger.ItemID // the origin of some material is unknown or disputed
+	WithGaps   []ledger.ItemID // the origin of some material is unknown or disputed; in no order
 	Incomplete int             // items whose list of parts is incomplete; nothing is known of the rest
 	NotChecked int             // items whose latest record has not been read
 }
@@ -37,8 +37,7 @@ type MaterialShares struct {
 	Shares   [declaration.KnowledgeCount]OriginShare
 	ToAsk    int // items about whose unknown origin a supplier can be asked
 
-	unit      custodyv1.Material
-	lastAsked ledger.ItemID
+	unit custodyv1.Material
 }
 
 // OriginShare is a sum of weights. Parts that nobody weighed are counted, and are in no sum.
@@ -63,62 +62,46 @@ func (m *MaterialShares) Weight(micrograms uint64) string {
 
 // OriginShares adds up the materials of the business's own goods. It asks no node.
 func (s *Suppliers) OriginShares() (*OriginShares, error) {
-	materials, err := s.allMaterials()
-	return sumShares(materials), err
+	groups, err := s.groups()
+	return sumShares(groups), err
 }
 
-// GapsIn is Gaps for one material, named as in OriginShares; "" stands for all.
-func (s *Suppliers) GapsIn(supplier, material string) ([]*SupplierGaps, error) {
-	materials, supplier, err := s.materialsFrom(supplier)
-	if err != nil {
-		return nil, err
-	}
-	isOther := func(m *Material) bool { return material != "" && m.shares[0].Material != material }
-	return s.groupGaps(slices.DeleteFunc(materials, isOther), supplier)
-}
-
-// sumShares needs the materials of an item to be adjacent.
-func sumShares(materials []cachedMaterial) *OriginShares {
+func sumShares(groups []*group) *OriginShares {
 	result := &OriginShares{}
 	byName := map[string]*MaterialShares{}
-	incomplete := map[ledger.ItemID]bool{}
-	for i, m := range materials {
-		if i == 0 || m.Item != materials[i-1].Item {
-			if result.Items++; !m.current {
-				result.NotChecked++
+	for _, g := range groups {
+		count := g.stored.Count
+		if result.Items += count; !g.Current {
+			result.NotChecked += count
+		}
+		if slices.ContainsFunc(g.Parts, func(p outlinePart) bool { return slices.Max(p.Knowledge) >= declaration.Disputed }) {
+			result.WithGaps = append(result.WithGaps, g.items()...)
+		}
+		if slices.ContainsFunc(g.Parts, func(p outlinePart) bool { return p.Material == "" }) {
+			result.Incomplete += count
+		}
+		sums, asked := make([]*MaterialShares, len(g.Parts)), map[string]bool{}
+		for i, p := range g.Parts {
+			if byName[p.Material] == nil {
+				byName[p.Material] = &MaterialShares{Material: p.Material, unit: p.Kind}
+			}
+			if sums[i] = byName[p.Material]; p.Asked && p.Gap && !asked[p.Material] {
+				asked[p.Material] = true
+				sums[i].ToAsk += count
 			}
 		}
-		if slices.ContainsFunc(m.shares, func(s declaration.Share) bool { return s.Knowledge >= declaration.Disputed }) {
-			result.WithGaps = append(result.WithGaps, m.Item)
-		}
-		name := m.shares[0].Material
-		if name == "" {
-			incomplete[m.Item] = true
-			continue
-		}
-		if byName[name] == nil {
-			byName[name] = &MaterialShares{Material: name, unit: m.kind}
-		}
-		byName[name].add(m.Material)
+		g.eachPart(func(i int, figures []int64) {
+			for k, micrograms := range figures[sharesAt:] {
+				sum := &sums[i].Shares[g.Parts[i].Knowledge[k]]
+				if sum.Micrograms = provenance.Sum(sum.Micrograms, uint64(micrograms)); micrograms == 0 {
+					sum.Unweighed++
+				}
+			}
+		})
 	}
-	result.WithGaps = slices.Compact(result.WithGaps)
-	result.Incomplete = len(incomplete)
+	delete(byName, "")
 	result.Materials = slices.SortedFunc(maps.Values(byName), func(a, b *MaterialShares) int {
-		return cmp.Compare(strings.ToLower(a.Material), strings.ToLower(b.Material))
+		return cmp.Or(cmp.Compare(strings.ToLower(a.Material), strings.ToLower(b.Material)), cmp.Compare(a.Material, b.Material))
 	})
 	return result
-}
-
-func (m *MaterialShares) add(material *Material) {
-	for _, share := range material.shares {
-		sum := &m.Shares[share.Knowledge]
-		sum.Micrograms = provenance.Sum(sum.Micrograms, share.Micrograms)
-		if share.Micrograms == 0 {
-			sum.Unweighed++
-		}
-	}
-	if material.asked && material.gap && m.lastAsked != material.Item {
-		m.lastAsked = material.Item
-		m.ToAsk++
-	}
 }

@@ -37,10 +37,14 @@ func (a StandingAnswer) usable() bool {
 }
 
 // covers reports whether a gap is of a later delivery, of which the supplier has said nothing else.
-// The date decides, or without one the order of the ledger. On the day itself both must hold.
 func (a StandingAnswer) covers(m *Material) bool {
-	isLater := m.Day > a.Day || (m.Day == "" || m.Day == a.Day) && m.registered >= a.Size
-	return isLater && m.gap && m.Said == ""
+	return m.gap && m.Said == "" && a.precedes(m.Day, m.registered)
+}
+
+// precedes reports whether the answer is older than a delivery. The date decides, or without one the order of the
+// ledger. On the day itself both must hold.
+func (a StandingAnswer) precedes(day string, entry uint64) bool {
+	return day > a.Day || (day == "" || day == a.Day) && entry >= a.Size
 }
 
 // standingAnswers are keyed by standingKey.
@@ -65,7 +69,7 @@ func (s *Suppliers) Proposals() ([]*SupplierGaps, error) {
 	if standing, err := s.standingAnswers(); len(standing) == 0 { // the usual case needs no look at the goods
 		return nil, err
 	}
-	all, err := s.Gaps("")
+	all, err := s.CountGaps("", "")
 	return slices.DeleteFunc(all, func(g *SupplierGaps) bool { return g.Proposed() == 0 }), err
 }
 

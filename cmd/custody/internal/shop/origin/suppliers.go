@@ -11,8 +11,6 @@ import (
 type Suppliers struct {
 	core *dealer.Service
 	book *book.Book
-
-	materialCache materialCache
 }
 
 // NewSuppliers returns the service of a business.

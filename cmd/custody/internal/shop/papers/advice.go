@@ -68,7 +68,7 @@ func (s *Service) advise(ctx context.Context, d *Declared) error {
 	}
 	var unsettled, russian []string // labels
 	for _, item := range d.Items {
-		if subject, _ := item.Goods(); misread[subject.Item] != nil {
+		if misread[item.ItemID()] != nil {
 			unsettled = append(unsettled, item.Label)
 		}
 		if slices.ContainsFunc(item.Materials, func(m *declaration.Material) bool { return slices.Contains(m.Countries, "RU") }) {

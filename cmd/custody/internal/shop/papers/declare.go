@@ -238,7 +238,7 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.
 func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
-	lines, err := s.core.Matching(dealer.Query{})
+	lines, err := s.core.Matching(dealer.Query{Brief: true})
 	if err != nil {
 		return nil, 0, err
 	}
@@ -412,7 +412,7 @@ func (s *Service) addOwnWord(
 			return nil, err
 		}
 		items, lots, owners := b.Mentioned()
-		rows, err := s.book.Rows(book.WithID(items...).Brief())
+		rows, err := s.book.Rows(book.WithID(items...))
 		if err != nil {
 			return nil, err
 		}

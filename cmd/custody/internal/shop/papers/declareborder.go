@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -23,7 +22,7 @@ const kimberley = custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
 
 // addBorder adds the country of export and the Kimberley numbers, from the entries that the declarant may read.
 // Crossings from several countries give no country.
-func (s *Service) addBorder(ctx context.Context, goods *selection, all []*signed.Summary, sh *declaration.Shipment) error {
+func (s *Service) addBorder(ctx context.Context, goods *selection, all []declaration.Head, sh *declaration.Shipment) error {
 	splits, err := s.book.Splits()
 	if err != nil {
 		return err
@@ -33,7 +32,7 @@ func (s *Service) addBorder(ctx context.Context, goods *selection, all []*signed
 		one := all[i]
 		line, listed := goods.lines[one.Item]
 		var crossings []*custodyv1.BorderCross
-		if listed && !one.Portion && len(one.Body.Route().ImportedTo) > 0 {
+		if listed && !one.Portion && one.Imported {
 			history, err := s.readableHistory(ctx, one.Item)
 			if err != nil {
 				return err
@@ -43,7 +42,7 @@ func (s *Service) addBorder(ctx context.Context, goods *selection, all []*signed
 		for _, c := range crossings {
 			countries[i] = append(countries[i], c.From)
 		}
-		if m := one.Body.Matter; vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
+		if m := one.Matter; vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
 			return nil
 		}
 		lots := splits.Of(one.Item)
@@ -125,7 +124,7 @@ entries:
 // kimberleyNumbers returns the numbers of the certificates that the crossings name or, without a crossing, of all
 // that stand on the goods and stood on their lots.
 func (s *Service) kimberleyNumbers(
-	ctx context.Context, goods *signed.Summary, lots []book.Split, crossings []*custodyv1.BorderCross,
+	ctx context.Context, goods declaration.Head, lots []book.Split, crossings []*custodyv1.BorderCross,
 ) ([]string, error) {
 	filed := map[string]string{} // by event id
 	if !goods.Portion {

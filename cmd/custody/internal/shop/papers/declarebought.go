@@ -41,7 +41,7 @@ func (f *purchaseFinder) addTo(
 	}
 	found := make([][][]book.Trade, len(all))
 	err := meter.Each(ctx, "Looking up your suppliers", len(all), func(ctx context.Context, i int) (err error) {
-		found[i], err = f.ofParts(ctx, all[i])
+		found[i], err = f.ofParts(ctx, all[i].WithBody())
 		return err
 	})
 	if own.Bought == nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -23,9 +22,9 @@ func (s *Service) addShipment(
 	if r.For == "" {
 		return nil
 	}
-	var all []*signed.Summary
+	var all []declaration.Head
 	for _, b := range batches {
-		all = append(all, b.Summaries()...)
+		all = append(all, b.Heads()...)
 	}
 	sh := &own.Shipment
 	if r.cites(goods.invoice) {
@@ -47,7 +46,7 @@ func (s *Service) addShipment(
 }
 
 // addInvoice adds the invoice's heading, and calls the goods as it does.
-func (s *Service) addInvoice(ctx context.Context, goods *selection, all []*signed.Summary, own *declaration.Declarant) error {
+func (s *Service) addInvoice(ctx context.Context, goods *selection, all []declaration.Head, own *declaration.Declarant) error {
 	inv := goods.invoice
 	for _, one := range all {
 		l, item := goods.lines[one.Item], own.Items[one.Item.String()]
@@ -86,7 +85,7 @@ func (s *Service) countryOf(ctx context.Context, party ledger.PartyID) (string, 
 }
 
 // partnerOf returns the other side of the invoice. It has a name only if the record shows a business.
-func (s *Service) partnerOf(ctx context.Context, goods *selection, all []*signed.Summary) (t declaration.Trader, err error) {
+func (s *Service) partnerOf(ctx context.Context, goods *selection, all []declaration.Head) (t declaration.Trader, err error) {
 	inv := goods.invoice
 	t.Name = validText(inv.PartnerName)
 	t.Address = validText(inv.SenderAddress)
@@ -106,12 +105,12 @@ func (s *Service) partnerOf(ctx context.Context, goods *selection, all []*signed
 			t.Name = ""
 		}
 	default:
-		t.Country = all[0].Body.Owner.Country
+		t.Country = all[0].Owner.Country
 		for _, one := range all {
-			if one.Body.Owner.Role != summary.NonMember {
+			if one.Owner.Role != summary.NonMember {
 				t.Name = ""
 			}
-			if one.Body.Owner.Country != t.Country {
+			if one.Owner.Country != t.Country {
 				t.Country = ""
 			}
 		}

@@ -92,7 +92,7 @@ func (s *Service) fetchSummarized(
 		if why != nil {
 			unfit = append(unfit, proof.Omission{Item: r.Item, Err: why})
 		} else {
-			found[r.Item] = r.Signed
+			found[r.Item] = r.Signed.WithoutBody()
 		}
 		return nil
 	}

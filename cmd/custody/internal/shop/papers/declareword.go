@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
-	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
@@ -77,16 +76,16 @@ func (r *DeclareRequest) normalizeCodes() error {
 }
 
 // addMadeIn gives the request's countries of manufacture to the goods. The general one is for those that have none.
-func (r DeclareRequest) addMadeIn(items map[string]declaration.OwnItem, all []*signed.Summary) error {
+func (r DeclareRequest) addMadeIn(items map[string]declaration.OwnItem, all []declaration.Head) error {
 	named, err := byItem("made-in", r.MadeInByLine, items)
 	if err != nil {
 		return err
 	}
 	fits := r.MadeIn == ""
 	for _, s := range all {
-		fits = fits || s.Body.MadeIn == "" || s.Body.MadeIn == r.MadeIn
+		fits = fits || s.MadeIn == "" || s.MadeIn == r.MadeIn
 		item := items[s.Item.String()]
-		if item.MadeIn = named[s.Item.String()]; s.Body.MadeIn == "" {
+		if item.MadeIn = named[s.Item.String()]; s.MadeIn == "" {
 			item.MadeIn = cmp.Or(item.MadeIn, r.MadeIn)
 		}
 		if err := normalizeCountry("made-in", &item.MadeIn); err != nil {
@@ -96,13 +95,13 @@ func (r DeclareRequest) addMadeIn(items map[string]declaration.OwnItem, all []*s
 	}
 	if !fits {
 		return fault.New(fault.Invalid, "made-in",
-			"the record says made in %s; leave this out, or have the owner correct the record", telling.Country(all[0].Body.MadeIn))
+			"the record says made in %s; leave this out, or have the owner correct the record", telling.Country(all[0].MadeIn))
 	}
 	return nil
 }
 
 // addCodes gives the request's tariff codes to the goods.
-func (r DeclareRequest) addCodes(items map[string]declaration.OwnItem, all []*signed.Summary) error {
+func (r DeclareRequest) addCodes(items map[string]declaration.OwnItem, all []declaration.Head) error {
 	named, err := byItem("hs", r.HSCodes, items)
 	if err != nil {
 		return err
@@ -110,7 +109,7 @@ func (r DeclareRequest) addCodes(items map[string]declaration.OwnItem, all []*si
 	for _, s := range all {
 		item := items[s.Item.String()]
 		item.HSCode = named[s.Item.String()]
-		if general := r.HSCodes[""]; strings.HasPrefix(general, s.Body.HSCode) { // it may add national digits
+		if general := r.HSCodes[""]; strings.HasPrefix(general, s.HSCode) { // it may add national digits
 			item.HSCode = cmp.Or(item.HSCode, general)
 		}
 		items[s.Item.String()] = item

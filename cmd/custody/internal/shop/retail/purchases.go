@@ -55,8 +55,8 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	for _, split := range splits {
 		parted[split.From] = append(parted[split.From], split)
 	}
-	all, err := s.core.AllPurchases()
-	slices.SortStableFunc(all, func(a, b *book.Trade) int { return a.At.Compare(b.At) })
+	all, err := s.book.Trades(book.Purchases)
+	slices.SortStableFunc(all, func(a, b book.Trade) int { return a.At.Compare(b.At) })
 	n := s.core.Namer()
 	named := func(t book.Trade) book.Trade {
 		if t.WithMember() {
@@ -65,9 +65,9 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		return t
 	}
 	var rest []*book.Trade
-	for _, t := range slices.Backward(all) {
-		if q == (SalesQuery{}) || q.names(named(*t)) && q.covers(*t) {
-			rest = append(rest, t)
+	for i, t := range slices.Backward(all) {
+		if q == (SalesQuery{}) || q.names(named(t)) && q.covers(t) {
+			rest = append(rest, &all[i])
 		}
 	}
 	records = []PurchaseRecord{}

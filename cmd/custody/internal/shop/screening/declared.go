@@ -34,12 +34,13 @@ func (s *Service) ScreenDeclared(
 	}
 	t := newTally(with, nil)
 	t.byRule = true
+	with.Screener = with.ForMany()
 	for _, g := range goods {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		p := partners[g.Item]
-		result := with.WithParties(p.parties...).WithDeclared(word(g.Item)).Summary(g.Item, g.Body, g.At, 0, p.suppliers...)
+		result := with.WithParties(p.parties...).WithDeclared(word(g.Item)).Summary(g.Item, g.WithBody().Body, g.At, 0, p.suppliers...)
 		result.Include(noted[g.Item])
 		t.add(ScreenedItem{Label: label(g.Item), Report: with.Report(result, nil)})
 	}

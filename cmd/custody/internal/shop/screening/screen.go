@@ -32,7 +32,9 @@ type Screener struct {
 	*screen.Screener
 	Policy *screen.Policy
 	Lists  *screen.Watchlist
-	asOf   uint64
+	// TallyOnly leaves out Screening.Items. Entries, which only those cite, are then read only where a rule needs them.
+	TallyOnly bool
+	asOf      uint64
 }
 
 // IsSetUp reports whether there is a rule or a list. Without either, only bad news about goods counts.
@@ -60,12 +62,12 @@ func (s *Service) Screener(o ScreenOptions) (_ *Screener, err error) {
 // NewScreener prepares a screening without a book. It ignores o.Lists, and without o.Policy there are no rules.
 func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partners) *Screener {
 	policy := cmp.Or(o.Policy, screen.NoRules())
-	return &Screener{screen.NewScreener(policy).WithLists(lists, partners), policy, lists, o.AsOf}
+	return &Screener{Screener: screen.NewScreener(policy).WithLists(lists, partners), Policy: policy, Lists: lists, asOf: o.AsOf}
 }
 
 // ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
 func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
-	lines, err := s.core.Matching(dealer.Query{})
+	lines, err := s.core.Matching(dealer.Query{Brief: true})
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +127,13 @@ func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*deal
 			}
 		}
 	}
-	refused, err := s.screenSummaries(ctx, with, lines, func(item ledger.ItemID, r *screen.Report) { items[at[item]].Report = r })
+	t, tallied := newTally(with, names), 0
+	refused, err := s.screenSummaries(ctx, with, lines, func(item ledger.ItemID, r *screen.Report) {
+		for items[at[item]].Report = r; with.TallyOnly && tallied < len(items) && items[tallied].Report != nil; tallied++ {
+			t.add(items[tallied])
+			items[tallied].Report = nil
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +166,14 @@ func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*deal
 	if len(items) == 1 && len(omitted) == 1 {
 		return nil, omitted[0].Err
 	}
-	r := Summarize(with, slices.DeleteFunc(items, func(item ScreenedItem) bool { return item.Report == nil }), names)
+	items = slices.DeleteFunc(items, func(item ScreenedItem) bool { return item.Report == nil })
+	for _, item := range items {
+		t.add(item)
+	}
+	if with.TallyOnly {
+		items = []ScreenedItem{}
+	}
+	r := t.result(items)
 	r.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
 	return r, nil
 }
@@ -177,11 +192,21 @@ func (s *Service) screenSummaries(
 	if err := cmp.Or(partnersErr, notedErr, err); err != nil {
 		return nil, err
 	}
+	with = new(*with)
+	with.Screener = with.ForMany()
+	var last screen.Result // of the summary that Entries saw last
 	q.Entries = func(r *proof.Summarized) bool {
-		return confidentialFrom == 0 || r.Screen(with.Screener, with.asOf).NeedsEntries()
+		if confidentialFrom == 0 && !with.TallyOnly {
+			return true
+		}
+		last = partners[r.Item].screen(with, r)
+		return last.NeedsEntries()
 	}
 	q.Found = func(r *proof.Summarized) error {
-		result := partners[r.Item].screen(with, r)
+		result := last
+		if r.Entries != nil || last.Item != r.Item {
+			result = partners[r.Item].screen(with, r)
+		}
 		result.Include(noted[r.Item])
 		keep(r.Item, reportOf(with, r, result, nil))
 		return nil

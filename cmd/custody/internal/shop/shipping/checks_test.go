@@ -169,8 +169,8 @@ func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
 		Must(0, seller.Fresh().SetLabel(item, dealer.Label{Price: money.Stored("8000 USD")}))
 		line := shipping.LineRequest{Item: item, Part: Must(typedgoods.PortionOrCount(part)), Price: money.Stored("90 USD/g")}
 		WantEqual(t, "agreed", buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, line)).Lines[0].Price.String(), "2250 USD")
-		rest := Must(seller.Fresh().Item(item))
-		WantEqual(t, "rest", strings.Join(dealer.Total([]*dealer.Line{rest}).Prices, ""), "6000 USD")
+		rest := Must(seller.Fresh().Table(dealer.TableQuery{Items: []ledger.ItemID{item}}))
+		WantEqual(t, "rest", strings.Join(rest.Prices, ""), "6000 USD")
 		WantEqual(t, "asked", seller.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer,
 			shipping.LineRequest{Item: item})).Lines[0].Price.String(), "6000 USD")
 	}

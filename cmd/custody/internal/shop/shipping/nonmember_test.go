@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
@@ -31,6 +32,7 @@ func planOutside(s *Shop, kind shipping.ShipmentKind, lines ...shipping.LineRequ
 }
 
 func TestShipmentsToNonMembers(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for kind, sales := range map[shipping.ShipmentKind]int{"sale": 3, "memo": 0, "return": 0, "scrap": 3} {
 		t.Run(string(kind), func(t *testing.T) {
@@ -77,6 +79,7 @@ func TestShipmentsToNonMembers(t *testing.T) {
 }
 
 func TestLargeMemoToANonMember(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("North Gems")
@@ -84,7 +87,7 @@ func TestLargeMemoToANonMember(t *testing.T) {
 	stale := Must(planOutside(s, "memo", lines...))
 	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: lines[200].Item}, Order))
 	_, err := s.Execute(ctx, dealer.Operation{Plan: Planned(stale), Decide: dealer.AcceptAll})
-	WantEqual(t, "all or none", fmt.Sprint(err != nil, len(Must(s.Fresh().ShelfLines()))), "true 200")
+	WantEqual(t, "all or none", fmt.Sprint(err != nil, len(Must(s.Fresh().Lines(book.In(book.Shelf))))), "true 200")
 
 	id := s.CarryOut(planOutside(s, "memo", lines[:200]...)).Shipment
 	WantEqual(t, "open", Must(s.Shipping.OpenShipments(Must(s.Fresh().Inbox())))[0].ID, id)

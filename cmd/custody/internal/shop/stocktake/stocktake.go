@@ -143,10 +143,11 @@ func (s *Service) belongsHere(l *dealer.Line) bool {
 	return false
 }
 
-// linesHere returns what should be on the shelves. The lines are shared and may be brief.
+// linesHere returns what should be on the shelves. The lines may be brief.
 func (s *Service) linesHere() ([]*dealer.Line, error) {
 	busy, busyErr := s.core.Lines(book.In(book.Busy))
-	shelf, err := s.core.ShelfLines()
+	shelf, err := s.core.Matching(dealer.Query{State: dealer.InStock, Brief: true})
+	shelf = slices.DeleteFunc(shelf, func(l *dealer.Line) bool { return l.Place != book.Shelf })
 	lines := slices.DeleteFunc(busy, func(l *dealer.Line) bool { return !s.belongsHere(l) })
 	return append(lines, shelf...), cmp.Or(busyErr, err)
 }

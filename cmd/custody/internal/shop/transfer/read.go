@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -130,7 +131,7 @@ func verifyArchive(archive []byte) (d *Declaration, err error) {
 		return nil, err
 	}
 	d = &Declaration{archive: archive, lent: map[ledger.ItemID]bool{}}
-	if d.Proof, err = declaration.VerifyEach(bytes.NewReader(archive), int64(len(archive)), proof.UnderOwnGenesis(), d.visit); err != nil {
+	if d.Proof, err = declaration.VerifyEach(context.Background(), bytes.NewReader(archive), int64(len(archive)), proof.UnderOwnGenesis(), d.visit); err != nil {
 		return nil, altered(err)
 	}
 	return d, nil
@@ -141,7 +142,7 @@ func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := declaration.VerifyFolder(unpacked, proof.UnderOwnGenesis(), func(*provenance.Item) {})
+	p, err := declaration.VerifyFolder(context.Background(), unpacked, proof.UnderOwnGenesis(), func(*provenance.Item) {})
 	if err != nil {
 		return nil, altered(err)
 	}

@@ -4,12 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // TestNewsBeyondTheRecord covers readers whose entries lack a stop: sellers after the sale, and memo holders.
 func TestNewsBeyondTheRecord(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := newWorld(t)
 	upheldLater := func(g *goods) {
 		dispute := g.guild.do(&custodyv1.Dispute{Item: g.subject[:], Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN})

@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -106,6 +107,7 @@ func (j joiner) retract(ring dealer.Target, expires uint64) {
 }
 
 func TestCarryAfterAKill(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for step, kind := range map[string]func(*ledger.Genesis){
 		"signed": ledgertest.OnVersion4, "sent": ledgertest.Confidential, "settled": ledgertest.OnVersion4,
@@ -235,7 +237,7 @@ func TestSoldGoodsStaySold(t *testing.T) {
 	const chain = "SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Box chain,14K gold,6.0,"
 	j.imports(j.old, list)
 	j.imports(j.old, chain+"1\n")
-	for _, l := range bt.Must(j.old.Fresh().ShelfLines()) {
+	for _, l := range bt.Must(j.old.Fresh().Lines(book.In(book.Shelf))) {
 		j.old.Do(j.old.Retail.PlanSale(t.Context(), dealer.Target{Item: l.ID}, bt.Order))
 	}
 	j.old.Stone("KEPT")
@@ -245,7 +247,7 @@ func TestSoldGoodsStaySold(t *testing.T) {
 	for _, content := range []string{list, chain + "1\n", chain + "1\n\n"} {
 		bt.WantEqual(t, "new rows", j.imports(j.member, content, stockimport.Delivery), 0)
 	}
-	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().ShelfLines())), 1)
+	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().Lines(book.In(book.Shelf)))), 1)
 
 	j.imports(j.member, chain+"2\n", stockimport.Delivery)
 	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,

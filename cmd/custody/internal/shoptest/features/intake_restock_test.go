@@ -31,6 +31,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -127,6 +128,7 @@ func (s store) undo() {
 const chains = "SKU,Name,Metal,Gross Wt (g),Qty,Supplier,Gold origin\nC-1,Box chain,14K gold,6.0,"
 
 func TestRestock(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 	const march, april, may = chains + "3,North,Peru\n", chains + "6,South,Canada\n", chains + "4,North,Peru\n"
 	s.imports(march)

@@ -213,6 +213,7 @@ func TestHistoryMustGiveTheSummary(t *testing.T) {
 	s.wholesaler.AcceptAll(s.shop.Ship(shipping.SaleShipment, s.wholesaler, shipping.LineRequest{Item: own}))
 	_, proved, err := s.shop.Client.Bundle(t.Context(), own)
 	Must(0, d.History().Add(Must(proved, err)))
+	d.Summaries()[0].Body = d.Summaries()[0].WithBody().Body
 	d.Summaries()[0].Body.Parts[0].Origins[0].Countries = "AU"
 	err = d.History().Add(proved)
 	if mismatch, ok := errors.AsType[*declaration.MismatchError](err); !ok || mismatch.Item != d.Summaries()[0].Item {

@@ -22,6 +22,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -61,7 +62,7 @@ func wantLines(t *testing.T, s *Shop, r papers.DeclareRequest, relation string, 
 	var got []string
 	for _, one := range d.Summaries() {
 		item := own[one.Item.String()]
-		got = append(got, fmt.Sprint(item.Line, " ", item.Stock, " ", max(one.Body.Matter.Count, 1)))
+		got = append(got, fmt.Sprint(item.Line, " ", item.Stock, " ", max(one.WithBody().Body.Matter.Count, 1)))
 		WantEqual(t, "relation", d.Signature.Relations[one.Item.String()], relation)
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
@@ -82,6 +83,7 @@ func wantSecret(t *testing.T, d *papers.Declared, secrets ...string) {
 }
 
 func TestBothSidesDeclareAShipment(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market) {
 		seller, buyer := m.Trader("North Gems"), m.Trader("South Shop")
 		parcel := m.Melee(seller, false)

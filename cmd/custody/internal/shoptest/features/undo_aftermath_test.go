@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -77,6 +78,7 @@ func TestWithdrawnRussiaStaysWithoutRules(t *testing.T) {
 }
 
 func TestMetalOfAnUndoneRunGoesByWeight(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newShop(t, ledgertest.OnVersion4)
 	s.registers("G", "gold 14k 600g origin=recycled")
 	for range 2 {

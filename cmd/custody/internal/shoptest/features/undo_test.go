@@ -80,6 +80,7 @@ var mistakes = []struct {
 
 // Each mistake is made again after each undo, so that is tested too.
 func TestUndoRestoresTheShopHoweverItIsInterrupted(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range mistakes {
 		t.Run(c.name, func(t *testing.T) {

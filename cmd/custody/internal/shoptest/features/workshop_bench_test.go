@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -153,6 +154,7 @@ func TestReplaceStoneOfALine(t *testing.T) {
 }
 
 func TestBenchOnTheFirstRules(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	b.do(b.run(3, "R", "G=3g", "MEL=21"))
 	for i, fate := range []workshop.Fate{workshop.Kept, workshop.Broken, workshop.Lost} {
@@ -178,6 +180,7 @@ func (b *bench) refine(stock, out string) (*dealer.Plan, error) {
 }
 
 func TestBenchWorkOnACustomersPiece(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t, ledgertest.OnVersion4)
 	b.enter("R", "form=piece", shank, melee)
 	b.do(b.run(1, "P", "G=4g", "MEL=21"))

@@ -49,6 +49,7 @@ func (b *bench) killedRun() *dealer.Plan {
 }
 
 func TestKilledRunIsCompletedOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	p := b.killedRun()
 	for range 2 {
@@ -60,6 +61,7 @@ func TestKilledRunIsCompletedOnce(t *testing.T) {
 }
 
 func TestPartlyRefusedRunKeepsWhatWasMade(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	ctx := t.Context()
 	b.killedRun()

@@ -39,6 +39,8 @@ func (s *firm) checkBooks() {
 	first.checkFiles()
 	for _, c := range s.all() {
 		c.checkSummaries()
+		kept, fresh := c.KeptAndFreshModel()
+		requireSame("the kept and the fresh read model of "+c.name, kept, fresh)
 	}
 }
 

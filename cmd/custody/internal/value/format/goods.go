@@ -181,15 +181,18 @@ func TagPortion(p *custodyv1.Portion, of *custodyv1.MatterView) string {
 }
 
 // Name calls goods what a dealer would: oval diamond 0.72 ct F VS2.
-func Name(g telling.Described) string {
+func Name(g telling.Described) string { return NameIn(g, telling.Tag{}) }
+
+// NameIn is Name with the weights of a tag.
+func NameIn(g telling.Described, tag telling.Tag) string {
 	m := telling.MatterOf(g)
 	switch {
-	case m.Form == custodyv1.Form_FORM_PIECE && m.Mass == 0:
+	case m.Form != custodyv1.Form_FORM_PIECE:
+		return tag.PartName(summary.Part{Matter: m, Description: g.GetDescription()})
+	case m.Mass == 0:
 		return telling.Goods(m) + " of unknown weight"
-	case m.Form == custodyv1.Form_FORM_PIECE && m.Count > 1:
-		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material) + " in all"
-	case m.Form == custodyv1.Form_FORM_PIECE:
-		return telling.Goods(m) + " of " + telling.TagWeight(m.Mass, m.Material)
+	case m.Count > 1:
+		return telling.Goods(m) + " of " + tag.Weight(m.Mass, m.Material, 1) + " in all"
 	}
-	return telling.PartName(provenance.Part{Matter: m, Item: &provenance.Item{Described: provenance.Described{Description: g.GetDescription()}}})
+	return telling.Goods(m) + " of " + tag.Weight(m.Mass, m.Material, 1)
 }

@@ -19,7 +19,7 @@ var goldColor = lazyregexp.New(`(?i)\b\d\d? ?kt?([ywr])g?\b|\b(yellow|white|rose
 
 // Specs returns the short facts of a piece: "3 pieces · 14K yellow · 3.6 dwt each". The ledger has no color of gold,
 // so that comes from the shop's notes.
-func Specs(g *custodyv1.ItemRegister, notes string) string {
+func Specs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string {
 	pieces := max(g.Count, 1)
 	var facts []string
 	if pieces > 1 {
@@ -30,7 +30,7 @@ func Specs(g *custodyv1.ItemRegister, notes string) string {
 		if m.Material != custodyv1.Material_MATERIAL_METAL {
 			m.Mass /= uint64(pieces)
 			m.Count /= pieces
-			facts = append(facts, strings.Replace(telling.TagNameOf(summary.Part{Matter: m}), " ("+telling.WeightUnknown+")", "", 1))
+			facts = append(facts, telling.Tag{Total: true, Terse: true}.PartName(summary.Part{Matter: m}))
 			continue
 		}
 		alloy := telling.AlloyName(m)
@@ -42,7 +42,10 @@ func Specs(g *custodyv1.ItemRegister, notes string) string {
 		}
 	}
 	if each := g.Mass.GetMicrograms() / uint64(pieces); each > 0 {
-		weight := cmp.Or(telling.TroyWeight(each), telling.TagWeight(each, 0))
+		weight := tag.Weight(each, 0, 1)
+		if tag.Metal == nil {
+			weight = cmp.Or(telling.TroyWeight(each), weight)
+		}
 		if pieces > 1 {
 			weight += " each"
 		}
@@ -51,8 +54,17 @@ func Specs(g *custodyv1.ItemRegister, notes string) string {
 	return strings.Join(facts, " · ")
 }
 
+// mayNameColor is true of every text that goldColor matches, and is much faster.
+func mayNameColor(lower string) bool {
+	return slices.ContainsFunc([]string{"yellow", "white", "rose", "ky", "kw", "kr", "kty", "ktw", "ktr"},
+		func(part string) bool { return strings.Contains(lower, part) })
+}
+
 // colorOfGold returns "gold" unless the notes name exactly one color.
 func colorOfGold(notes string) (color string) {
+	if !mayNameColor(strings.ToLower(notes)) {
+		return "gold"
+	}
 	for _, match := range goldColor.FindAllStringSubmatch(notes, -1) {
 		named := map[byte]string{'y': "yellow", 'w': "white", 'r': "rose"}[strings.ToLower(strings.Join(match[1:], ""))[0]]
 		if color != "" && color != named {
@@ -134,6 +146,9 @@ var beforeMetal = lazyregexp.New(`(?i)(\pL{4,}) (?:\d+ ?kt? )?(gold|silver|plati
 // placesHold checks names such as "Montana sapphire". A place before a metal may be where the piece was made, so only
 // another recorded country counts against it.
 func placesHold(name string, parts []summary.Part) bool {
+	if !slices.ContainsFunc(parts, func(p summary.Part) bool { return len(p.Origins) > 0 }) {
+		return true
+	}
 	stones := parse.ReadStatement(name).Parts
 	metals := beforeMetal.FindAllStringSubmatch(name, -1)
 	for _, p := range parts {

@@ -2,9 +2,10 @@ package format
 
 import (
 	"fmt"
-	"strconv"
+	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // MetalUnit is the unit in which a shop weighs metal and jewelry.
@@ -16,20 +17,20 @@ const (
 	Pennyweights MetalUnit = "dwt"
 )
 
-var (
-	metalWeight = lazyregexp.New(`\b(\d+(?:\.\d+)?) (g|dwt|ozt)\b(?: \([\d.]+ g\))?`)
-	gramsPer    = map[string]float64{"g": 1, "dwt": 1.55517384, "ozt": 31.1034768}
-)
+const microgramsPerPennyweight = 1_555_173.84
 
-// Rewrite converts the weights in a description that this program wrote. It must not be given a user's text.
-func (u MetalUnit) Rewrite(text string) string {
-	return metalWeight.ReplaceAllStringFunc(text, func(weight string) string {
-		m := metalWeight.FindStringSubmatch(weight)
-		amount, _ := strconv.ParseFloat(m[1], 64)
-		converted := amount * gramsPer[m[2]] / gramsPer[string(u)]
-		if m[2] == string(u) || converted < 0.01 {
-			return m[1] + " " + m[2]
-		}
-		return fmt.Sprintf("%.2f %s", converted, u)
-	})
+// Tag returns the wording that has every weight of metal in this unit alone.
+func (u MetalUnit) Tag() telling.Tag { return telling.Tag{Metal: u.weight} }
+
+func (u MetalUnit) weight(micrograms uint64) string {
+	troy, pennyweights := telling.TroyWeight(micrograms), float64(micrograms)/microgramsPerPennyweight
+	switch {
+	case u == Pennyweights && strings.HasSuffix(troy, string(u)):
+		return troy
+	case u == Pennyweights && pennyweights >= 0.01:
+		return fmt.Sprintf("%.2f %s", pennyweights, u)
+	case troy != "":
+		return fmt.Sprintf("%.2f g", float64(micrograms)/1e6)
+	}
+	return telling.TagWeight(micrograms, custodyv1.Material_MATERIAL_METAL)
 }

@@ -15,6 +15,9 @@ type Reading struct {
 
 // Meter has the steps that are running. The zero value is ready for use.
 type Meter struct {
+	// Changed, if set, gets the result of Read after each Add and End, one call at a time.
+	Changed func(Reading)
+
 	mu    sync.Mutex
 	steps []*Step // guarded by mu; oldest first
 }
@@ -36,6 +39,16 @@ func (m *Meter) Attach(ctx context.Context) context.Context {
 func (m *Meter) Read() Reading {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	return m.oldest()
+}
+
+func (m *Meter) report() {
+	if m.Changed != nil {
+		m.Changed(m.oldest())
+	}
+}
+
+func (m *Meter) oldest() Reading {
 	if len(m.steps) == 0 {
 		return Reading{}
 	}
@@ -60,6 +73,7 @@ func (s *Step) Add(count int) {
 	s.meter.mu.Lock()
 	defer s.meter.mu.Unlock()
 	s.reading.Done = min(s.reading.Done+count, s.reading.Total)
+	s.meter.report()
 }
 
 // End removes the step from its meter.
@@ -67,4 +81,5 @@ func (s *Step) End() {
 	s.meter.mu.Lock()
 	defer s.meter.mu.Unlock()
 	s.meter.steps = slices.DeleteFunc(s.meter.steps, func(other *Step) bool { return other == s })
+	s.meter.report()
 }

@@ -26,14 +26,7 @@ func (s *Sum) Add(p Price) bool {
 		}
 		return false
 	}
-	if s.cents == nil {
-		s.cents = map[string]*big.Int{}
-	}
-	amount := new(big.Int).SetUint64(p.cents)
-	if before := s.cents[p.Currency()]; before != nil {
-		amount.Add(amount, before)
-	}
-	s.cents[p.Currency()] = amount
+	s.AddCents(p.Currency(), new(big.Int).SetUint64(p.cents))
 	return true
 }
 
@@ -82,4 +75,16 @@ func Prorate(total, part, whole uint64) uint64 {
 		quotient++
 	}
 	return quotient
+}
+
+// AddCents adds an amount in a currency.
+func (s *Sum) AddCents(currency string, cents *big.Int) {
+	if s.cents == nil {
+		s.cents = map[string]*big.Int{}
+	}
+	amount := new(big.Int).Set(cents)
+	if before := s.cents[currency]; before != nil {
+		amount.Add(amount, before)
+	}
+	s.cents[currency] = amount
 }

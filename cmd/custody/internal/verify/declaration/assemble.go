@@ -45,14 +45,8 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	}
 	d.ProofDay = dayOf(oldest)
 	for _, item := range items {
-		item.addOwnWord(own)
-		item.addOwnWarnings(own.Corrections[item.ID])
-		if item.signed != nil {
-			if err := item.addStatements(item.WithPlaces(item.signed.Body), own.For); err != nil {
-				return nil, err
-			}
-		} else if own.For != "" {
-			return nil, errors.New("a declaration for a destination has no bundles")
+		if err := item.complete(own); err != nil {
+			return nil, err
 		}
 		if !item.summarized {
 			d.Unsummarized++
@@ -69,6 +63,25 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 		d.fillStatements()
 	}
 	return d, nil
+}
+
+// complete adds all that follows from both the item's summary and the declarant's word.
+func (item *Item) complete(own Declarant) error {
+	if item.signed != nil {
+		item.goods = item.summary()
+		defer func() { item.goods = nil }()
+	}
+	item.addOwnWord(own)
+	item.addOwnWarnings(own.Corrections[item.ID])
+	switch {
+	case item.signed == nil && own.For != "":
+		return errors.New("a declaration for a destination has no bundles")
+	case item.signed == nil:
+		return nil
+	case own.For != "":
+		item.asLine = newLine(item)
+	}
+	return item.addStatements(item.WithPlaces(item.goods), own.For)
 }
 
 // byLabel puts A-9 before A-10.
@@ -147,7 +160,7 @@ func (item *Item) addPurchases(byPart map[int][]Purchase) {
 			}
 			m.Bought = append(m.Bought, p)
 		}
-		part := item.signed.Body.Parts[m.part]
+		part := item.goods.Parts[m.part]
 		severalLots := len(m.Bought) > 1 || len(part.Chains) != 1 || len(part.Chains[0].Pooled) > 0
 		m.mixed = severalLots && slices.ContainsFunc(item.Materials, func(other *Material) bool {
 			return other != m && other.part == m.part && other.Code == m.Code

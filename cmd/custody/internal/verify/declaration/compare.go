@@ -22,6 +22,8 @@ const (
 // sizeMax bounds a document of another release by the size of this program's.
 func sizeMax(own int64) int64 { return 4*own + 64<<20 }
 
+var errMuchLonger = errors.New("is much longer than what the proof gives")
+
 // Compare checks a document against the proof. Text may have gained a byte order mark and Windows line ends, and the
 // workbook may be packed again. The error's text continues a sentence that begins with the file's name.
 func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
@@ -30,16 +32,17 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 		return 0, fmt.Errorf("cannot be computed: %w", err)
 	}
 	bytesMax := sizeMax(want.size)
-	content, err := io.ReadAll(io.LimitReader(r, bytesMax+1))
-	if err != nil {
-		return 0, fmt.Errorf("cannot be read: %w", err)
-	}
-	if int64(len(content)) > bytesMax {
-		return 0, errors.New("is much longer than what the proof gives")
-	}
-	got, err := digestOf(file, content, bytesMax)
+	got, err := keep(file, bytesMax, func(w io.Writer) error {
+		n, err := io.Copy(w, io.LimitReader(r, bytesMax+1))
+		if err == nil && n > bytesMax {
+			return errMuchLonger
+		}
+		return err
+	})
 	recorded := cmp.Or(p.manifest.Files[file], want.hash)
 	switch {
+	case errors.Is(err, errMuchLonger):
+		return 0, err
 	case err != nil:
 		return 0, fmt.Errorf("cannot be read: %w", err)
 	case got.hash == want.hash:
@@ -51,8 +54,9 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 	case got.hash != recorded && recorded != want.hash: // the first difference may be one of wording
 		return 0, errors.New("differs from what the proof gives, and from the file that the manifest records")
 	}
+	content, contentErr := io.ReadAll(got.open())
 	own, err := io.ReadAll(want.open())
-	if err != nil {
+	if err := cmp.Or(contentErr, err); err != nil {
 		return 0, fmt.Errorf("cannot be computed: %w", err)
 	}
 	if got.hash != recorded {

@@ -2,8 +2,10 @@ package declaration
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"flag"
+	"io"
 	"slices"
 	"testing"
 
@@ -118,6 +120,36 @@ func FuzzCompare(f *testing.F) {
 		match, err := s.Compare(bytes.NewReader(content), file)
 		if (match == 0) != (err != nil) || match == Recomputed && d.hash != must(s.expected.file(file)).hash {
 			t.Errorf("match %d, error %v", match, err)
+		}
+	})
+}
+
+func digestOf(file string, content []byte, bytesMax int64) (digest, error) {
+	f, err := keep(file, bytesMax, func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	})
+	if err != nil {
+		return digest{}, err
+	}
+	return f.digest, nil
+}
+
+// However a text is cut into writes, its digest is the one that the specification defines.
+func FuzzTextDigest(f *testing.F) {
+	for _, text := range []string{"", "a", "\ufeff", "\ufeffa\r\nb\r\r\n\n\rc\r\n\r\n", "\r\n\r\n", "\xef\xbb", "\n\ufeffa"} {
+		for size := range uint8(4) {
+			f.Add([]byte(text), size)
+		}
+	}
+	f.Fuzz(func(t *testing.T, text []byte, size uint8) {
+		d := &textDigest{hash: sha256.New()}
+		for chunk := range slices.Chunk(text, int(size)+1) {
+			d.Write(chunk)
+		}
+		want := digest{hashOf(append(bytes.ReplaceAll(trimText(text), []byte("\r\n"), []byte("\n")), '\n')), int64(len(text))}
+		if got := d.sum(); got != want {
+			t.Errorf("%q in writes of %d bytes: %v, want %v", text, size+1, got, want)
 		}
 	})
 }

@@ -97,11 +97,12 @@ type Item struct {
 	Route      summary.Route     `json:"route"`
 
 	id                ledger.ItemID
-	goods             *summary.Summary
-	line              int             // in a declaration with Lines
-	summarized        bool            // the proof has its signed summary
-	signed            *signed.Summary // nil if the proof has its entries
-	within            []string        // the pieces that it is set in
+	goods             *summary.Summary // see summary
+	asLine            *Line            // by itself, in a declaration with Lines
+	line              int              // in a declaration with Lines
+	summarized        bool             // the proof has its signed summary
+	signed            *signed.Summary  // nil if the proof has its entries
+	within            []string         // the pieces that it is set in
 	owners            []string
 	gaps              []Cause // without Items
 	route             string  // in words
@@ -148,7 +149,10 @@ type Material struct {
 	// Bought is the declarant's word on its suppliers. With the entries, that is in Chains.
 	Bought []Purchase `json:"bought_from,omitempty"`
 
-	mixed          bool               // the part has lots of several origins, so that its summary does not say who supplied this one
+	mixed          bool   // the part has lots of several origins, so that its summary does not say who supplied this one
+	natureMark     string // these three are of its part in a signed summary
+	kimberley      bool
+	processedIn    []string
 	part           int                // index in the summary
 	unit           custodyv1.Material // decides between carats and grams
 	originDisputed bool               // Disputed also covers its nature

@@ -33,6 +33,7 @@ type Batch struct {
 	time         uint64 // of the checkpoint, in milliseconds
 	items        []*Item
 	signed       []*signed.Summary // of each item; nil for one that has none
+	heads        []Head
 }
 
 // Source is a verified bundle with what the nodes signed about its items. All of it goes into the archive.
@@ -95,6 +96,7 @@ func (s Source) extract(ids []ledger.ItemID, visit visitor) (*Batch, error) {
 		visit(g, g.Item(id))
 		b.items = append(b.items, item)
 		b.signed = append(b.signed, today[id])
+		b.heads = append(b.heads, headOf(today[id]))
 	}
 	return b, nil
 }

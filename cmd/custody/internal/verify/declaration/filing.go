@@ -111,11 +111,10 @@ func lineRows[T any](items []*Item, of func(*Item) []T) (rows []*lineRow[T]) {
 	return rows
 }
 
-func sourceOf(item *Item, m *Material) source {
-	part := item.signed.Body.Parts[m.part]
+func sourceOf(m *Material) source {
 	s := source{
-		Material: m.Material + telling.NatureMark(part), Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
-		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed, Kimberley: part.Kimberley,
+		Material: m.Material + m.natureMark, Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
+		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed, Kimberley: m.kimberley,
 	}
 	if m.WhoSays == telling.Seller { // who need not be the invoice's
 		s.WhoSays = "this or an earlier seller"
@@ -123,7 +122,7 @@ func sourceOf(item *Item, m *Material) source {
 	if s.Alloying = m.Alloying; m.Alloying {
 		s.Material += " in the alloy"
 	} else {
-		s.ProcessedIn = inWords.Countries(strings.Join(part.Route.ProcessedIn, " "), "and")
+		s.ProcessedIn = inWords.Countries(strings.Join(m.processedIn, " "), "and")
 	}
 	if !m.Unknown() {
 		s.Basis = m.Basis
@@ -135,7 +134,7 @@ func sourceRows(items []*Item) []*sourceRow {
 	rows := map[source]*sourceRow{}
 	for _, item := range items {
 		for _, m := range item.Materials {
-			key := sourceOf(item, m)
+			key := sourceOf(m)
 			if rows[key] == nil {
 				rows[key] = &sourceRow{lineRow: lineRow[source]{Value: key}}
 			}

@@ -50,7 +50,7 @@ func (h *History) Add(proved *bundle.Report) (err error) {
 		if err != nil {
 			return err
 		}
-		if got, want := recordedFacts(summary.Of(item)), recordedFacts(s.Body); got != want {
+		if got, want := recordedFacts(summary.Of(item)), recordedFacts(s.WithBody().Body); got != want {
 			return &MismatchError{s.Item, got, want}
 		}
 		delete(h.missing, s.Item)

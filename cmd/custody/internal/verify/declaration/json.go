@@ -1,18 +1,22 @@
 package declaration
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
 
 const jsonDepthMax = 32
 
-var jsonName = lazyregexp.New(`^([a-z0-9_.]*|[0-9A-Z]{33})$`)
+// isJSONName reports whether a name is in lower case, or an id.
+func isJSONName(name []byte) bool {
+	const digits = "0123456789"
+	return len(bytes.TrimLeft(name, digits+"_.abcdefghijklmnopqrstuvwxyz")) == 0 ||
+		len(name) == 33 && len(bytes.TrimLeft(name, digits+"ABCDEFGHIJKLMNOPQRSTUVWXYZ")) == 0
+}
 
 // decodeJSON decodes the subset of JSON that all parsers read alike (SPEC.md 23.2). Package json alone would merge
 // repeated names and ignore their case.
@@ -40,7 +44,7 @@ func decodeJSON(text []byte, into any) error {
 			}
 			last = text[start:at]
 		case ':':
-			if !jsonName.Match(last) || names[depth][string(last)] {
+			if !isJSONName(last) || names[depth][string(last)] {
 				return fmt.Errorf("the name %.50q is repeated or not allowed", last)
 			}
 			names[depth][string(last)] = true

@@ -63,7 +63,7 @@ func groupLines(items []*Item) (lines []*Line) {
 	}
 	positions := map[[sha256.Size]byte]int{}
 	for _, item := range items {
-		line := newLine(item)
+		line := item.asLine
 		key := line.key(item)
 		if positions[key] == 0 {
 			lines = append(lines, line)
@@ -78,7 +78,7 @@ func groupLines(items []*Item) (lines []*Line) {
 }
 
 func newLine(item *Item) *Line {
-	s := item.signed.Body
+	s := item.goods
 	var parts []string
 	for _, p := range s.Parts {
 		parts = append(parts, partName(s, p)+telling.NatureMark(p))
@@ -97,7 +97,7 @@ func newLine(item *Item) *Line {
 func (l *Line) key(item *Item) [sha256.Size]byte {
 	text := fmt.Appendln(nil, l.Name, l.What, l.HSCode, l.MadeIn, item.Mass, item.Count, item.route, item.Details(), item.gaps)
 	for _, m := range item.Materials {
-		text = fmt.Appendln(text, sourceOf(item, m), m.Mass.Micrograms, m.Owners())
+		text = fmt.Appendln(text, sourceOf(m), m.Mass.Micrograms, m.Owners())
 	}
 	if l.matter.Form != custodyv1.Form_FORM_PIECE && l.matter.Form != custodyv1.Form_FORM_SINGLE || item.Count > 1 {
 		text = append(text, item.ID...) // a lot has a line of its own
@@ -179,7 +179,10 @@ func (item *Item) tariffMisfits() bool {
 
 // TariffWaivesStatement reports whether the line would need a statement at a destination, but for its tariff code.
 func (l *Line) TariffWaivesStatement(to Destination) bool {
-	uncoded := *l.first.goods
+	if len(l.first.statements) > 0 || l.HSCode.Value() == "" {
+		return false
+	}
+	uncoded := *l.first.summary()
 	uncoded.HSCode = ""
-	return len(l.first.statements) == 0 && len(paper.KindsFor(string(to), &uncoded, "")) > 0
+	return len(paper.KindsFor(string(to), &uncoded, "")) > 0
 }

@@ -4,15 +4,17 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
-	"compress/flate"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"hash"
 	"io"
 	"math"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/klauspost/compress/s2"
 )
 
 // documents are the files that have wording.
@@ -33,10 +35,28 @@ type rendering struct {
 // rendered is a file, compressed because the JSON of a large stock has 100 MB.
 type rendered struct {
 	digest
-	deflated bytes.Buffer
+	packed bytes.Buffer
 }
 
-func (f *rendered) open() io.Reader { return flate.NewReader(bytes.NewReader(f.deflated.Bytes())) }
+func (f *rendered) open() io.Reader { return s2.NewReader(bytes.NewReader(f.packed.Bytes())) }
+
+// keep stores what write writes, and works out its digest. A workbook may unpack to at most bytesMax.
+func keep(file string, bytesMax int64, write func(io.Writer) error) (_ *rendered, err error) {
+	f := &rendered{}
+	packer := s2.NewWriter(&f.packed, s2.WriterConcurrency(1))
+	if file != WorkbookFile {
+		text := &textDigest{hash: sha256.New()}
+		err = cmp.Or(write(io.MultiWriter(packer, text)), packer.Close())
+		f.digest = text.sum()
+		return f, err
+	}
+	var content bytes.Buffer
+	if err := cmp.Or(write(io.MultiWriter(packer, &content)), packer.Close()); err != nil {
+		return nil, err
+	}
+	f.digest, err = workbookDigest(content.Bytes(), bytesMax)
+	return f, err
+}
 
 // digest identifies a document, whatever its line ends or compression.
 type digest struct {
@@ -49,48 +69,55 @@ func (r *rendering) file(name string) (*rendered, error) {
 	return once.(func() (*rendered, error))()
 }
 
-func (r *rendering) render(name string) (_ *rendered, err error) {
-	f := &rendered{}
-	packer, _ := flate.NewWriter(&f.deflated, flate.BestSpeed) // the level is valid
-	var content bytes.Buffer
-	switch name {
-	case DocumentFile:
-		err = r.WriteDocument(io.MultiWriter(packer, &content))
-	case WorkbookFile:
-		err = r.WriteWorkbook(io.MultiWriter(packer, &content))
-	case JSONFile: // it is in the form that digestOf hashes
-		if err := cmp.Or(r.WriteJSON(packer), packer.Close()); err != nil {
-			return nil, err
-		}
-		h := sha256.New()
-		f.size, err = io.Copy(h, f.open())
-		f.hash = hex.EncodeToString(h.Sum(nil))
-		return f, err
-	default:
-		err = fmt.Errorf("a declaration has no document %q", name)
+func (r *rendering) render(name string) (*rendered, error) {
+	write := map[string]func(io.Writer) error{DocumentFile: r.WriteDocument, WorkbookFile: r.WriteWorkbook, JSONFile: r.WriteJSON}[name]
+	if write == nil {
+		return nil, fmt.Errorf("a declaration has no document %q", name)
 	}
-	if err := cmp.Or(err, packer.Close()); err != nil {
-		return nil, err
-	}
-	f.digest, err = digestOf(name, content.Bytes(), math.MaxInt64)
-	return f, err
+	return keep(name, math.MaxInt64, write)
 }
 
-func digestOf(file string, content []byte, unpackedBytesMax int64) (digest, error) {
-	if file == WorkbookFile {
-		return workbookDigest(content, unpackedBytesMax)
-	}
-	h := sha256.New()
-	for run := range bytes.SplitSeq(trimText(content), []byte("\r\n")) {
-		h.Write(run)
-		h.Write([]byte("\n"))
-	}
-	return digest{hex.EncodeToString(h.Sum(nil)), int64(len(content))}, nil
+// textDigest hashes a text as trimText leaves it, with LF for each CR LF, and one LF at its end.
+type textDigest struct {
+	hash  hash.Hash
+	size  int64
+	begun bool   // past a byte order mark
+	held  []byte // the first bytes, or line ends that may be the last
 }
+
+func (d *textDigest) Write(p []byte) (int, error) {
+	d.size += int64(len(p))
+	d.held = append(d.held, p...)
+	if !d.begun && len(d.held) >= len(byteOrderMark) {
+		d.begun, d.held = true, bytes.TrimPrefix(d.held, []byte(byteOrderMark))
+	}
+	if d.begun && len(bytes.TrimRight(p, "\r\n")) > 0 {
+		d.flush()
+	}
+	return len(p), nil
+}
+
+func (d *textDigest) flush() {
+	text := bytes.TrimRight(d.held, "\r\n")
+	ends := d.held[len(text):]
+	if bytes.IndexByte(text, '\r') >= 0 {
+		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	}
+	d.hash.Write(text)
+	d.held = append(d.held[:0], ends...)
+}
+
+func (d *textDigest) sum() digest {
+	d.flush()
+	d.hash.Write([]byte("\n"))
+	return digest{hex.EncodeToString(d.hash.Sum(nil)), d.size}
+}
+
+const byteOrderMark = "\ufeff"
 
 // trimText removes a byte order mark and final line ends.
 func trimText(text []byte) []byte {
-	return bytes.TrimRight(bytes.TrimPrefix(text, []byte("\ufeff")), "\r\n")
+	return bytes.TrimRight(bytes.TrimPrefix(text, []byte(byteOrderMark)), "\r\n")
 }
 
 // workbookDigest hashes what sha256sum prints for the members in the order of their names.

@@ -86,10 +86,11 @@ func (a *archive) verifySignature(p *Proof, verify bundleVerifier) (*Proof, erro
 func (p *Proof) withSignature(manifest, signature []byte, endorse Endorser) (*Proof, error) {
 	key := p.manifest.Key
 	var items []*Item
+	var heads []Head
 	var summaries []*signed.Summary
 	for _, b := range p.batches {
 		items = append(items, b.items...)
-		summaries = append(summaries, b.signed...)
+		summaries, heads = append(summaries, b.signed...), append(heads, b.heads...)
 	}
 	if slices.Contains(summaries, nil) {
 		return nil, ErrUnsummarized
@@ -124,7 +125,7 @@ func (p *Proof) withSignature(manifest, signature []byte, endorse Endorser) (*Pr
 			refused.Unrelated = append(refused.Unrelated, s.Item)
 		case relation == signed.Outdated,
 			p.Bundles() == 0 && (relation != signed.Owner) != p.manifest.Declarant.NotOwned[id],
-			items[i].Mass.Micrograms != s.Body.Matter.Mass, items[i].Count != s.Body.Matter.Count: // a bundle may end early
+			items[i].Mass.Micrograms != heads[i].Matter.Mass, items[i].Count != heads[i].Matter.Count: // a bundle may end early
 			refused.Outdated = append(refused.Outdated, s.Item)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -20,6 +22,7 @@ func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
 	b.rulesVersion = members.Governance.RulesVersion()
 	chains := chainCache{}
 	for _, s := range proved.Summaries {
+		s = s.WithBody()
 		item, err := newItem(s.Item, s.Body)
 		if err != nil {
 			return nil, err
@@ -27,7 +30,9 @@ func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
 		item.addSigned(s, chains)
 		item.addGaps()
 		b.items = append(b.items, item)
-		b.signed = append(b.signed, s)
+		b.signed = append(b.signed, item.signed)
+		b.heads = append(b.heads, headOf(s))
+		item.goods = nil // see Item.summary
 		b.size = min(b.size, s.Size)
 		b.time = min(b.time, max(s.At, signedAt(members)))
 	}
@@ -35,6 +40,7 @@ func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
 }
 
 // Summaries returns those that the lines rest on, in the manifest's order. It is empty if they rest on bundles.
+// They may lack their bodies, which would take most of the memory; see signed.Summary.WithBody.
 func (p *Proof) Summaries() (all []*signed.Summary) {
 	for _, b := range p.batches {
 		all = append(all, b.Summaries()...)
@@ -63,10 +69,41 @@ func (b *Batch) Summaries() (all []*signed.Summary) {
 // Goods returns the summary that the item's lines were computed from. Only a signed one has a cut-off.
 func (item *Item) Goods() (signed.Subject, *summary.Summary) {
 	if item.signed != nil {
-		return item.signed.Subject, item.goods
+		return item.signed.Subject, item.summary()
 	}
 	return signed.Subject{Item: item.id}, item.goods
 }
+
+// ItemID returns ID.
+func (item *Item) ItemID() ledger.ItemID { return item.id }
+
+// summary decodes a signed summary anew, except while the item is assembled.
+func (item *Item) summary() *summary.Summary {
+	if item.goods != nil {
+		return item.goods
+	}
+	return item.signed.WithBody().Body
+}
+
+// Head is what a signed summary says of goods as a whole.
+type Head struct {
+	signed.Subject
+	Matter         rules.Matter
+	Owner          summary.Owner
+	MadeIn, HSCode string
+	Imported       bool // they or their parts have crossed a border
+}
+
+func headOf(s *signed.Summary) Head {
+	if s == nil {
+		return Head{}
+	}
+	b := s.Body
+	return Head{s.Subject, b.Matter, b.Owner, b.MadeIn, b.HSCode, len(b.Route().ImportedTo) > 0}
+}
+
+// Heads returns one for each item; the zero Head for an item without a signed summary.
+func (b *Batch) Heads() []Head { return b.heads }
 
 // Declared returns the declarant's word on the item that screening counts.
 func (item *Item) Declared() screen.Declared {
@@ -83,7 +120,7 @@ func (item *Item) Summarized() bool { return item.summarized }
 
 // addSigned takes the place of addEntries.
 func (item *Item) addSigned(s *signed.Summary, chains chainCache) {
-	item.signed = s
+	item.signed = s.WithoutBody()
 	item.summarized = true
 	item.Portion = s.Portion
 	if s.Portion {
@@ -96,6 +133,7 @@ func (item *Item) addSigned(s *signed.Summary, chains chainCache) {
 	for _, m := range item.Materials {
 		part := s.Body.Parts[m.part]
 		m.Chains, m.lots = chains.steps(part.Chains)
+		m.natureMark, m.kimberley, m.processedIn = telling.NatureMark(part), part.Kimberley, part.Route.ProcessedIn
 		if slices.Contains(part.Gaps, summary.GapMissing) {
 			item.addGap("custody", "The goods, or what they were made of, were missing for a time.")
 		}

@@ -1,6 +1,8 @@
 package declaration
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -8,6 +10,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration/released"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -19,29 +22,29 @@ import (
 // Verify verifies every bundle, summary and signature of an archive, computes the declaration from them, and compares it
 // with the one in the archive.
 func Verify(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error)) (*Proof, error) {
-	return VerifyEach(r, size, verify, func(*provenance.Item) {})
+	return VerifyEach(context.Background(), r, size, verify, func(*provenance.Item) {})
 }
 
 // VerifyEach is Verify, and calls visit with each item that is declared from a bundle.
 // What visit saw counts only if it returns no error.
-func VerifyEach(r io.ReaderAt, size int64, verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
+func VerifyEach(ctx context.Context, r io.ReaderAt, size int64, verify bundleVerifier, visit func(*provenance.Item)) (*Proof, error) {
 	a, err := openArchive(r, size)
 	if err != nil {
 		return nil, err
 	}
-	return a.verify(verify, visit)
+	return a.verify(ctx, verify, visit)
 }
 
 // VerifyFolder is VerifyEach for an archive that was unpacked.
-func VerifyFolder(folder fs.FS, verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
+func VerifyFolder(ctx context.Context, folder fs.FS, verify bundleVerifier, visit func(*provenance.Item)) (*Proof, error) {
 	a, err := openFolder(folder)
 	if err != nil {
 		return nil, err
 	}
-	return a.verify(verify, visit)
+	return a.verify(ctx, verify, visit)
 }
 
-func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit func(*provenance.Item)) (*Proof, error) {
+func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit func(*provenance.Item)) (*Proof, error) {
 	var frozen released.Builder
 	each := func(g *provenance.Graph, i *provenance.Item) {
 		if visit(i); a.Format == releasedFormat {
@@ -49,6 +52,8 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 		}
 	}
 	batches := make([]*Batch, len(a.Bundles)+len(a.Summaries))
+	step := meter.Begin(ctx, "Checking the records of the goods", a.itemsCount())
+	defer step.End()
 	for i := range batches {
 		var err error
 		if len(a.Bundles) > 0 {
@@ -56,9 +61,10 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 		} else {
 			batches[i], err = a.summaryBatch(i, verify)
 		}
-		if err != nil {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
+		step.Add(len(batches[i].items))
 	}
 	p, err := New(a.Declarant, batches)
 	if err != nil {
@@ -95,6 +101,16 @@ func (a *archive) verify(verify func(file []byte) (*bundle.Report, error), visit
 		}
 	}
 	return p, nil
+}
+
+func (m *manifest) itemsCount() (count int) {
+	for _, b := range m.Bundles {
+		count += len(b.Items)
+	}
+	for _, s := range m.Summaries {
+		count += len(s.Lines)
+	}
+	return count
 }
 
 type bundleVerifier = func(file []byte) (*bundle.Report, error)

@@ -113,7 +113,7 @@ func TestUnpackedAndRepackedArchive(t *testing.T) {
 			mac["proof 2/"+name] = data
 			windows[strings.ReplaceAll("proof/"+name, "/", `\`)] = data
 		}
-		if _, err := VerifyFolder(folder, verify, func(*provenance.Item) {}); (err == nil) != valid {
+		if _, err := VerifyFolder(t.Context(), folder, verify, func(*provenance.Item) {}); (err == nil) != valid {
 			t.Errorf("folder with %s: %v", added, err)
 		}
 		for _, file := range [][]byte{mac.pack("__MACOSX/proof 2/._manifest.json"), windows.pack()} {

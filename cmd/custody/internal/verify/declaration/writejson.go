@@ -21,7 +21,7 @@ func (d *Declaration) WriteJSON(w io.Writer) error {
 	}
 	const opening = "\n \"items\": [" // no string has a line break, and other lists are indented further
 	before, after, _ := strings.Cut(text.String(), opening)
-	out := bufio.NewWriter(w)
+	out := bufio.NewWriterSize(w, 64<<10)
 	out.WriteString(before + opening)
 	e.SetIndent("  ", " ")
 	for i, item := range d.Items {

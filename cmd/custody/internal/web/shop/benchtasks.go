@@ -129,7 +129,7 @@ func fitToOpenLines(v *visit, f *filled) error {
 	}
 	for i, line := range workshop.BillOfOne(f.Line.View.GetMatter()) {
 		if names, example := workshop.Lacking(line); names != "" {
-			label := telling.Capital(names) + " of the " + strings.TrimSuffix(format.Name(line), " ("+telling.WeightUnknown+")") + where
+			label := telling.Capital(names) + " of the " + format.NameIn(line, telling.Tag{Terse: true}) + where
 			open = append(open, site.Field{Name: fmt.Sprint("line-", i+1), Label: label, Example: example, Required: true, Wide: true})
 		}
 	}

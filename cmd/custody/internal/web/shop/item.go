@@ -121,7 +121,7 @@ func (v *visit) showItem() error {
 		if err := v.Dealer.AddRecord(l, r); err != nil {
 			return err
 		}
-		p.addSummary(r)
+		p.addSummary(v, r)
 		item := r.Entries
 		if item == nil {
 			break
@@ -140,9 +140,6 @@ func (v *visit) showItem() error {
 		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
 			p.Missing = "Its history could not be verified. " + p.Missing
 		}
-	}
-	for i, fact := range p.Facts {
-		p.Facts[i].Value = v.Weights(fact.Value)
 	}
 	return v.Render("item", l.Title(), p)
 }
@@ -171,18 +168,18 @@ func notes(l *dealer.Line) (facts look.Facts) {
 	return facts
 }
 
-func (p *itemPage) addSummary(r *proof.Summarized) {
+func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	s := r.Summary
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
 	if s.Description != nil || !isPiece && s.Parts[0].Description != nil || p.Goods.GetDescription() == nil {
-		p.Facts = certificate.FactsOf(s)
+		p.Facts = certificate.FactsIn(s, v.InUnit())
 	}
 	if isPiece {
 		p.Heading = telling.NameOf(s, format.PaperName(p.Name, s))
-		p.Facts.Add("Weight and parts", telling.Capital(p.Stone))
+		p.Facts.Add("Weight and parts", telling.Capital(v.Dealer.StoneIn(p.Line, v.InUnit())))
 	}
 	p.Origin = telling.OriginOf(s)
-	p.Origins = telling.OriginRows(s)
+	p.Origins = v.InUnit().OriginRows(s)
 	p.Drawing = drawChain(s)
 	p.Chains = format.Chains(s)
 	p.IsSigned = r.Signed != nil

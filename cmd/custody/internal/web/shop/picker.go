@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -38,12 +37,11 @@ type pickerRow struct {
 // sendParts answers a picker's search, or describes the item of a key.
 func (v *visit) sendParts() error {
 	kind := v.R.FormValue("picks")
-	lines, err := v.pickable(kind)
+	lines, more, err := v.pickable(kind)
 	if err != nil {
 		return err
 	}
-	more := max(len(lines)-pickerRowsMax, 0)
-	if lines, err = v.Dealer.Described(lines[:len(lines)-more]); err != nil {
+	if err := v.Dealer.Describe(lines...); err != nil {
 		return err
 	}
 	rows := []pickerRow{}
@@ -61,33 +59,41 @@ func (v *visit) sendParts() error {
 	return cmp.Or(err, v.Send("application/json", answer))
 }
 
-func (v *visit) pickable(kind string) ([]*dealer.Line, error) {
+// pickable returns the first goods that fit a picker, and counts the others.
+func (v *visit) pickable(kind string) (lines []*dealer.Line, more int, err error) {
 	state := dealer.InStock
-	if kind == pickOut {
-		state = dealer.Out
+	q := dealer.TableQuery{Query: dealer.Query{Text: v.R.FormValue("q"), Workable: true, Limit: pickerRowsMax + 1}}
+	switch kind {
+	case pickOut:
+		state, q.State, q.Workable = dealer.Out, dealer.Out, false
+	case pickStones:
+		q.Kind = dealer.LooseStones
+	case pickScrap:
+		q.NotKind = dealer.LooseStones
+	case pickMetal:
+		q.Kind = dealer.Metal
 	}
 	if key := v.R.FormValue("key"); key != "" {
 		id, _ := v.Dealer.ResolveItem(v.R.Context(), key, state)
 		if l, err := v.Dealer.Item(id); err == nil {
-			return []*dealer.Line{l}, nil
+			return []*dealer.Line{l}, 0, nil
 		}
-		return nil, nil // the form says what is wrong with it
+		return nil, 0, nil // the form says what is wrong with it
 	}
-	lines, err := v.Dealer.Matching(dealer.Query{Text: v.R.FormValue("q")})
+	table, err := v.Dealer.Table(q)
+	if err != nil {
+		return nil, 0, err
+	}
 	own, _ := ledger.ParseItemID(v.R.FormValue("item"))
-	var found []*dealer.Line
-	for _, l := range lines {
-		// Lists are brief: only loose stones have a weight there, and the keywords begin with the material.
-		isStone := l.Micrograms > 0
-		switch {
-		case l.ID == own, l.State != state && (kind == pickOut || l.View == nil || !l.MayWork()):
-		case kind == pickStones && !isStone, kind == pickScrap && isStone:
-		case kind == pickMetal && !strings.HasPrefix(l.Keywords, words.Of(custodyv1.Material_MATERIAL_METAL)):
-		default:
-			found = append(found, l)
+	more = table.Count
+	for _, row := range table.Rows {
+		if row.ID == own {
+			more--
+		} else if len(lines) < pickerRowsMax {
+			lines = append(lines, row.Line)
 		}
 	}
-	return found, err
+	return lines, more - len(lines), nil
 }
 
 // amountExample returns "" for goods that cannot be divided.

@@ -77,6 +77,7 @@ func (v *visit) showScreening() error {
 		if err := v.Dealer.Sync(ctx); err != nil {
 			return nil, err
 		}
+		with.TallyOnly = true
 		if p.Result, err = v.Dealer.Screening.ScreenStock(ctx, with); err != nil {
 			return nil, err
 		}

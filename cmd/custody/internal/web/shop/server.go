@@ -44,7 +44,7 @@ type server struct {
 type visit struct {
 	*site.Visit
 	*server
-	unit format.MetalUnit // see Weights
+	unit format.MetalUnit // see InUnit
 }
 
 // Open returns the page of a shop. The page calls reopen when the ledger names its party as an association.
@@ -69,8 +69,9 @@ func warmUp(ctx context.Context, s *shop.Service) error {
 		ctx, cancel = context.WithTimeout(ctx, startTimeout)
 		defer cancel()
 	}
-	_ = s.Sync(ctx) // the page tries again, and says what is wrong
-	return nil
+	_ = s.Sync(ctx)                             // the page tries again, and says what is wrong
+	_, err = s.Matching(dealer.Query{Limit: 1}) // builds the listings
+	return err
 }
 
 func (s *server) Start(shared *site.Server) {

@@ -85,11 +85,16 @@ type unsuppliedItem struct {
 func (v *visit) showSuppliers() (err error) {
 	v.Sync(site.PagePatience)
 	p := suppliersPage{Material: v.R.FormValue("material")}
-	if p.Suppliers, err = v.Dealer.Supplier.GapsIn("", p.Material); err != nil {
+	if p.Suppliers, err = v.Dealer.Supplier.CountGaps("", p.Material); err != nil {
 		return err
 	}
 	if last := len(p.Suppliers) - 1; last >= 0 && p.Suppliers[last].Supplier == "" {
-		p.Unsupplied = site.FirstOf(byItem(p.Suppliers[last].Gaps), unsuppliedMax)
+		first, err := v.Dealer.Supplier.Unsupplied(p.Material, unsuppliedMax)
+		if err != nil {
+			return err
+		}
+		p.Unsupplied = site.FirstOf(byItem(first), unsuppliedMax)
+		p.Unsupplied.More = p.Suppliers[last].Items - len(p.Unsupplied.Shown)
 		p.Suppliers = p.Suppliers[:last]
 	}
 	if p.Standing, err = v.Dealer.Supplier.StandingAnswers(); err != nil {
@@ -194,7 +199,7 @@ func writeRequest(t *task) error {
 		return err
 	}
 	if only := t.Values["only"]; only != "" {
-		some, err := t.server.Dealer.Supplier.GapsIn(gaps.Supplier, only) // that service has the materials in memory
+		some, err := t.Dealer.Supplier.GapsIn(gaps.Supplier, only)
 		if len(some) == 0 {
 			return cmp.Or[error](err, fault.New(origin.NoGaps, "", "all %.60s that you have from %s has an origin", only, gaps.Supplier))
 		}

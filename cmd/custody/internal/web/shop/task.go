@@ -39,7 +39,7 @@ func (w *work) Do(shared *site.Task) {
 	}
 	s.backUpSoon()
 	t.End()
-	_, _ = s.Dealer.Stock(dealer.Query{Limit: 1}) // reads a large stock into memory while the person reads the result
+	_, _ = s.Dealer.Matching(dealer.Query{Limit: 1}) // builds the listings of an import while the person reads the result
 }
 
 func (t *task) perform() error {

@@ -1,9 +1,17 @@
 package shop
 
-// Weights writes the weights of a description in the shop's unit.
-func (v *visit) Weights(text string) string {
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// InUnit returns the wording that has weights in the shop's unit.
+func (v *visit) InUnit() telling.Tag {
 	if v.unit == "" {
 		v.unit = v.Dealer.MetalUnit()
 	}
-	return v.unit.Rewrite(text)
+	return v.unit.Tag()
 }
+
+// SpecsOf returns a line's Specs in the shop's unit.
+func (v *visit) SpecsOf(l *dealer.Line) string { return v.Dealer.SpecsIn(l, v.InUnit()) }
