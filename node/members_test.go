@@ -293,6 +293,7 @@ func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
 
 // The expelled node keeps its data, its keys and its connections, and never hears of the vote.
 func TestExpelledNodeCountsForNothing(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
@@ -505,6 +506,7 @@ func TestMistakesOfAnAdministrator(t *testing.T) {
 
 // A machine is lost with its disk and its keys.
 func TestLostMachineIsReplaced(t *testing.T) {
+	needLongOrRace(t)
 	c := activated(t)
 	lost, rest := c.leader()
 	dealer, old := c.dealer(lost, "dealer"), c.identity(lost).Part.Node

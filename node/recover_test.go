@@ -15,12 +15,14 @@ import (
 )
 
 func TestMostNodesLost(t *testing.T) {
+	needLongOrRace(t)
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
 		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, func([]*member) {}) })
 	}
 }
 
 func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
+	needLongOrRace(t)
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
 		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, func([]*member) {}) })
 	}

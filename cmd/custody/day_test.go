@@ -154,6 +154,7 @@ func (d *desktop) admits(name, flags string) (member *desktop, sheet string) {
 
 // TestShopDay prints the transcript with -v. All names are made up.
 func TestShopDay(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	office := newOffice(t)
 	north, _ := office.admits("North Gems BV", "")

@@ -158,6 +158,7 @@ func TestPageRecordsOriginAndSells(t *testing.T) {
 }
 
 func TestPageAndTwoCommandsSellAtOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newPageDealer(t, pageLedger(t, 1), 0, "North Gems")
 	d.open("--passphrase-file=passphrase")
@@ -216,6 +217,7 @@ func TestPageWithoutAgentAsksEachTimeAndSignsOnce(t *testing.T) {
 }
 
 func TestPageShowsALateRefusal(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	d := newPageDealer(t, n, 0, "North Gems")

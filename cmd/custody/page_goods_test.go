@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
 )
 
 func TestPageTellsBuyerAndShopWhatTheyHave(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	net := sure(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1], ClosedReads: true, RulesVersion: ledger.RulesVersion3,

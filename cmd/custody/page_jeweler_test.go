@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func wantNoText(t *testing.T, text string, parts ...string) {
@@ -85,6 +87,7 @@ func TestPageOfAJeweler(t *testing.T) {
 }
 
 func TestPageOfACounter(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop := newPageDealer(t, pageLedgerOnVersion3(t), 0, "Corner Shop")
 	item := shop.stone("D-1")

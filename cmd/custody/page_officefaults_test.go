@@ -155,6 +155,7 @@ func TestOfficePageWaitsUntilItsAssociationHasJoined(t *testing.T) {
 }
 
 func TestOfficeTakesOverMembersByName(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedgerOn(t, 2, ledger.RulesVersion3)
 	north := newPageDealer(t, n, 0, "North Gems").author.Party().String()

@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
@@ -424,6 +425,7 @@ func scriptPageShows(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 func TestPageSearchNamesATheft(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	north := newPageDealer(t, n, 0, "North Gems")

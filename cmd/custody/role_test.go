@@ -10,12 +10,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // A dealer's program may be old or altered, so the clerk's program checks the role itself.
 func TestClerkRefusesUninvitedAuditor(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	office := newOffice(t)
 	letter := sure(enroll.ReadInvitation(office.types("custody party invite")))

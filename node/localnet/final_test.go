@@ -13,6 +13,7 @@ import (
 // Every event becomes final, with all nodes up and with one of them killed, and
 // the log of the test says how soon after its commit.
 func TestFinal(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	leader := n.leader()
 	n.timeFinal("all up", leader, 60)

@@ -22,6 +22,7 @@ import (
 
 // A node ends well on SIGTERM, under load too, and goes on where it was.
 func TestTerminate(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	load := n.trade(300)
 	n.waitFor(load.events/4, load)

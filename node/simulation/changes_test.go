@@ -260,6 +260,7 @@ func TestOldProgramsStandStill(t *testing.T) {
 // A node misses changes of keys, and more entries than raft keeps. Of the two nodes that
 // cosigned the leader's pointer it knows only one.
 func TestAwayDuringAChangeOfKeys(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, version := range []int{1, 2} {
 		t.Run(fmt.Sprint("rules version ", version), func(t *testing.T) {
 			simulate(t, firstChangeSeed, 3, func(c *cluster) {

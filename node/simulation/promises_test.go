@@ -181,6 +181,7 @@ func TestLostJournalFileNeedsANewServerID(t *testing.T) {
 }
 
 func TestLastingFaults(t *testing.T) {
+	suitetest.NeedLong(t)
 	skipUnderRace(t)
 	const slowSync = 100 * time.Millisecond
 	type nodes = []*member // the leader first
