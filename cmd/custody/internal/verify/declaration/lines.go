@@ -171,10 +171,10 @@ func (item *Item) tariffMisfits() bool {
 		return false
 	case strings.HasPrefix(code, "711311") && other && !silver, strings.HasPrefix(code, "711319") && silver && !other:
 		return true
-	case item.goods.Matter.Form == custodyv1.Form_FORM_PIECE:
+	case item.summary().Matter.Form == custodyv1.Form_FORM_PIECE:
 		return code >= "7102" && code < "7112" // strung pearls and scrap have codes outside this range
 	}
-	return item.goods.Parts[0].ContradictsTariff(code)
+	return item.summary().Parts[0].ContradictsTariff(code)
 }
 
 // TariffWaivesStatement reports whether the line would need a statement at a destination, but for its tariff code.
