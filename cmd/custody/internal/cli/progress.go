@@ -16,6 +16,10 @@ type Bar struct{ shown *progressbar.ProgressBar }
 
 // NewBar draws on standard error only, so that it never stands in a result.
 func (a *App) NewBar(total uint64, what string) Bar {
+	return a.newBar(total, what, progressbar.OptionShowIts())
+}
+
+func (a *App) newBar(total uint64, what string, times progressbar.Option) Bar {
 	file, ok := a.Err.(*os.File)
 	if !ok || a.Output == "json" || !term.IsTerminal(int(file.Fd())) {
 		return Bar{}
@@ -25,7 +29,7 @@ func (a *App) NewBar(total uint64, what string) Bar {
 		progressbar.OptionSetDescription(what),
 		progressbar.OptionSetWidth(30),
 		progressbar.OptionShowCount(),
-		progressbar.OptionShowIts(),
+		times,
 		progressbar.OptionThrottle(100*time.Millisecond),
 		progressbar.OptionClearOnFinish(),
 		progressbar.OptionFullWidth(),
@@ -59,7 +63,7 @@ func (a *App) WithProgress(cmd *cobra.Command) *cobra.Command {
 			if now.What != shown.What || now.Total != shown.Total {
 				bar.Done()
 				if bar, shown = (Bar{}), now; now.Total >= longStep {
-					bar = a.NewBar(uint64(now.Total), now.What)
+					bar = a.newBar(uint64(now.Total), now.What, progressbar.OptionSetPredictTime(false)) // it starts late
 				}
 			}
 			bar.Set(uint64(now.Done))

@@ -44,6 +44,9 @@ func (s *Service) find(q TableQuery, needs need) (*finding, error) {
 		return nil, err
 	}
 	rows, err := s.tableRows(lines, needs == needTable || q.Past && f.listed.Search != nil)
+	if err == nil && f.listed.Search != nil {
+		err = s.addCountries(rows)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -30,6 +31,7 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 		lines[i] = n.Line(row)
 	}
 	table, err := s.tableRows(lines, true)
+	err = cmp.Or(err, s.addCountries(table))
 	listings := make([]*book.Listing, len(table))
 	for i, row := range table {
 		listings[i] = row.listing(true)
@@ -57,15 +59,18 @@ func (s *Service) tableRows(lines []*Line, withTrades bool) ([]TableRow, error) 
 	if err != nil {
 		return nil, err
 	}
+	n := s.Namer()
 	own, latest := map[ledger.ItemID][]*book.Trade{}, map[ledger.ItemID]book.Trade{}
 	for i, t := range trades {
+		if t.WithMember() {
+			trades[i].Name = n.PartyName(t.Partner)
+		}
 		if own[t.Item] = append(own[t.Item], &trades[i]); t.Purchase {
 			latest[t.Item] = t
 		}
 	}
 	inherited, err := s.InheritedPurchases(latest, items...)
 	maps.Copy(latest, inherited)
-	n := s.Namer()
 	for i, item := range items {
 		p := latest[item]
 		if p.WithMember() {
@@ -74,6 +79,35 @@ func (s *Service) tableRows(lines []*Line, withTrades bool) ([]TableRow, error) 
 		rows[i].Supplier, rows[i].Invoice, rows[i].Bought, rows[i].trades = p.Name, p.Invoice, p.At, own[item]
 	}
 	return rows, err
+}
+
+// addCountries gives rows the countries of origin in their stored summaries. Keywords has only the registered ones.
+func (s *Service) addCountries(rows []TableRow) error {
+	var summarized []*book.Row
+	for _, r := range rows {
+		if r.Cached.At != 0 {
+			summarized = append(summarized, &r.Row)
+		}
+	}
+	for batch := range slices.Chunk(summarized, modelBatch) {
+		found, err := s.SummariesOf(batch)
+		if err != nil {
+			return err
+		}
+		for i, r := range rows {
+			if found[r.ID] == nil {
+				continue
+			}
+			for _, part := range found[r.ID].Parts {
+				for _, o := range part.Origins {
+					for code := range strings.FieldsSeq(o.Countries) {
+						rows[i].countries = words.AppendOnce(rows[i].countries, telling.Country(code))
+					}
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // listing returns all but the Specs.
@@ -102,7 +136,7 @@ func (r TableRow) listing(withWords bool) *book.Listing {
 		book.ByPrice:    key(l.Currency == "", []byte(l.Currency), binary.BigEndian.AppendUint64(nil, l.Cents)),
 	}
 	if withWords {
-		l.Words = textOf(r.Line)
+		l.Words, l.TradeWords = textOf(r.Line)+fold(r.countries...), fold(r.Supplier, r.Invoice)
 		for _, t := range r.trades {
 			l.TradeWords += fold(t.Name, t.Address, t.Invoice, t.Price.String(), t.Note)
 		}

@@ -58,7 +58,8 @@ type TableRow struct {
 	Invoice  string
 	Bought   time.Time
 
-	trades []*book.Trade
+	trades    []*book.Trade
+	countries []string // see addCountries
 }
 
 // Weight returns the row's weight in the unit of its trade, or "" if it is unknown.
@@ -90,7 +91,7 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := total(f.Sums, f.added, q.State == Gone)
+	t := total(f.Sums, f.added, func(TableRow) bool { return q.State == Gone })
 	slices.Sort(f.Suppliers)
 	t.Suppliers = slices.DeleteFunc(slices.Compact(f.Suppliers), func(name string) bool { return name == "" })
 	lines, err := s.lines(f, false)
@@ -100,8 +101,13 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 	return t, err
 }
 
+// inTotals reports whether a list adds up a row that is gone. What was used up or set would count twice.
+func (q Query) inTotals(r TableRow) bool {
+	return q.State == Gone || r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.View.GetWithin()) == 0
+}
+
 // total adds up weights and prices. Customers' repairs are in no sum.
-func total(stored []book.Sums, rows []TableRow, withGone bool) *Table {
+func total(stored []book.Sums, rows []TableRow, withGone func(TableRow) bool) *Table {
 	t := &Table{Totals: Totals{Count: len(rows)}}
 	var prices money.Sum
 	weigh := func(kind GoodsKind, mass, stones uint64, unweighed int) {
@@ -123,7 +129,7 @@ func total(stored []book.Sums, rows []TableRow, withGone bool) *Table {
 	}
 	for _, r := range rows {
 		t.HasPrivate = t.HasPrivate || r.marks()&book.MarkPrivate != 0
-		if r.State == Gone && !withGone {
+		if r.State == Gone && !withGone(r) {
 			t.Gone++
 			continue
 		}

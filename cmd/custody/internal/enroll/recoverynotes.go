@@ -26,7 +26,7 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 			"and choose a backup folder on this computer.", r.RestoredAsOf.Local().Format(layout))
 		say(!r.RestoredAsOf.IsZero() && r.EarlierProfile == "", "If another computer has these records, do not use them there again.")
 		for _, l := range r.OtherLines {
-			other := fmt.Sprintf("The folder also has a backup that these records do not come from: %s, from %s, with %s.",
+			other := fmt.Sprintf("The folder also has a backup that these records are not known to come from: %s, from %s, with %s.",
 				words.OneLine(l.File), l.Made.Local().Format(layout), telling.Count(l.SalesCount, "sale"))
 			say(len(l.NotRestored) == 0, "%s", other)
 			say(len(l.NotRestored) > 0, "%s Your records lack %d of them: %s. Enter those again, or bring back that file instead.",

@@ -74,7 +74,7 @@ type backupList struct {
 func (l backupList) Text(w io.Writer) {
 	fmt.Fprintf(w, "The folder has %s.\n%s", telling.Count(len(l.Generations), "backup"), generationLines(l.Generations))
 	if len(l.Lines) > 1 {
-		fmt.Fprintf(w, "They are from %d copies of your records that went separate ways. The newest of each:\n", len(l.Lines))
+		fmt.Fprintf(w, "They are from %d copies of your records that went separate ways, or from an earlier release. The newest of each:\n", len(l.Lines))
 	}
 	for _, line := range l.Lines {
 		fmt.Fprintf(w, "  %s  %s: %s\n", line.Made.Local().Format(momentLayout), telling.Count(line.SalesCount, "sale"), commandToRestore(line))

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -56,7 +57,10 @@ func (m *MaterialShares) Total() (total OriginShare) {
 }
 
 // Weight writes a mass in the material's unit.
-func (m *MaterialShares) Weight(micrograms uint64) string {
+func (m *MaterialShares) Weight(micrograms uint64, tag telling.Tag) string {
+	if tag.Metal != nil && !telling.IsStone(m.unit) {
+		return tag.Metal(micrograms)
+	}
 	return format.Weight(micrograms, m.unit)
 }
 

@@ -72,7 +72,7 @@ func (x *Deliveries) Shelf(number string) ([]*dealer.Line, error) {
 	return lines, err
 }
 
-// ShelfOf is Load followed by Shelf.
+// ShelfOf is LoadDeliveries followed by Shelf.
 func ShelfOf(core *dealer.Service, number string) ([]*dealer.Line, error) {
 	x, err := LoadDeliveries(core)
 	if err != nil {

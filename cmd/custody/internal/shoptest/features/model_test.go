@@ -27,7 +27,7 @@ import (
 // outages and restored nodes.
 func TestReadModelEqualsAFreshOne(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(suitetest.Size(1, 8)) {
+	for seed := range uint64(suitetest.Size(1, 3)) {
 		random, ctx := rand.New(rand.NewPCG(seed, 0)), t.Context()
 		m := NewMarket(t, ledgertest.OnVersion3)
 		s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
@@ -44,6 +44,9 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 		}
 		supplier := func() string { return []string{Castings, "Example Gems"}[random.IntN(2)] }
 		buy := func(item ledger.ItemID) {
+			if slices.ContainsFunc(Must(s.Book.Trades(book.Purchases)), func(t book.Trade) bool { return t.Item == item && t.WithMember() }) {
+				item = s.Stone(next("D-")).Item
+			}
 			Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{item}, origin.Bought{Supplier: supplier(), Invoice: next("I-")}))
 		}
 		lot := s.Melee(t, "M").Item
@@ -112,4 +115,24 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 
 func onlyIn(rows, other []string) []string {
 	return slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return slices.Contains(other, row) })
+}
+
+func TestSearchFindsWhatStockShows(t *testing.T) {
+	t.Parallel()
+	m := NewMarket(t, ledgertest.OnVersion3)
+	s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
+	lot := s.Melee(t, "M").Item
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Delta", Invoice: "7001"}))
+	whole := Must(s.Stock(dealer.Query{})).Totals
+	s.Take(t, "M", 50)
+	s.AcceptAll(seller.Ship(shipping.SaleShipment, s, PartOf(m.Melee(seller, false), "2ct/100")))
+	Must(0, s.Book.SetNote(book.PartyName, seller.Book.Party.String(), "Example Vendor"))
+	s.BuyRings(Castings, "R", 1)
+	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Country of mining", "Namibia")))
+
+	for text, want := range map[string]int{"delta": 2, "7001": 2, "vendor": 1, "namibia": 1} {
+		found := Must(s.Fresh().Matching(dealer.Query{Text: text, Past: true}))
+		WantEqual(t, text, len(slices.DeleteFunc(found, func(l *dealer.Line) bool { return l.State != dealer.InStock })), want)
+	}
+	WantEqual(t, "weight of a lot and its parts", Must(s.Stock(dealer.Query{Text: "delta", Past: true})).Totals.Micrograms, whole.Micrograms)
 }

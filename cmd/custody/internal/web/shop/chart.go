@@ -3,8 +3,6 @@ package shop
 import (
 	"fmt"
 	"math"
-	"sync"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -12,67 +10,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// chartRetry is how soon the chart is computed again after a failure.
-const chartRetry = 15 * time.Second
-
-// originChart computes the chart of the first page in the background, so that the page never waits for a large stock.
-type originChart struct {
-	mu      sync.Mutex
-	serial  uint64 // guarded by mu, as are the fields below; of the book's changes at the start of the last run
-	running bool
-	shares  *origin.OriginShares // nil until a run has worked
-	problem string               // of the last run
-	ended   time.Time
-}
-
-// chartState is the chart as it is now.
-type chartState struct {
+// chart shows how much of the stock's origin is known.
+type chart struct {
 	*origin.OriginShares
-	Running bool
-	Problem string
-	ended   time.Time
-}
-
-func (c *originChart) state() chartState {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return chartState{c.shares, c.running, c.problem, c.ended}
-}
-
-// version changes whenever the chart does.
-func (c chartState) version() string { return fmt.Sprint(c.Running, c.ended.UnixNano()) }
-
-// updateChart starts a run if the book has changed since the last one.
-func (s *server) updateChart() error {
-	serial, err := s.Dealer.Storage.Serial()
-	if err != nil {
-		return err
-	}
-	ledger := s.CopyState()
-	c := &s.chart
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.running || ledger.Problem != "" || serial == c.serial && (c.problem == "" || time.Since(c.ended) < chartRetry) {
-		return nil
-	}
-	c.serial, c.running = serial, true
-	s.Running.Go(s.computeChart)
-	return nil
-}
-
-func (s *server) computeChart() {
-	shares, err := s.Dealer.Supplier.OriginShares()
-	problem := ""
-	if err != nil {
-		problem = s.Explain(err).String()
-	}
-	c := &s.chart
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.running, c.problem, c.ended = false, problem, time.Now()
-	if err == nil {
-		c.shares = shares
-	}
+	tag telling.Tag
 }
 
 // chartRow is one material's bar.
@@ -96,17 +37,17 @@ var chartLegend = [declaration.KnowledgeCount]chartPiece{
 }
 
 // Rows returns the bars.
-func (c chartState) Rows() (rows []chartRow) {
+func (c chart) Rows() (rows []chartRow) {
 	for _, m := range c.Materials {
 		total := m.Total()
-		row := chartRow{MaterialShares: m, Sum: shareText(m, total, "")}
+		row := chartRow{MaterialShares: m, Sum: c.shareText(m, total, "")}
 		for kind, share := range m.Shares {
 			if share == (origin.OriginShare{}) {
 				continue
 			}
 			piece := chartLegend[kind]
 			piece.Width = 100 * float64(share.Micrograms) / float64(max(total.Micrograms, 1))
-			piece.Text = shareText(m, share, " ("+percent(share.Micrograms, total)+")")
+			piece.Text = c.shareText(m, share, " ("+percent(share.Micrograms, total)+")")
 			row.Pieces = append(row.Pieces, piece)
 		}
 		rows = append(rows, row)
@@ -114,10 +55,10 @@ func (c chartState) Rows() (rows []chartRow) {
 	return rows
 }
 
-func shareText(m *origin.MaterialShares, share origin.OriginShare, afterWeight string) string {
+func (c chart) shareText(m *origin.MaterialShares, share origin.OriginShare, afterWeight string) string {
 	var weighed, unweighed string
 	if share.Micrograms > 0 {
-		weighed = m.Weight(share.Micrograms) + afterWeight
+		weighed = m.Weight(share.Micrograms, c.tag) + afterWeight
 	}
 	if share.Unweighed > 0 {
 		unweighed = telling.Count(share.Unweighed, "part") + " not weighed"

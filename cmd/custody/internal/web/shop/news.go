@@ -18,7 +18,7 @@ import (
 // Versions has the topics change with the book, and with the minute because goods become late.
 func (s *server) Versions() (topics, rest string, err error) {
 	version, err := s.Dealer.Storage.Version()
-	rest = fmt.Sprint(s.chart.state().version(), s.backup.Read())
+	rest = fmt.Sprint(s.backup.Read())
 	return fmt.Sprint(version, s.drafts.topics(), s.Dealer.Now().Truncate(time.Minute).Unix()), rest, err
 }
 

@@ -32,7 +32,6 @@ type server struct {
 	keyScopes atomic.Uint32 // see learnScopes
 	used      sync.Map      // of request ids, each with the text of its last result
 
-	chart        originChart
 	drafts       shopDrafts
 	slow         slowPages
 	declarations declarations

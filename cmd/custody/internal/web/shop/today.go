@@ -41,7 +41,7 @@ type day struct {
 	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
 	Sections   []*section
-	Chart      chartState
+	Chart      chart
 	InStock    int
 }
 
@@ -77,8 +77,8 @@ func (v *visit) readDay() (d day, err error) {
 	if d.Unanswered, err = v.Dealer.Supplier.Unanswered(); err != nil {
 		return d, err
 	}
-	err = v.updateChart()
-	d.Chart = v.chart.state()
+	d.Chart.OriginShares, err = v.Dealer.Supplier.OriginShares()
+	d.Chart.tag = v.InUnit()
 	return d, err
 }
 
