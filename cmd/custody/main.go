@@ -9,8 +9,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime"
-	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -25,7 +23,7 @@ import (
 )
 
 func main() {
-	delayFirstCollection()
+	tuneCollector()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The second signal ends a program that the first one could not: one that
 	// waits for a pipe to be opened, say.
@@ -53,13 +51,6 @@ func run(ctx context.Context, program string, args []string, stdin io.Reader, st
 		},
 	}
 	return a.Run(ctx, args, commands(a)...)
-}
-
-// delayFirstCollection lets the heap grow to 32 MiB, and then restores the collector's default. Most commands end before.
-func delayFirstCollection() {
-	if os.Getenv("GOGC") == "" {
-		runtime.AddCleanup(new(*byte), func(percent int) { debug.SetGCPercent(percent) }, debug.SetGCPercent(800))
-	}
 }
 
 // commands are all that the program has; what is below one of them, its package adds.

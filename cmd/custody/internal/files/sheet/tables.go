@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"io"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,8 @@ type Table struct {
 	Name    string
 	Columns []Column
 	Rows    [][]string
+	// Stream, if set, stands for Rows, which would take too much memory. It runs twice.
+	Stream iter.Seq[[]string]
 }
 
 // columnWidthMax is in characters.
@@ -61,13 +64,22 @@ func (t Table) write(file *excelize.File, headerStyle int) error {
 	if err != nil {
 		return err
 	}
+	rows := t.Stream
+	if rows == nil {
+		rows = slices.Values(t.Rows)
+	}
+	widths := make([]int, len(t.Columns))
+	for row := range rows {
+		for i, width := range widths {
+			if width < columnWidthMax && width < len(row[i]) {
+				widths[i] = max(width, utf8.RuneCountInString(row[i]))
+			}
+		}
+	}
 	header := make([]any, len(t.Columns))
 	for i, c := range t.Columns {
 		header[i] = excelize.Cell{StyleID: headerStyle, Value: c.Header}
-		width := utf8.RuneCountInString(c.Header)
-		for _, row := range t.Rows {
-			width = max(width, utf8.RuneCountInString(row[i]))
-		}
+		width := max(widths[i], utf8.RuneCountInString(c.Header))
 		if err := out.SetColWidth(i+1, i+1, float64(min(width+2, columnWidthMax))); err != nil {
 			return err
 		}
@@ -78,8 +90,10 @@ func (t Table) write(file *excelize.File, headerStyle int) error {
 	if err := out.SetRow("A1", header); err != nil {
 		return err
 	}
-	for n, row := range t.Rows {
-		if err := out.SetRow("A"+strconv.Itoa(n+2), cellsOf(t.Columns, row)); err != nil {
+	n := 1
+	for row := range rows {
+		n++
+		if err := out.SetRow("A"+strconv.Itoa(n), cellsOf(t.Columns, row)); err != nil {
 			return err
 		}
 	}

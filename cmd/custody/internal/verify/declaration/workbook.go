@@ -118,6 +118,11 @@ func (d *Declaration) materialsTable() sheet.Table {
 	t := table("Materials", "Stock number*", "Name*", "Goods", "Customs code", "Part", "Material", "#Weight", "Unit", "Origin", "Possible countries",
 		"Mine", "Producer", "Refiner", "Refiner id", "Reported on", "Also named", "Evidence", "Who says so", "Owners", "Item id",
 		"Treatments", "Route", "Stops and warnings")
+	t.Stream = d.materialRows
+	return t
+}
+
+func (d *Declaration) materialRows(yield func([]string) bool) {
 	for _, item := range d.Items {
 		var adverse []string
 		for _, c := range item.Concerns {
@@ -130,14 +135,15 @@ func (d *Declaration) materialsTable() sheet.Table {
 		}
 		for _, m := range item.Materials {
 			number, unit := amount(m.Mass, m.unit)
-			t.Rows = append(t.Rows, []string{
+			if !yield([]string{
 				item.Own.Stock, item.Own.Name, item.What, item.HSCode, m.Part, m.Material, number, unit, m.OriginText(), m.countryCodes(),
 				m.Mine, m.producerText(), m.Refiner, m.RefinerID, m.ReportedOn, m.Earlier, m.Evidence, m.WhoSays, strings.Join(m.Owners(), "\n"), item.ID,
 				telling.TreatmentWords(m.Treatments), item.route, strings.Join(adverse, "\n"),
-			})
+			}) {
+				return
+			}
 		}
 	}
-	return t
 }
 
 func (d *Declaration) refinersTable() sheet.Table {
