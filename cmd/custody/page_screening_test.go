@@ -31,7 +31,7 @@ func TestScreeningPage(t *testing.T) {
 
 	b.Open(shop.Address + "screening")
 	b.Click("Load a list")
-	b.Choose("The list", "download.csv", sure(os.ReadFile("internal/sanctions/testdata/sdn.csv")))
+	b.Choose("The list", "download.csv", sure(os.ReadFile("internal/files/sanctions/testdata/sdn.csv")))
 	b.Click("Load it")
 	b.Shows("Loaded OFAC (date not stated; without aliases): 4 names")
 	b.Click("Back to screening", "Choose rules")

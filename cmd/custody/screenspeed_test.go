@@ -49,7 +49,7 @@ func TestLargeScreening(t *testing.T) {
 	}
 	sure(0, stream.Close())
 
-	d.types("sanctions", "add", sure(filepath.Abs("internal/sanctions/testdata/table.csv")))
+	d.types("sanctions", "add", sure(filepath.Abs("internal/files/sanctions/testdata/table.csv")))
 	if dir := os.Getenv("CUSTODY_OFAC_DIR"); dir != "" {
 		d.types("sanctions", "add", dir)
 	}
