@@ -43,9 +43,9 @@ func (s *Service) find(q TableQuery, needs need) (*finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.tableRows(lines, needs == needTable || q.Past && f.listed.Search != nil)
+	rows, err := s.tableRows(lines, needs == needTable || q.Past && (needs == needTotals || f.listed.Search != nil))
 	if err == nil && f.listed.Search != nil {
-		err = s.addCountries(rows)
+		err = s.addPast(rows)
 	}
 	if err != nil {
 		return nil, err

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -31,7 +30,7 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 		lines[i] = n.Line(row)
 	}
 	table, err := s.tableRows(lines, true)
-	err = cmp.Or(err, s.addCountries(table))
+	err = cmp.Or(err, s.addPast(table))
 	listings := make([]*book.Listing, len(table))
 	for i, row := range table {
 		listings[i] = row.listing(true)
@@ -81,35 +80,6 @@ func (s *Service) tableRows(lines []*Line, withTrades bool) ([]TableRow, error) 
 	return rows, err
 }
 
-// addCountries gives rows the countries of origin in their stored summaries. Keywords has only the registered ones.
-func (s *Service) addCountries(rows []TableRow) error {
-	var summarized []*book.Row
-	for _, r := range rows {
-		if r.Cached.At != 0 {
-			summarized = append(summarized, &r.Row)
-		}
-	}
-	for batch := range slices.Chunk(summarized, modelBatch) {
-		found, err := s.SummariesOf(batch)
-		if err != nil {
-			return err
-		}
-		for i, r := range rows {
-			if found[r.ID] == nil {
-				continue
-			}
-			for _, part := range found[r.ID].Parts {
-				for _, o := range part.Origins {
-					for code := range strings.FieldsSeq(o.Countries) {
-						rows[i].countries = words.AppendOnce(rows[i].countries, telling.Country(code))
-					}
-				}
-			}
-		}
-	}
-	return nil
-}
-
 // listing returns all but the Specs.
 func (r TableRow) listing(withWords bool) *book.Listing {
 	l := &book.Listing{
@@ -136,7 +106,7 @@ func (r TableRow) listing(withWords bool) *book.Listing {
 		book.ByPrice:    key(l.Currency == "", []byte(l.Currency), binary.BigEndian.AppendUint64(nil, l.Cents)),
 	}
 	if withWords {
-		l.Words, l.TradeWords = textOf(r.Line)+fold(r.countries...), fold(r.Supplier, r.Invoice)
+		l.Words, l.TradeWords = textOf(r.Line)+fold(r.countries...), fold(r.Supplier, r.Invoice)+fold(r.inputs...)
 		for _, t := range r.trades {
 			l.TradeWords += fold(t.Name, t.Address, t.Invoice, t.Price.String(), t.Note)
 		}

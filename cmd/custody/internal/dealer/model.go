@@ -67,7 +67,7 @@ func (s *Service) BuildModel(m book.Model, under any, build Builder) (unbuilt []
 }
 
 // dependentsOf returns the other items whose rows may rest on some items: what came out of them, which shares their
-// purchase and their supplier's answers, and the pieces that any of these is set in.
+// purchase and their supplier's answers, what was made of them, and the pieces that any of these is set in.
 func (s *Service) dependentsOf(items []ledger.ItemID) ([]ledger.ItemID, error) {
 	descents, err := s.Book.Descents()
 	if err != nil {
@@ -87,6 +87,13 @@ func (s *Service) dependentsOf(items []ledger.ItemID) ([]ledger.ItemID, error) {
 	}
 	for i := 0; i < len(all); i++ {
 		add(parts[all[i]]...)
+	}
+	made, err := s.Book.MadeOf(all)
+	if err != nil {
+		return nil, err
+	}
+	for _, goods := range made {
+		add(goods...)
 	}
 	for done := 0; done < len(all); {
 		batch := all[done:min(done+modelBatch, len(all))]

@@ -37,9 +37,10 @@ type Stock struct {
 // Totals adds lines up.
 type Totals struct {
 	Count      int      `json:"count"`
-	Micrograms uint64   `json:"micrograms"` // of loose stones and pearls
-	Prices     []string `json:"prices"`     // a sum for each currency: "4500 EUR"
-	Unpriced   int      `json:"unpriced"`   // lines that are in no sum
+	Micrograms uint64   `json:"micrograms"`    // of loose stones and pearls
+	Prices     []string `json:"prices"`        // a sum for each currency: "4500 EUR"
+	Unpriced   int      `json:"unpriced"`      // lines that are in no sum
+	Gone       int      `json:"gone,omitzero"` // lines that the weights and prices leave out
 }
 
 // Stock answers a query from the book's copy.

@@ -58,8 +58,8 @@ type TableRow struct {
 	Invoice  string
 	Bought   time.Time
 
-	trades    []*book.Trade
-	countries []string // see addCountries
+	trades            []*book.Trade
+	countries, inputs []string // see addPast
 }
 
 // Weight returns the row's weight in the unit of its trade, or "" if it is unknown.
@@ -80,7 +80,6 @@ type Table struct {
 	Totals
 	Metal      uint64 // micrograms of jewelry and metal
 	Unweighed  int
-	Gone       int      // rows that the weights and prices leave out
 	HasPrivate bool     // a row has a warning that an Export leaves out
 	Suppliers  []string // of the whole stock, sorted
 }
@@ -101,9 +100,11 @@ func (s *Service) Table(q TableQuery) (*Table, error) {
 	return t, err
 }
 
-// inTotals reports whether a list adds up a row that is gone. What was used up or set would count twice.
+// inTotals reports whether a list adds up a row that is gone. What was used up or set would count twice, and a lot that
+// only a part was bought from was never the business's.
 func (q Query) inTotals(r TableRow) bool {
-	return q.State == Gone || r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.View.GetWithin()) == 0
+	sold := slices.ContainsFunc(r.trades, func(t *book.Trade) bool { return !t.Purchase })
+	return q.State == Gone || sold && r.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.View.GetWithin()) == 0
 }
 
 // total adds up weights and prices. Customers' repairs are in no sum.
@@ -160,7 +161,7 @@ func (t *Table) Summary(tag telling.Tag) []string {
 		parts = append(parts, fmt.Sprintf("%d without a price", t.Unpriced))
 	}
 	if t.Gone > 0 {
-		parts = append(parts, fmt.Sprintf("%d sold or gone, not in the totals", t.Gone))
+		parts = append(parts, fmt.Sprintf("%d sold, set or gone, not in the totals", t.Gone))
 	}
 	return parts
 }

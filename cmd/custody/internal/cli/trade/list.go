@@ -31,6 +31,7 @@ func List(a *cli.App) *cobra.Command {
 		Short: "List your stock, late items first, with totals",
 		Long: `List all that you hold or own: your number, the goods, report number, price and state.
 What is late comes first, then what is due. Words and flags narrow the list.
+To search by supplier, invoice or customer, use 'custody find'.
 Customers' pieces that are here for repair are no stock; --state repair lists them.
 
 --csv and --xlsx write a table for a spreadsheet to FILE or to standard output.

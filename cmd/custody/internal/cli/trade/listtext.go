@@ -162,6 +162,9 @@ func totalsText(t dealer.Totals, shown int) string {
 	if text = words.Join(", ", text, strings.Join(t.Prices, " + ")); t.Unpriced > 0 && len(t.Prices) > 0 {
 		text += fmt.Sprintf(" (%d without a price)", t.Unpriced)
 	}
+	if t.Gone > 0 && (t.Micrograms > 0 || len(t.Prices) > 0) {
+		text += fmt.Sprintf("; the sums leave out %d used up, set or gone", t.Gone)
+	}
 	if shown < t.Count {
 		text += fmt.Sprintf("; the first %d are shown", shown)
 	}

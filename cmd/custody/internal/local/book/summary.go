@@ -171,14 +171,23 @@ func (b *Book) Summaries(items []ledger.ItemID, found func(ledger.ItemID, []byte
 
 // MadeOf returns, for each of some items, the goods that it went into or is set in.
 func (b *Book) MadeOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	return b.sourceLinks("source", "item", sources)
+}
+
+// SourcesOf returns, for each of some items that has a summary, itself, its parts and what they came from.
+func (b *Book) SourcesOf(items []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	return b.sourceLinks("item", "source", items)
+}
+
+func (b *Book) sourceLinks(from, to string, keys []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
 	all := map[ledger.ItemID][]ledger.ItemID{}
-	var sourceID, itemID string
-	chosen := oneOf("source", sources)
-	return all, b.each(`SELECT source, item FROM cache_sources WHERE `+chosen.where, []any{&sourceID, &itemID}, func() error {
-		source, sourceErr := ledger.ParseItemID(sourceID)
-		item, err := ledger.ParseItemID(itemID)
-		all[source] = append(all[source], item)
-		return cmp.Or(sourceErr, err)
+	var keyID, valueID string
+	chosen := oneOf(from, keys)
+	return all, b.each(`SELECT `+from+`, `+to+` FROM cache_sources WHERE `+chosen.where, []any{&keyID, &valueID}, func() error {
+		key, keyErr := ledger.ParseItemID(keyID)
+		value, err := ledger.ParseItemID(valueID)
+		all[key] = append(all[key], value)
+		return cmp.Or(keyErr, err)
 	}, chosen.args...)
 }
 

@@ -130,7 +130,15 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	s.BuyRings(Castings, "R", 1)
 	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Country of mining", "Namibia")))
 
-	for text, want := range map[string]int{"delta": 2, "7001": 2, "vendor": 1, "namibia": 1} {
+	stone := s.Stone("D")
+	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{stone.Item}, origin.Bought{Supplier: "Example Harbor"}))
+	s.SetInPiece(stone, "gold 18k 4g")
+	melee := Must(s.Fresh().ResolveItem(t.Context(), "M"))
+	s.Do(s.Workshop.PlanTransform(t.Context(), RingOf(melee, "MADE")))
+	whole.Micrograms -= whole.Micrograms * 5 / 200
+
+	WantEqual(t, "weight bought", Must(s.Fresh().Stock(dealer.Query{Text: "vendor", Past: true})).Totals.Micrograms, 400_000)
+	for text, want := range map[string]int{"delta": 3, "7001": 3, "vendor": 1, "namibia": 1, "harbor": 1} {
 		found := Must(s.Fresh().Matching(dealer.Query{Text: text, Past: true}))
 		WantEqual(t, text, len(slices.DeleteFunc(found, func(l *dealer.Line) bool { return l.State != dealer.InStock })), want)
 	}
