@@ -23,7 +23,7 @@ TOOLS        := bin/tools
 TOOL_SOURCES := scripts/tools/go.mod scripts/tools/go.sum $(wildcard scripts/tools/*/*.go)
 
 .DEFAULT_GOAL := help
-.PHONY: bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
+.PHONY: bench-shop bench-summaries bench-screen bench-declare bench-import bench-page help build demo lan members test test-all test-long test-concurrency test-race test-simulation windows-test chaos chaos-properties chaos-simulation chaos-processes chaos-shops mistakes check generate bench bench-growth fuzz histories clean
 
 # These targets run long tests.
 test-long test-race bench-page operations-test chaos-processes mistakes histories: export CUSTODY_LONG_TESTS = 1
@@ -70,6 +70,9 @@ screenshots: ## retake the pictures in docs/images from the running product; nee
 
 bench-page: ## time the shop's page with 20,000 pieces that have photos, and the check page; needs Chromium
 	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -timeout 30m -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
+
+bench-shop: build ## time lists, screening and declaring in a shop on its own with ITEMS rings; on Linux
+	scripts/largeshop.py bin $(ITEMS)
 
 bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux
 	CUSTODY_LARGE_STOCK=1 $(GO) test -count 1 -v -run TestLargeDeclaration ./cmd/custody

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""Measures commands in a shop on its own with many made-up rings. It needs Linux.
+
+usage: largeshop.py FOLDER-OF-PROGRAMS [RINGS]
+
+Each command starts the shop's node anew. CPU time and peak memory are those of both programs together.
+"""
+import ctypes
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+
+PR_SET_CHILD_SUBREAPER = 36
+
+COMMANDS = [
+    "import rings.csv --nature natural --currency USD --confirm-materials --yes",
+    "list",
+    "list",
+    "list --limit 50",
+    "find R-777",
+    "gaps",
+    "gaps",
+    "screen --stock --policy us",
+    "declare --all --for US --out declared",
+    "verify declared",
+]
+
+
+def write_list(count):
+    with open("rings.csv", "w") as out:
+        print("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Stone,Stone Wt,Stone 2,Stone 2 Wt,Supplier,Invoice No,Price", file=out)
+        for i in range(count):
+            print(f"R-{i},Ruby and diamond ring {i},18K,4.{i % 100:02},0.{10 + i % 89},{1 + i % 20},Ruby,1.{i % 97:02},"
+                  f"Sapphire,0.{20 + i % 50},Example Works {i % 3},INV-{i // 50},{300 + i}", file=out)
+
+
+def run(programs, args):
+    """Returns the resource use of custody, and of the node that it leaves running."""
+    env = {"HOME": os.getcwd(), "CUSTODY_HOME": os.getcwd(), "CUSTODY_PASSPHRASE_FILE": "passphrase", "PATH": programs}
+    client = subprocess.Popen([os.path.join(programs, "custody"), *args], env=env, stdout=subprocess.DEVNULL)
+    _, status, usage = os.wait4(client.pid, 0)
+    all_usage = [usage]
+    with open(f"/proc/self/task/{os.getpid()}/children") as children:
+        for pid in map(int, children.read().split()):
+            os.kill(pid, signal.SIGTERM)
+            all_usage.append(os.wait4(pid, 0)[2])
+    if status != 0:
+        sys.exit(f"custody {' '.join(args)} failed")
+    return all_usage
+
+
+def main():
+    programs, count = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 20_000
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        with open(os.open("passphrase", os.O_WRONLY | os.O_CREAT, 0o600), "w") as out:
+            out.write("made up for this run\n")
+        write_list(count)
+        run(programs, ["start", "--name", "Example Shop", "--country", "US", "--work-factor", "4"])
+        for command in COMMANDS:
+            usage = run(programs, command.split())
+            seconds, mebibytes = sum(u.ru_utime + u.ru_stime for u in usage), sum(u.ru_maxrss for u in usage) >> 10
+            print(f"{seconds:7.2f} s {mebibytes:5} MiB  {command}", flush=True)
+
+
+main()
