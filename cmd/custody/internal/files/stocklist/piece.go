@@ -297,7 +297,9 @@ func (b *bill) metalLine(m *metalLine, count uint32) *custodyv1.BillLine {
 	case m.Fineness == 0 || m.Fineness == 10_000:
 		line.Composition = []*custodyv1.Constituent{{Metal: m.Metal, Micrograms: m.Micrograms}}
 	default:
-		line.Composition = typedgoods.Composition([]typedgoods.Share{{m.Metal, uint64(m.Fineness)}, {custodyv1.Metal_METAL_OTHER, uint64(10_000 - m.Fineness)}}, m.Micrograms)
+		line.Composition = typedgoods.Composition([]typedgoods.Share{
+			{Metal: m.Metal, Parts: uint64(m.Fineness)}, {Metal: custodyv1.Metal_METAL_OTHER, Parts: uint64(10_000 - m.Fineness)},
+		}, m.Micrograms)
 	}
 	for _, c := range line.Composition {
 		c.Micrograms = scale(c.Micrograms, uint64(count), 1)
