@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/roster"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
