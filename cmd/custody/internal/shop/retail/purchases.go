@@ -43,7 +43,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 	if err := q.check(); err != nil {
 		return nil, 0, err
 	}
-	credits, err := s.book.Credits() // the return of a part may not have touched the cached purchase
+	credits, err := s.book.Credits()
 	if err != nil {
 		return nil, 0, err
 	}
