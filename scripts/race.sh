@@ -10,4 +10,5 @@ if ! command -v "${cc%% *}" >/dev/null; then
 	echo "race detector: skipped: no C compiler (${cc%% *} is not installed)"
 	exit 0
 fi
-CGO_ENABLED=1 exec "$go" test -race "$@"
+# SQLite is C code translated to Go. Instrumented, it makes a test of the client ten times slower.
+CGO_ENABLED=1 exec "$go" test -race -gcflags='modernc.org/...=-race=false -d=checkptr=0' "$@"
