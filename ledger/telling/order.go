@@ -26,21 +26,35 @@ func summaryMatter(p summary.Part) rules.Matter     { return p.Matter }
 func recordedMatter(p provenance.Part) rules.Matter { return p.Matter }
 
 func stones[P any](all []P, matter func(P) rules.Matter) []P {
-	parts := slices.DeleteFunc(slices.Clone(all), func(p P) bool { return !IsStone(matter(p).Material) })
-	each := func(p P) uint64 { return matter(p).Mass / uint64(max(matter(p).Count, 1)) }
-	slices.SortStableFunc(parts, func(a, b P) int { return cmp.Compare(each(b), each(a)) })
-	return parts
+	return ranked(all, matter, func(m rules.Matter) (uint64, bool) { return m.Mass / uint64(max(m.Count, 1)), IsStone(m.Material) })
 }
 
 func metals[P any](all []P, matter func(P) rules.Matter) []P {
-	isOther := func(p P) bool { return matter(p).Material != custodyv1.Material_MATERIAL_METAL }
-	parts := slices.DeleteFunc(slices.Clone(all), isOther)
-	rank := func(p P) uint64 {
-		if isBareGold(matter(p)) {
-			return 0
+	return ranked(all, matter, func(m rules.Matter) (uint64, bool) {
+		isMetal := m.Material == custodyv1.Material_MATERIAL_METAL
+		if isBareGold(m) {
+			return 0, isMetal
 		}
-		return matter(p).Mass + 1
+		return m.Mass + 1, isMetal
+	})
+}
+
+// ranked returns the parts that have a rank, the highest first. Parts are large, so it sorts their indexes.
+func ranked[P any](all []P, matter func(P) rules.Matter, rank func(rules.Matter) (uint64, bool)) []P {
+	type place struct {
+		index int
+		rank  uint64
 	}
-	slices.SortStableFunc(parts, func(a, b P) int { return cmp.Compare(rank(b), rank(a)) })
+	places := make([]place, 0, 8)
+	for i := range all {
+		if r, ok := rank(matter(all[i])); ok {
+			places = append(places, place{i, r})
+		}
+	}
+	slices.SortStableFunc(places, func(a, b place) int { return cmp.Compare(b.rank, a.rank) })
+	parts := slices.Grow(all[:0:0], len(places))
+	for _, p := range places {
+		parts = append(parts, all[p.index])
+	}
 	return parts
 }

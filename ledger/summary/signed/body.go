@@ -80,7 +80,7 @@ func (l *layout) append(out []byte, from reflect.Value) []byte {
 	for i := range l.bindings {
 		b := &l.bindings[i]
 		switch value := from.Field(b.index); {
-		case value.Kind() == reflect.Slice && value.Len() == 0, value.IsZero():
+		case isEmpty(value):
 		case b.packed:
 			var packed []byte
 			for i := range value.Len() {
@@ -96,6 +96,17 @@ func (l *layout) append(out []byte, from reflect.Value) []byte {
 		}
 	}
 	return out
+}
+
+// isEmpty is false for a struct, whose fields would be walked twice; binding.append omits an empty one.
+func isEmpty(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Slice, reflect.String:
+		return v.Len() == 0
+	case reflect.Struct:
+		return false
+	}
+	return v.IsZero()
 }
 
 func (b *binding) append(out []byte, v reflect.Value) []byte {
@@ -180,7 +191,9 @@ func (b *binding) decode(in []byte, tagBytes int, to reflect.Value, depth int) (
 			rest = rest[tagBytes+n:]
 		}
 	}
-	to.Set(reflect.MakeSlice(to.Type(), count, count))
+	to.Grow(count)
+	to.SetLen(count)
+	to.SetCap(count)
 	for i := 0; i < count && err == nil; i++ {
 		in, err = b.decodeValue(in[tagBytes:], to.Index(i), depth)
 	}
