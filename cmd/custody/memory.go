@@ -9,8 +9,9 @@ import (
 
 const (
 	firstPercent = 800       // lets the heap grow to 32 MiB; most commands end before
-	heapGoal     = 384 << 20 // beyond it, the heap grows by as little as percentMin
+	heapGoal     = 320 << 20 // beyond it, the heap grows by as little as percentMin
 	percentMin   = 35
+	percentMax   = 200
 )
 
 // tuneCollector spares short commands a collection, and keeps large jobs from doubling their memory.
@@ -27,6 +28,6 @@ func setGCPercent(percent int) {
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 		metrics.Read(live)
 		room := int(100*heapGoal/max(live[0].Value.Uint64(), 1<<20)) - 100
-		setGCPercent(min(max(room, percentMin), 100))
+		setGCPercent(min(max(room, percentMin), percentMax))
 	}, struct{}{})
 }

@@ -48,7 +48,7 @@ func (t Table) copyWithRows(archive *zip.Writer, sheet *zip.File) error {
 		number := strconv.Itoa(n)
 		w.WriteString(`<row r="` + number + `">`)
 		for i, cell := range row {
-			t.Columns[i].writeCell(w, letters[i]+number, cell)
+			t.Columns[i].writeCell(w, letters[i], number, cell)
 		}
 		w.WriteString(`</row>`)
 	}
@@ -56,11 +56,13 @@ func (t Table) copyWithRows(archive *zip.Writer, sheet *zip.File) error {
 	return w.Flush()
 }
 
-func (c Column) writeCell(w *bufio.Writer, name, cell string) {
+func (c Column) writeCell(w *bufio.Writer, letters, row, cell string) {
 	if cell == "" {
 		return
 	}
-	w.WriteString(`<c r="` + name)
+	w.WriteString(`<c r="`)
+	w.WriteString(letters)
+	w.WriteString(row)
 	if value, ok := c.number(cell); ok {
 		w.WriteString(`"><v>` + strconv.FormatFloat(value, 'f', -1, 64) + `</v></c>`)
 		return

@@ -70,7 +70,7 @@ func (s *Service) fetchSummarized(
 		return nil, nil, err
 	}
 	known := &views{core: s.core}
-	goods, err := known.load(chosen.ids)
+	goods, err := known.loadStanding(chosen.ids)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -166,6 +166,13 @@ func batchesOf(members []byte, proved *bundle.Report, list []*signed.Summary) (b
 		file, err := summaryFile(members, proved, list[:n])
 		if err != nil {
 			return nil, err
+		}
+		_, statements, err := signed.SplitFile(file)
+		if err != nil {
+			return nil, err
+		}
+		for i, s := range statements {
+			list[i].Payload = s.Payload // keep one copy
 		}
 		b, err := declaration.ExtractSummaries(file, &signed.Report{Members: proved, Summaries: list[:n]})
 		if err != nil {

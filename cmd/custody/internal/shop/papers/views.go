@@ -2,6 +2,7 @@ package papers
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -18,22 +19,29 @@ type views struct {
 	known sync.Map // of *custodyv1.ItemView, by item
 }
 
-// load reads many items from the book at once, and returns each one once.
-func (v *views) load(ids []ledger.ItemID) (goods []book.Copy, _ error) {
-	rows, err := v.core.Book.RowsByID(ids)
+// loadStanding reads from the book where many items are and who has them, and returns each one once. It leaves out
+// their descriptions, which take most of the memory.
+func (v *views) loadStanding(ids []ledger.ItemID) (goods []book.Copy, _ error) {
 	seen := map[ledger.ItemID]bool{}
-	for _, id := range ids {
-		c := book.Copy{ID: id}
-		if row := rows[id]; row != nil && row.View != nil {
-			c = row.Copy
-			v.known.Store(id, c.View)
+	for some := range slices.Chunk(ids, summariesPerFile) {
+		rows, err := v.core.Book.RowsByID(some)
+		if err != nil {
+			return nil, err
 		}
-		if !seen[id] {
-			seen[id] = true
-			goods = append(goods, c)
+		for _, id := range some {
+			c := book.Copy{ID: id}
+			if row := rows[id]; row != nil && row.View != nil {
+				c.Place, c.View = row.Place, row.View
+				c.View.Registration, c.View.Matter = nil, nil
+				v.known.Store(id, c.View)
+			}
+			if !seen[id] {
+				seen[id] = true
+				goods = append(goods, c)
+			}
 		}
 	}
-	return goods, err
+	return goods, nil
 }
 
 // reset forgets all but the views of some rows.
@@ -49,8 +57,13 @@ func (v *views) get(ctx context.Context, id ledger.ItemID) (*custodyv1.ItemView,
 	if view, ok := v.known.Load(id); ok {
 		return view.(*custodyv1.ItemView), nil
 	}
-	if goods, err := v.load([]ledger.ItemID{id}); err != nil || goods[0].View != nil {
-		return goods[0].View, err
+	rows, err := v.core.Book.Rows(book.WithID(id))
+	if err != nil {
+		return nil, err
+	}
+	if len(rows) > 0 && rows[0].View != nil {
+		v.known.Store(id, rows[0].View)
+		return rows[0].View, nil
 	}
 	response, err := v.core.Client.GetItem(ctx, id, client.Linearizable)
 	if err != nil && !wire.RefusedFor(err, client.ReasonNotFound) {

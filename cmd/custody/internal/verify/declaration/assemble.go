@@ -44,9 +44,16 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 		oldest = min(oldest, b.time)
 	}
 	d.ProofDay = dayOf(oldest)
+	forms, purchases := pool[[]itemStatement]{}, pool[map[int][]Purchase]{}
 	for _, item := range items {
 		if err := item.complete(own); err != nil {
 			return nil, err
+		}
+		if len(item.statements) > 0 {
+			item.statements = forms.share(item.statements[0].form.Mass.Text, item.statements)
+		}
+		if byPart := own.Bought[item.ID]; len(byPart[0]) > 0 {
+			own.Bought[item.ID] = purchases.share(byPart[0][0].Supplier+byPart[0][0].Invoice, byPart)
 		}
 		if !item.summarized {
 			d.Unsummarized++

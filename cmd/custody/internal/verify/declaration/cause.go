@@ -19,6 +19,8 @@ type Cause struct {
 	ofFigures bool // the declarant corrects a karat or weight
 }
 
+func (c Cause) key() [3]string { return [3]string{c.Code, c.Rank.String(), c.Text} }
+
 // Causes is a list of causes, the most serious first.
 type Causes []*Cause
 
@@ -38,7 +40,7 @@ func group(items []*Item, of func(*Item) []Cause) Causes {
 			if c.Text == "" {
 				continue
 			}
-			key := [3]string{c.Code, c.Rank.String(), c.Text}
+			key := c.key()
 			if all[key] == nil {
 				all[key] = &Cause{Code: c.Code, Rank: c.Rank, Text: c.Text}
 			}

@@ -31,6 +31,13 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 	if err != nil {
 		return 0, fmt.Errorf("cannot be computed: %w", err)
 	}
+	r, same, err := want.matches(r)
+	if err != nil {
+		return 0, fmt.Errorf("cannot be read: %w", err)
+	}
+	if same {
+		return Recomputed, nil
+	}
 	bytesMax := sizeMax(want.size)
 	got, err := keep(file, bytesMax, func(w io.Writer) error {
 		n, err := io.Copy(w, io.LimitReader(r, bytesMax+1))

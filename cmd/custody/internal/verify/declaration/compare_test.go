@@ -1,6 +1,7 @@
 package declaration
 
 import (
+	"archive/zip"
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"testing"
+	"testing/iotest"
 
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -153,4 +155,24 @@ func FuzzTextDigest(f *testing.F) {
 			t.Errorf("%q in writes of %d bytes: %v, want %v", text, size+1, got, want)
 		}
 	})
+}
+
+func TestMatchesLosesNoByte(t *testing.T) {
+	t.Parallel()
+	for _, size := range []int{1, 1<<16 - 1, 1 << 16, 1<<17 + 1} {
+		own := bytes.Repeat([]byte("abcdefg"), size)[:size:size]
+		f := must(keep(JSONFile, 0, func(w io.Writer) error {
+			_, err := w.Write(own)
+			return err
+		}))
+		for i, other := range [][]byte{own, nil, own[1:], own[:size-1], append(own, 'x'), append(own[:size-1:size-1], 'x')} {
+			whole, same, err := f.matches(bytes.NewReader(other))
+			if err != nil || same != (i == 0) || !same && !bytes.Equal(must(io.ReadAll(whole)), other) {
+				t.Errorf("%d bytes, case %d: same is %v, error %v", size, i, same, err)
+			}
+		}
+		if _, same, err := f.matches(io.MultiReader(bytes.NewReader(own), iotest.ErrReader(zip.ErrChecksum))); same || err != zip.ErrChecksum {
+			t.Errorf("%d bytes with a wrong checksum: same is %v, error %v", size, same, err)
+		}
+	}
 }

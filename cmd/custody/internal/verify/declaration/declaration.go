@@ -130,12 +130,24 @@ type Item struct {
 
 // Material is a part of an item that has one origin. Each metal of an alloy is one.
 type Material struct {
-	Line       int      `json:"bill_line,omitempty"` // of the piece or set item that Of names
-	Of         string   `json:"of"`
-	Part       string   `json:"part"`     // such as "18K gold 4.20 g"
-	Material   string   `json:"material"` // such as "gold" or "natural ruby"
-	Code       string   `json:"material_code"`
-	Mass       Mass     `json:"mass"` // of a metal: its fine content
+	Line     int    `json:"bill_line,omitempty"` // of the piece or set item that Of names
+	Of       string `json:"of"`
+	Part     string `json:"part"`     // such as "18K gold 4.20 g"
+	Material string `json:"material"` // such as "gold" or "natural ruby"
+	Code     string `json:"material_code"`
+	Mass     Mass   `json:"mass"` // of a metal: its fine content
+	*Particulars
+	// Bought is the declarant's word on its suppliers. With the entries, those outside the ledger are in Chains.
+	Bought []Purchase `json:"bought_from,omitempty"`
+
+	part       int             // index in the summary
+	mixed      bool            // the part has lots of several origins, so that its summary does not say who supplied this one
+	owners     []string        // see ownerLines; shared
+	correction *summary.Change // the declarant's, of the undocumented countries
+}
+
+// Particulars are the facts of a material that do not depend on its item. Materials share equal ones.
+type Particulars struct {
 	Alloying   bool     `json:"alloying,omitempty"`
 	Unlisted   bool     `json:"unlisted,omitempty"`   // stands for what an incomplete bill leaves out
 	Treatments []string `json:"treatments,omitempty"` // codes, recorded or found
@@ -159,14 +171,10 @@ type Material struct {
 	// Chains has the owners, oldest first, of each lot that went into the material.
 	Chains   [][]Step `json:"chains"`
 	MoreLots int      `json:"more_lots,omitempty"` // beyond lotsMax; they have no chain here
-	// Bought is the declarant's word on its suppliers. With the entries, those outside the ledger are in Chains.
-	Bought []Purchase `json:"bought_from,omitempty"`
 
-	mixed          bool   // the part has lots of several origins, so that its summary does not say who supplied this one
 	natureMark     string // these three are of its part in a signed summary
 	kimberley      bool
 	processedIn    []string
-	part           int                // index in the summary
 	unit           custodyv1.Material // decides between carats and grams
 	originDisputed bool               // Disputed also covers its nature
 	late           bool               // see summary.Origin.Late
@@ -174,13 +182,11 @@ type Material struct {
 	diamond        bool    // and no imitation
 	listed         []Cause // see listedNames
 	cultivated     bool
-	unasked        bool            // a request to a supplier has no row for it
-	lots           []Step          // the first step of every lot
-	supplied       bool            // a supplier's declaration gives its origin, and not only a name
-	owners         []string        // see ownerLines; shared
-	otherNames     string          // Earlier without the countries, which Text has
-	undocumented   string          // the countries, if no document gives them
-	correction     *summary.Change // the declarant's, of those
+	unasked        bool   // a request to a supplier has no row for it
+	lots           []Step // the first step of every lot
+	supplied       bool   // a supplier's declaration gives its origin, and not only a name
+	otherNames     string // Earlier without the countries, which Text has
+	undocumented   string // the countries, if no document gives them
 	word           summary.Word
 	sayers         []string // the parties that stated the origin or filed the copies
 }

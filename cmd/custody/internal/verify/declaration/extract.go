@@ -111,8 +111,10 @@ func (b *Batch) Mentioned() (items []ledger.ItemID, lots, owners []string) {
 			for _, first := range m.lots {
 				lots = append(lots, first.lot)
 			}
-			for _, step := range slices.Concat(m.Chains...) {
-				owners = append(owners, step.Party)
+			for _, chain := range m.Chains {
+				for _, step := range chain {
+					owners = append(owners, step.Party)
+				}
 			}
 		}
 	}

@@ -34,8 +34,8 @@ type filing struct {
 }
 
 // CorrectsFigures reports whether the declarant corrects a karat or a weight.
-func (f *filing) CorrectsFigures() bool {
-	return slices.ContainsFunc(f.Items, func(i *Item) bool { return i.figures != nil })
+func (d *Declaration) CorrectsFigures() bool {
+	return slices.ContainsFunc(d.Items, func(i *Item) bool { return i.figures != nil })
 }
 
 // lineRow is a value with the items that have it.
@@ -216,11 +216,11 @@ func (f *filing) AnswerNote() string {
 var shownElsewhere = []string{"alloy-unknown", "origin-unknown", "related-goods"}
 
 // lineRows lists each distinct value once, in order of appearance.
-func lineRows[T any](items []*Item, of func(*Item) []T) (rows []*lineRow[T]) {
-	byKey := map[string]*lineRow[T]{}
+func lineRows[T Cause | chain | string](items []*Item, of func(*Item) []T) (rows []*lineRow[T]) {
+	byKey := map[[3]string]*lineRow[T]{}
 	for _, item := range items {
 		for _, value := range of(item) {
-			key := fmt.Sprint(value)
+			key := keyOf(value)
 			if byKey[key] == nil {
 				byKey[key] = &lineRow[T]{Value: value}
 				rows = append(rows, byKey[key])
@@ -229,6 +229,16 @@ func lineRows[T any](items []*Item, of func(*Item) []T) (rows []*lineRow[T]) {
 		}
 	}
 	return rows
+}
+
+func keyOf(value any) [3]string {
+	switch v := value.(type) {
+	case Cause:
+		return v.key()
+	case chain:
+		return [3]string{v.Material, strings.Join(v.Owners, "\n")}
+	}
+	return [3]string{value.(string)}
 }
 
 func sourceOf(m *Material) source {

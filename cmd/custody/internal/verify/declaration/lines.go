@@ -68,15 +68,25 @@ func groupLines(items []*Item, to Destination) (lines []*Line) {
 		masses   []uint64
 	}
 	alike := map[[sha256.Size]byte][]candidate{}
+	namesakes := map[[2]string]int{}
 	for _, item := range items {
-		key, masses := item.asLine.key(to)
-		at := slices.IndexFunc(alike[key], func(c candidate) bool { return slices.EqualFunc(c.masses, masses, weighAlike) })
-		if at < 0 {
-			at = len(alike[key])
-			lines = append(lines, item.asLine)
-			alike[key] = append(alike[key], candidate{len(lines), masses})
+		namesakes[[2]string{item.asLine.Name, item.asLine.What}]++
+	}
+	place := func(l *Line) (position int) {
+		if namesakes[[2]string{l.Name, l.What}] > 1 { // else it needs no key, which is slow
+			key, masses := l.key(to)
+			for _, c := range alike[key] {
+				if slices.EqualFunc(c.masses, masses, weighAlike) {
+					return c.position
+				}
+			}
+			alike[key] = append(alike[key], candidate{len(lines) + 1, masses})
 		}
-		position := alike[key][at].position
+		lines = append(lines, l)
+		return len(lines)
+	}
+	for _, item := range items {
+		position := place(item.asLine)
 		if item.line = position; numbered {
 			item.line = item.Own.Line
 		}

@@ -28,6 +28,7 @@ func (item *Item) addMaterials(s *summary.Summary) {
 		}
 		for _, o := range part.Origins {
 			m := *blank
+			m.Particulars = new(*blank.Particulars)
 			m.addOrigin(o, otherNature(s, n, o))
 			if telling.MayBePlatingOf(s, part) {
 				m.Material = telling.PossiblyPlating
@@ -43,12 +44,13 @@ func newMaterial(s *summary.Summary, index int) *Material {
 	part := s.Parts[index]
 	matter := part.Matter
 	return &Material{
-		unasked: !isAsked(matter), cultivated: MayBeCultivated(matter), part: index, Treatments: part.Treatments(),
-		Line: part.Line, Unlisted: part.Unlisted, unit: matter.Material,
-		diamond:  matter.Material == custodyv1.Material_MATERIAL_DIAMOND && matter.Nature != custodyv1.Nature_NATURE_IMITATION,
-		Part:     partName(s, part),
+		part: index, Line: part.Line, Part: partName(s, part),
 		Material: materialName(matter), Code: materialCode(matter), Mass: massOf(matter.Mass, matter.Material),
-		Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
+		Particulars: &Particulars{
+			unasked: !isAsked(matter), cultivated: MayBeCultivated(matter), Treatments: part.Treatments(),
+			Unlisted: part.Unlisted, unit: matter.Material, Origin: Origin{Kind: unknown, Text: unknown}, Evidence: unknown,
+			diamond: matter.Material == custodyv1.Material_MATERIAL_DIAMOND && matter.Nature != custodyv1.Nature_NATURE_IMITATION,
+		},
 	}
 }
 

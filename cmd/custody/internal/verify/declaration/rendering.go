@@ -2,6 +2,7 @@ package declaration
 
 import (
 	"archive/zip"
+	"bufio"
 	"bytes"
 	"cmp"
 	"crypto/sha256"
@@ -39,6 +40,27 @@ type rendered struct {
 }
 
 func (f *rendered) open() io.Reader { return s2.NewReader(bytes.NewReader(f.packed.Bytes())) }
+
+// matches reports whether r has exactly the file's bytes, which is much faster than a digest. If not, whole has all
+// that r had.
+func (f *rendered) matches(r io.Reader) (whole io.Reader, same bool, _ error) {
+	const block = 64 << 10
+	own, other := bufio.NewReaderSize(f.open(), block), bufio.NewReaderSize(r, block)
+	for equal := int64(0); ; equal += block {
+		want, _ := own.Peek(block) // it is in memory
+		got, err := other.Peek(block)
+		switch {
+		case err != nil && err != io.EOF:
+			return nil, false, err
+		case !bytes.Equal(got, want):
+			return io.MultiReader(io.LimitReader(f.open(), equal), other), false, nil
+		case err == io.EOF:
+			return nil, true, nil
+		}
+		_, _ = own.Discard(block)
+		_, _ = other.Discard(block)
+	}
+}
 
 // keep stores what write writes, and works out its digest. A workbook may unpack to at most bytesMax.
 func keep(file string, bytesMax int64, write func(io.Writer) error) (_ *rendered, err error) {

@@ -20,7 +20,8 @@ func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
 	members := proved.Members
 	b := &Batch{summaries: file, ledger: members.Ledger, ledgerName: members.Genesis.Name, size: math.MaxUint64, time: math.MaxUint64}
 	b.rulesVersion = members.Governance.RulesVersion()
-	chains := chainCache{}
+	chains, particulars, gaps := chainCache{}, pool[*Particulars]{}, pool[[]Cause]{}
+	b.heads = make([]Head, 0, len(proved.Summaries))
 	for _, s := range proved.Summaries {
 		s = s.WithBody()
 		item, err := newItem(s.Item, s.Body)
@@ -29,6 +30,12 @@ func ExtractSummaries(file []byte, proved *signed.Report) (*Batch, error) {
 		}
 		item.addSigned(s, chains)
 		item.addGaps()
+		var kinds string
+		for _, m := range item.Materials {
+			m.Particulars = particulars.share(m.Code+m.Text+m.Producer+m.Refiner, m.Particulars)
+			kinds += m.Code
+		}
+		item.gaps = gaps.share(kinds, slices.Clip(item.gaps)) // so that adding a gap copies them
 		b.items = append(b.items, item)
 		b.signed = append(b.signed, item.signed)
 		b.heads = append(b.heads, headOf(s))

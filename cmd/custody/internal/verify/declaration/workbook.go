@@ -71,6 +71,9 @@ func (d *Declaration) aboutTable() sheet.Table {
 		{"Weights", "Metals are given by their fine content. What was not weighed is in no sum."},
 		{"Owners", "Oldest first. [Brackets] mark where the ledger does not show who owned the goods."},
 	}
+	if d.CorrectsFigures() {
+		t.Rows = append(t.Rows, []string{"Totals", "Weights and totals are as recorded, without the corrected karats and weights."})
+	}
 	if to := d.Declarant.For; to != "" {
 		heading := [][]string{{"For*", to.Purpose()}}
 		for _, f := range d.Declarant.ShipmentFacts() {
