@@ -137,7 +137,7 @@ func (i *Item) takeCurrent() {
 	v := i.current()
 	i.Matter = v.matter
 	i.Origin = v.components
-	i.Lines = nil
+	i.Lines = slices.Grow([]Part(nil), len(v.lines))
 	i.Claims = nil
 	for n, line := range v.lines {
 		i.Lines = append(i.Lines, Part{Item: i, Line: n + 1, Matter: v.matter.Bill[n], Components: line})

@@ -23,7 +23,13 @@ type likeness struct {
 	kind  custodyv1.OriginKind
 }
 
+// emptyMix is what goes into a registration. It is never modified.
+var emptyMix mix
+
 func mixOf(components []Component) *mix {
+	if len(components) == 0 {
+		return &emptyMix
+	}
 	m := &mix{components: components, sources: map[rules.Source]*blend{}, alike: map[likeness]*blend{}}
 	for _, c := range components {
 		like := likeness{c.Metal, c.Kind}

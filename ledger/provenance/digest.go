@@ -66,7 +66,7 @@ func (g *support) isPlain() bool {
 }
 
 // digest returns the history of a component. The part from its last mixing back is cached, so that all goods from one
-// melt share it.
+// melt share it. So is a history that consists of its first record.
 func (c Component) digest() *digest {
 	if c.support == nil {
 		return &digest{}
@@ -77,7 +77,7 @@ func (c Component) digest() *digest {
 	for ; mixing.next != nil; mixing = mixing.next {
 		recent = append(recent, mixing)
 	}
-	if len(mixing.from) == 0 && mixing.superseded == nil {
+	if len(recent) > 0 && len(mixing.from) == 0 && mixing.superseded == nil {
 		return g.digest(append(recent, mixing))
 	}
 	earlier := mixing.digested.Load()
@@ -97,7 +97,7 @@ func (c Component) digest() *digest {
 		}
 	}
 	// The output of a mixing usually adds nothing to it.
-	if len(recent) == 1 && recent[0].isPlain() && earlier.ever.has(*recent[0].source) {
+	if len(recent) == 0 || len(recent) == 1 && recent[0].isPlain() && earlier.ever.has(*recent[0].source) {
 		return earlier
 	}
 	return g.digest(recent).join(earlier)

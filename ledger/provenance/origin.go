@@ -36,8 +36,9 @@ type Origin struct {
 // Origins returns origin, level, basis and warnings for every part of an item, in the order of
 // [Item.Parts]. It is the function that section 19 of ledger/SPEC.md defines; every output derives from it.
 func Origins(item *Item) []PartOrigin {
-	var list []PartOrigin
-	for _, part := range item.Parts() {
+	parts := item.Parts()
+	list := slices.Grow([]PartOrigin(nil), len(parts))
+	for _, part := range parts {
 		origins := make([]Origin, len(part.Components))
 		for n, c := range part.Components {
 			origins[n] = c.Origin()

@@ -155,9 +155,15 @@ func (cache *Cache) readOwn(item *provenance.Item) []record {
 	parts := origins(item)
 	records := make([]record, len(parts))
 	for i, part := range parts {
+		history := cache.withLateDocuments(part.PaperTrail(), part.Part)
+		if i > 0 && records[i-1].sharesCourse(part.Item, history) {
+			records[i] = records[i-1]
+			records[i].PartOrigin, records[i].history = part, history
+			continue
+		}
 		c := cache.courseOf(part.Part)
 		records[i] = record{
-			PartOrigin: part, history: cache.withLateDocuments(part.PaperTrail(), part.Part), course: c, cache: cache, all: records,
+			PartOrigin: part, history: history, course: c, cache: cache, all: records,
 			stages:    c.stages(func(c *course) []*course { return c.eventful }),
 			allStages: sync.OnceValue(func() []stage { return c.stages(func(c *course) []*course { return c.inputs }) }),
 		}
@@ -166,6 +172,13 @@ func (cache *Cache) readOwn(item *provenance.Item) []record {
 		records[i].late = r.readLateNews()
 	}
 	return records
+}
+
+// sharesCourse reports whether another part has the course of r: both have only ever been in one item, and have the
+// same documents.
+func (r record) sharesCourse(item *provenance.Item, h provenance.History) bool {
+	return item == r.Item && len(item.Inputs) == 0 &&
+		slices.Equal(h.Documents, r.history.Documents) && slices.Equal(h.Superseded, r.history.Superseded)
 }
 
 func (r record) summarize() Part {
@@ -209,7 +222,12 @@ func (r record) summarize() Part {
 // origin summarizes one component, without its former records.
 func (r record) origin(component int, mistaken []uint64) Origin {
 	from := r.Origins[component]
-	words := r.cache.words.get(from.WordKey(), func(provenance.Key) Origin { return r.cache.wordsOf(from) })
+	var words Origin
+	if len(r.Item.Inputs) == 0 { // it has no ancestors whose words other goods share
+		words = r.cache.wordsOf(from)
+	} else {
+		words = r.cache.words.get(from.WordKey(), func(provenance.Key) Origin { return r.cache.wordsOf(from) })
+	}
 	o := completeOrigin(words, r.Matter, from)
 	o.Slips = r.slips(from, o.Earlier, mistaken)
 	r.addLateNames(&o, component)

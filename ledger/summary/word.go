@@ -59,6 +59,9 @@ func documentOf(a *provenance.Attestation) Document {
 }
 
 func (cache *Cache) count(documents []*provenance.Attestation) []Document {
+	if len(documents) == 0 {
+		return nil
+	}
 	if cache.limited {
 		return countDocuments(documents, documentOf, issuersMax)
 	}
