@@ -83,6 +83,10 @@ func (p *Past) relation(party ledger.PartyID, goods signed.Subject, at signed.Mo
 	if !ok || goods.CutOff < item.Registered || goods.CutOff >= at.Size {
 		return signed.Unrelated
 	}
+	untouched := item.LastIndex <= goods.CutOff && item.Status == rules.Live && !item.Set()
+	if s := (Stage{Title: item.Title}); untouched && !goods.Portion && s.Owns(party) && !s.soldBy(party) {
+		return signed.Owner // the state tells, without reading any entry
+	}
 	then, now := p.Piece(item.ID, goods.CutOff), p.Piece(item.ID, at.Size-1)
 	current := max(now.Changed, p.Stage(item.ID, at.Size-1).Changed) <= goods.CutOff
 	unmoved := p.Piece(item.ID, Now).Changed <= goods.CutOff
