@@ -47,6 +47,7 @@ type Walk struct {
 	Size       uint64
 	Governance []uint64 // the entries below Size whose kind governs
 	Entry      func(index uint64) ([]byte, error)
+	Decoded    map[uint64]*ledger.Event // the events that the caller has already, by entry; it may be nil
 }
 
 // From calls use, in order, with some entries and all that they build on. The event is nil if the entry has none.
@@ -65,7 +66,7 @@ func (w Walk) From(indexes []uint64, use func(*ledger.Entry, *ledger.Event, rule
 			return fmt.Errorf("read entry %d: %w", index, err)
 		}
 		sequencer := state.sequencerAt(w.Ledger, e)
-		event, rejection := replayOwn(sequencer, w.Genesis, e)
+		event, rejection := w.replay(sequencer, e)
 		if rejection != nil {
 			return fmt.Errorf("replay entry %d: %w", index, rejection)
 		}
@@ -80,12 +81,14 @@ func (w Walk) From(indexes []uint64, use func(*ledger.Entry, *ledger.Event, rule
 	return nil
 }
 
-func replayOwn(sequencer *rules.Sequencer, genesis *ledger.Genesis, e *ledger.Entry) (*ledger.Event, *ledger.Rejection) {
+func (w Walk) replay(sequencer *rules.Sequencer, e *ledger.Entry) (event *ledger.Event, rejection *ledger.Rejection) {
 	if !e.Kind.HasEvent() {
-		_, rejection := sequencer.Redo(genesis, e, nil)
+		_, rejection = sequencer.Redo(w.Genesis, e, nil)
 		return nil, rejection
 	}
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, e.Signed)
+	if event = w.Decoded[e.Index]; event == nil {
+		event, rejection = ledger.DecodeEvent(ledger.RulesVersionNewest, e.Signed)
+	}
 	if rejection != nil {
 		return nil, rejection
 	}

@@ -26,6 +26,7 @@ type View struct {
 	ctx    context.Context
 	traces *traceCache
 
+	flags    memo[ledger.ItemID, bool]
 	news     memo[goods, []news]
 	inputs   memo[inputs, []news]
 	local    memo[ledger.ItemID, []news]
@@ -48,6 +49,8 @@ type View struct {
 func newView(ctx context.Context, table store.Table, size uint64, traces *traceCache) *View {
 	return &View{tables: tables{table: table, size: size}, ctx: ctx, traces: traces}
 }
+
+func (v *View) flagged(item ledger.ItemID) bool { return v.flags.get(item, v.tables.flagged) }
 
 // memo caches the results of a function.
 type memo[K comparable, V any] map[K]V

@@ -153,7 +153,9 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*c
 	if err != nil {
 		return nil, err
 	}
-	r.digest = digest(payloads)
+	if len(r.unasked) > 0 {
+		r.digest = digest(payloads)
+	}
 	allowance := 2 * time.Since(began) // the others have the same work
 	defer time.AfterFunc(listsPatience+allowance, cancel).Stop()
 	hedge := time.NewTicker(listsHedge + allowance)

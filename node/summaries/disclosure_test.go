@@ -10,7 +10,6 @@ import (
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -167,14 +166,5 @@ func TestUnicodeTablesOfNames(t *testing.T) {
 	}
 	if got := fmt.Sprintf("%.8x", h.Sum(nil)); got != "60a26f918d445c6c" {
 		t.Errorf("the tables changed (%s); keep the old ones for version 1 of summaries", got)
-	}
-}
-
-func TestCacheEndsWithItsHead(t *testing.T) {
-	var c cache
-	subjects := []signed.Subject{{CutOff: 1}, {CutOff: 2}}
-	c.put(signed.Head{Size: 5}, subjects[:1], []Result{{Payload: []byte{1}}})
-	if c.get(signed.Head{Size: 5}, subjects[:1]) == nil || c.get(signed.Head{Size: 5}, subjects) != nil || c.get(signed.Head{Size: 6}, subjects[:1]) != nil {
-		t.Error("the cache must answer exactly for its head and subjects")
 	}
 }

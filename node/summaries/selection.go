@@ -3,6 +3,7 @@ package summaries
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -16,15 +17,19 @@ import (
 
 // selection has the full histories of the items that can affect some summaries.
 type selection struct {
-	Source
+	Source    // without its View
+	index     recorder
 	histories map[ledger.ItemID][]uint64
 	events    map[uint64]*ledger.Event
+	entries   map[uint64][]byte
 }
 
 // selectEntries selects all entries on the subjects, their ancestors, the pieces that any of them was set in, their
 // earlier records, and the rest of each lot that its registrant corrected.
 func (s Source) selectEntries(ctx context.Context, subjects []signed.Subject) (*selection, error) {
-	c := &selection{s, map[ledger.ItemID][]uint64{}, map[uint64]*ledger.Event{}}
+	recorded := recorder{s.View, &inputs{until: math.MaxUint64, answers: map[int]any{}}}
+	s.View = nil
+	c := &selection{s, recorded, map[ledger.ItemID][]uint64{}, map[uint64]*ledger.Event{}, map[uint64][]byte{}}
 	var open []ledger.ItemID
 	for _, subject := range subjects {
 		open = append(open, subject.Item)
@@ -37,7 +42,7 @@ func (s Source) selectEntries(ctx context.Context, subjects []signed.Subject) (*
 		}
 		if !visited[open[0]] {
 			visited[open[0]] = true
-			for _, p := range s.View.Predecessors(open[0]) {
+			for _, p := range c.index.Predecessors(open[0]) {
 				open = append(open, p.Item)
 			}
 		}
@@ -51,7 +56,7 @@ func (s Source) selectEntries(ctx context.Context, subjects []signed.Subject) (*
 			if setsParts(event) {
 				open = append(open, event.Outputs()...)
 			}
-			if _, registered := event.Body.(*custodyv1.ItemRegister); registered {
+			if _, registered := event.Body.(*custodyv1.ItemRegister); registered && len(history) > 1 { // else nothing became of the lot
 				if err := c.addLot(ctx, open[0]); err != nil {
 					return nil, err
 				}
@@ -75,7 +80,7 @@ func (c selection) addAppealed(ctx context.Context) error {
 	}
 	for _, event := range c.events {
 		if dispute, _ := event.Body.(*custodyv1.Dispute); upheld[event.ID] && len(dispute.GetEvent()) == len(event.ID) {
-			if index, ok := c.View.RulingEntry(ledger.EventID(dispute.Event)); ok && c.events[index] == nil {
+			if index := c.index.rulingEntry(ledger.EventID(dispute.Event)); index != 0 && c.events[index] == nil {
 				rulings = append(rulings, index)
 			}
 		}
@@ -101,7 +106,8 @@ func (c selection) addAppealed(ctx context.Context) error {
 func (c selection) reading() provenance.Reading {
 	r := c.Reading()
 	r.Advise = c.selectedList
-	r.Late = selectedNews{c.View, c.histories}
+	r.Refiled = c.index.refiled
+	r.Late = selectedNews{c.index, c.histories}
 	return r
 }
 
@@ -121,7 +127,7 @@ func (c selection) selectedList(item ledger.ItemID, cutOff uint64) []advisory.Ad
 	if _, selected := c.histories[item]; !selected {
 		return nil
 	}
-	return c.advise(item, cutOff)
+	return c.index.advise(item, cutOff)
 }
 
 func setsParts(event *ledger.Event) bool {
@@ -143,6 +149,7 @@ func (c selection) history(ctx context.Context, item ledger.ItemID) ([]uint64, e
 		return true, c.add(ctx, index, raw)
 	})
 	c.histories[item] = history
+	c.index.items = append(c.index.items, item)
 	return history, err
 }
 
@@ -157,7 +164,7 @@ func (c selection) add(ctx context.Context, index uint64, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	c.events[index] = applied.Event
+	c.events[index], c.entries[index] = applied.Event, raw
 	return ctx.Err()
 }
 
@@ -165,7 +172,7 @@ func (c selection) add(ctx context.Context, index uint64, raw []byte) error {
 // its first sale to a member. That shows whether anybody can have relied on the wrong record.
 func (c selection) addLot(ctx context.Context, registered ledger.ItemID) error {
 	var until uint64
-	for _, until = range c.View.LotCorrections(registered) {
+	for _, until = range c.index.lotCorrections(registered) {
 		raw, err := c.Log.Entry(until)
 		if err == nil {
 			err = c.add(ctx, until, raw)

@@ -68,16 +68,15 @@ func (s *Service) results(
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if results = s.cache.get(head, subjects); results != nil {
-		return results, nil
-	}
+	id := requestOf(head.Version, subjects)
+	answer := s.cache.get(id)
 	err = s.index.Read(ctx, log, head.Size, func(view *advisories.View) (err error) {
-		results, err = Source{s.genesis, log, view, head}.Results(ctx, subjects)
+		answer, err = answer.refresh(ctx, Source{s.genesis, log, view, head}, subjects)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	s.cache.put(head, subjects, results)
-	return results, nil
+	s.cache.put(id, &computed{head, cloneResults(answer.results), answer.inputs})
+	return answer.results, nil
 }

@@ -59,11 +59,19 @@ func PayloadsOf(results []Result) (payloads [][]byte) {
 
 // Results is like Payloads, and says which must not go to a reader.
 func (s Source) Results(ctx context.Context, subjects []signed.Subject) ([]Result, error) {
+	c, err := s.compute(ctx, subjects)
+	if err != nil {
+		return nil, err
+	}
+	return c.results, nil
+}
+
+func (s Source) compute(ctx context.Context, subjects []signed.Subject) (*computed, error) {
 	chosen, err := s.selectEntries(ctx, subjects)
 	if err != nil {
 		return nil, err
 	}
-	g, err := s.graph(ctx, chosen)
+	g, err := chosen.graph(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +98,7 @@ func (s Source) Results(ctx context.Context, subjects []signed.Subject) ([]Resul
 			results[i].Withheld = hides(body, late.Disclose(item))
 		}
 	}
-	return results, nil
+	return &computed{s.Head, results, chosen.index.inputs}, nil
 }
 
 // hides reports whether a summary of version 1 has no stop, and lacks a stop, a warning or a listed country of version 2.
@@ -109,17 +117,18 @@ func hides(first, late *summary.Summary) bool {
 	return false
 }
 
-// graph replays the chosen entries and all that they link to, and adds the ledger's recalls, dismissals and revocations.
-func (s Source) graph(ctx context.Context, chosen *selection) (*provenance.Graph, error) {
-	governance, err := s.Log.GovernanceEntries(s.Head.Size)
+// graph replays the selected entries and all that they link to, and adds the ledger's recalls, dismissals and revocations.
+func (c selection) graph(ctx context.Context) (*provenance.Graph, error) {
+	governance, err := c.Log.GovernanceEntries(c.Head.Size)
 	if err != nil {
 		return nil, err
 	}
-	b := provenance.NewBuilder(s.Head.Ledger, s.Genesis)
-	decisions := s.View.Decisions()
+	c.index.governance = len(governance)
+	b := provenance.NewBuilder(c.Head.Ledger, c.Genesis)
+	decisions := c.index.decisions()
 	decideBefore := func(index uint64) error {
 		at, replayed := slices.BinarySearch(decisions, index)
-		err := s.applyDecisions(b, decisions[:at])
+		err := c.applyDecisions(b, decisions[:at])
 		if replayed {
 			at++
 		}
@@ -130,10 +139,13 @@ func (s Source) graph(ctx context.Context, chosen *selection) (*provenance.Graph
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		return s.Log.Entry(index)
+		if raw := c.entries[index]; raw != nil {
+			return raw, nil
+		}
+		return c.Log.Entry(index)
 	}
-	walk := bundle.Walk{Genesis: s.Genesis, Ledger: s.Head.Ledger, Size: s.Head.Size, Governance: governance, Entry: read}
-	err = walk.From(slices.Collect(maps.Keys(chosen.events)), func(entry *ledger.Entry, event *ledger.Event, changes rules.Changes) error {
+	walk := bundle.Walk{Genesis: c.Genesis, Ledger: c.Head.Ledger, Size: c.Head.Size, Governance: governance, Entry: read, Decoded: c.events}
+	err = walk.From(slices.Collect(maps.Keys(c.events)), func(entry *ledger.Entry, event *ledger.Event, changes rules.Changes) error {
 		if err := decideBefore(entry.Index); err != nil {
 			return err
 		}
@@ -141,15 +153,18 @@ func (s Source) graph(ctx context.Context, chosen *selection) (*provenance.Graph
 			b.AddParties(changes.Parties...)
 			return nil
 		}
+		if document, _ := event.Body.(*custodyv1.Attest); document.GetExpiresMs() >= c.Head.At {
+			c.index.until = min(c.index.until, document.GetExpiresMs())
+		}
 		return b.Apply(provenance.Applied{Event: event, Index: entry.Index, RecordedAt: entry.RecordedAt, Changes: changes})
 	})
 	if err == nil {
-		err = decideBefore(s.Head.Size)
+		err = decideBefore(c.Head.Size)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return b.Graph(chosen.reading())
+	return b.Graph(c.reading())
 }
 
 // Reading returns how a graph of the ledger must be read for signed.Compute.
