@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -232,11 +233,18 @@ func (s *ledgerService) ListItems(ctx context.Context, request *custodyv1.ListIt
 		if err != nil {
 			return err
 		}
+		omitted, err := omittedItems(ctx, snapshot, request.GetHolder(), after, size)
+		if err != nil {
+			return err
+		}
 		bytes := 0
 		for i, id := range ids {
 			if i == size || bytes >= PageBytesMax {
 				response.NextPageToken = query.token(ids[i-1][:])
 				break
+			}
+			if omitted[id] {
+				continue
 			}
 			view, err := s.listed(ctx, snapshot, id)
 			if err != nil {
@@ -251,6 +259,20 @@ func (s *ledgerService) ListItems(ctx context.Context, request *custodyv1.ListIt
 		return nil
 	})
 	return answer(response, err)
+}
+
+// omittedItems returns the items that a page of a holder's list leaves out under contract.OmitOwnedHeader. To bound the
+// work it looks at twice the page's size of owned items, so a holder that has lent most of its goods still gets some.
+func omittedItems(ctx context.Context, snapshot *store.Snapshot, holder []byte, after ledger.ItemID, size int) (map[ledger.ItemID]bool, error) {
+	if holder == nil || !slices.Contains(metadata.ValueFromIncomingContext(ctx, contract.OmitOwnedHeader), "true") {
+		return nil, nil
+	}
+	owned, err := snapshot.Items(store.ByOwner, ledger.PartyID(holder), after, min(2*size, store.PageMax))
+	omitted := make(map[ledger.ItemID]bool, len(owned))
+	for _, id := range owned {
+		omitted[id] = true
+	}
+	return omitted, err
 }
 
 // listed gives the view of an item in a list; nil for one that is not live any more, as the

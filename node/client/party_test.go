@@ -89,6 +89,12 @@ func TestPartiesSeeTheirTrade(t *testing.T) {
 		if holds, had, sent := list(c, client.ItemQuery{Holder: &test.party}), list(c, client.ItemQuery{Had: &test.party}), list(c, client.ItemQuery{OfferedTo: &test.party}); holds != test.holds || had != test.had || sent != test.sent {
 			t.Errorf("%s holds %d, had %d, is sent %d", test.who, holds, had, sent)
 		}
+		if held := list(c, client.ItemQuery{Holder: &test.party, OmitOwned: true}); held != 0 {
+			t.Errorf("%s holds %d items of others", test.who, held)
+		}
+		if owned := list(c, client.ItemQuery{Owner: &test.party, OmitOwned: true}); owned != test.holds {
+			t.Errorf("%s owns %d", test.who, owned)
+		}
 		found, err := c.FindClaim(ctx, report, client.Linearizable)
 		if err != nil || found.Claims != 1 || len(found.Associations) != 1 {
 			t.Errorf("%s finds %v, %v", test.who, found, err)

@@ -8,9 +8,11 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -215,6 +217,8 @@ type ItemQuery struct {
 	OfferedTo *ledger.PartyID
 	// Had lists items that a party had and has no longer, each as of when it lost it.
 	Had *ledger.PartyID
+	// OmitOwned, with Holder, lets the node leave out the items that Owner lists too. An earlier release still sends them.
+	OmitOwned bool
 }
 
 func (q ItemQuery) request() *custodyv1.ListItemsRequest {
@@ -241,6 +245,9 @@ func (q ItemQuery) request() *custodyv1.ListItemsRequest {
 // given exactly once; one that comes or goes meanwhile may or may not be. The
 // last pair has an error if the listing could not be finished.
 func (c *Client) ListItems(ctx context.Context, query ItemQuery, consistency Consistency) iter.Seq2[*custodyv1.ItemView, error] {
+	if query.OmitOwned {
+		ctx = metadata.AppendToOutgoingContext(ctx, contract.OmitOwnedHeader, "true")
+	}
 	return func(yield func(*custodyv1.ItemView, error) bool) {
 		request := query.request()
 		request.PageSize = pageSize

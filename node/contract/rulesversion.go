@@ -14,6 +14,10 @@ import (
 // with the release to install, since the caller would take its answers for forgeries.
 const RulesVersionHeader = "custody-rules-version"
 
+// OmitOwnedHeader is the gRPC metadata key by which a caller of ListItems by holder lets the node leave out the items that
+// the list by owner has too. Its value is "true". An earlier release ignores it, whereas it would refuse a new field.
+const OmitOwnedHeader = "custody-omit-owned"
+
 // WithRulesVersion has every call of a connection name the version that this program knows.
 func WithRulesVersion() grpc.DialOption {
 	return grpc.WithPerRPCCredentials(header{RulesVersionHeader: fmt.Sprint(ledger.RulesVersionNewest)})

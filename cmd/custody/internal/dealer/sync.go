@@ -201,7 +201,7 @@ func (u *update) listAll(ctx context.Context) error {
 		return err
 	}
 	me := &u.Book.Party
-	return u.compare(ctx, known, []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me}}...)
+	return u.compare(ctx, known, []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me, OmitOwned: true}}...)
 }
 
 // compare marks what the lists have otherwise than the book, and what they lack.
