@@ -85,7 +85,7 @@ func finishCopy(path string, compact bool) error {
 	}
 	defer b.Close() // nothing is left to write
 	b.untracked = true
-	const forTemporary = `PRAGMA journal_mode = off; PRAGMA synchronous = off; PRAGMA temp_store = memory`
+	const forTemporary = `PRAGMA journal_mode = off; PRAGMA synchronous = off`
 	if _, err := b.db.Exec(forTemporary); err != nil {
 		return err
 	}

@@ -127,6 +127,7 @@ func connect(path string) (*Book, error) {
 	const options = "?mode=rw&_txlock=immediate&_pragma=busy_timeout(60000)&_pragma=synchronous(extra)" +
 		"&_pragma=fullfsync(on)" + // without it, macOS leaves a commit in the drive's cache
 		"&_pragma=recursive_triggers(on)" + // so that a replaced row counts as deleted
+		"&_pragma=temp_store(memory)" + // or each statement of a large transaction writes its own journal to a file
 		"&_pragma=secure_delete(on)&_pragma=cache_size(-12000)"
 	connector, err := sqlite.NewConnector("file:" + url.PathEscape(path) + options)
 	if err != nil {
@@ -135,6 +136,12 @@ func connect(path string) (*Book, error) {
 	db := sql.OpenDB(cachingConnector{connector})
 	db.SetMaxOpenConns(1)
 	return &Book{Path: path, db: db}, nil
+}
+
+// useTemporaryFiles is for statements that may copy the whole book. A failure only costs memory or time.
+func (b *Book) useTemporaryFiles() (restore func()) {
+	_, _ = b.db.Exec(`PRAGMA temp_store = file`)
+	return func() { _, _ = b.db.Exec(`PRAGMA temp_store = memory`) }
 }
 
 func (b *Book) prepare(t *Tx) error {

@@ -112,6 +112,7 @@ func (b *Book) Forget(mentions []Mention) error {
 		return err
 	}
 	removeLeftovers(b.Path)
+	defer b.useTemporaryFiles()()
 	_, err = b.db.Exec(`VACUUM`) // pages that were split may hold old copies
 	return errors.Join(b.failed(err), os.RemoveAll(b.Path+PapersSuffix))
 }

@@ -87,7 +87,7 @@ func (b *Book) RecordedSince(m Mark) (all []Loss, err error) {
 		WHERE `+noteOf(lossSettled, "event")+` IS NULL ORDER BY entry`,
 		[]any{&event, &item, &l.Entry, &at, &l.Title, &l.Signed, &offer, &l.Source}, func() (err error) {
 			var copied ledger.SignedEvent
-			if l.copied = json.Unmarshal(offer, &copied) == nil; l.copied {
+			if l.copied = offer != nil && json.Unmarshal(offer, &copied) == nil; l.copied {
 				l.Signed = copied.Event
 			}
 			if l.Item, err = ledger.ParseItemID(item); err != nil {

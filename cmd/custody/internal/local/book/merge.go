@@ -20,6 +20,7 @@ func (b *Book) withOther(path string, update func(func(*Tx) error) error, change
 	if _, err := b.db.Exec(`ATTACH ? AS other`, path); err != nil {
 		return b.failed(err)
 	}
+	defer b.useTemporaryFiles()()
 	_, err := b.db.Exec(`PRAGMA other.synchronous = off`) // it is a temporary file
 	if err == nil {
 		err = update(func(t *Tx) error {
