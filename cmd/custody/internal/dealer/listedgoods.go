@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -85,21 +87,15 @@ func (w Watch) Goods(goods *summary.Summary) string {
 		strings.ToUpper(r.Verdict.String()), w.title, strings.Join(r.Texts, "; "), r.Rule, strings.TrimSpace(r.Because))
 }
 
+// Mentions reports whether Registration may have a sentence for any goods that state these countries and names.
+func (w Watch) Mentions(s typedgoods.Stated) bool {
+	return w.screener.Mentions(slices.Collect(maps.Keys(s.Countries)), slices.Collect(maps.Keys(s.Names)))
+}
+
 // Registration is like Goods for goods that are yet to be registered.
 func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
-	countries := []string{goods.ProcessedIn, goods.CustomsOrigin, goods.ExportedFrom}
-	var names []string
-	add := func(origins []*custodyv1.OriginComponent) {
-		for _, o := range origins {
-			countries = append(countries, o.Countries...)
-			names = append(names, o.Mine, o.Producer, o.Refiner, o.RefinerId)
-		}
-	}
-	add(goods.Origin)
-	for _, line := range goods.Bill {
-		add(line.Origin)
-	}
-	if !w.screener.Mentions(countries, names) {
+	var stated typedgoods.Stated
+	if stated.Add(goods); !w.Mentions(stated) {
 		return "", nil
 	}
 	me := rules.Party{ID: w.service.Book.Party}

@@ -131,7 +131,7 @@ var currencyCode = lazyregexp.New(`^[A-Za-z]{3}$`)
 
 // choice gives a valid answer as a value of an enum.
 func choice[E words.Enum](a Answers, key string, otherwise E) E {
-	value, _ := words.Parse[E](a[key])
+	value, _ := words.Lookup[E](a[key])
 	return cmp.Or(value, otherwise)
 }
 

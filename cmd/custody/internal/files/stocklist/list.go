@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -98,6 +99,7 @@ type List struct {
 	Entries    []Entry
 	RowAnswers map[string]string // by row id
 	Accepted   []string          // ids of the rows that only KeyConfirm confirms
+	Stated     typedgoods.Stated // by the good rows
 
 	answers Answers
 	named   parse.Kind // what the file's name mentions

@@ -28,6 +28,17 @@ const (
 	originAsRead = "origin as read"
 )
 
+// MayBeMisread is true of all goods that have Misreadings, whatever their row says.
+func MayBeMisread(goods *custodyv1.ItemRegister) bool {
+	return slices.ContainsFunc(goods.Bill, hasBareCountries) || hasBareCountries(typedgoods.AsLine(goods))
+}
+
+// hasBareCountries reports whether a line is of stones with one origin, which names no mine or producer.
+func hasBareCountries(l *custodyv1.BillLine) bool {
+	return telling.IsStone(l.Material) && len(l.Origin) == 1 &&
+		l.Origin[0].Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED && l.Origin[0].Mine+l.Origin[0].Producer == ""
+}
+
 // Misreadings holds the countries of imported goods against the name and details that the book has of their row.
 func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]string) (found []Misreading) {
 	lines := goods.Bill
@@ -35,10 +46,7 @@ func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]
 		lines = []*custodyv1.BillLine{typedgoods.AsLine(goods)}
 	}
 	for _, l := range lines {
-		if !telling.IsStone(l.Material) || len(l.Origin) != 1 || details[originAsRead] != "" {
-			continue
-		}
-		if c := l.Origin[0]; c.Kind != custodyv1.OriginKind_ORIGIN_KIND_MINED || c.Mine+c.Producer != "" {
+		if !hasBareCountries(l) || details[originAsRead] != "" {
 			continue
 		}
 		m := misreadingOf(l, lines, goods.CustomsOrigin, name, details)

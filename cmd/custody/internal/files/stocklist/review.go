@@ -239,6 +239,7 @@ func (v *review) file(r *reading) {
 	for _, w := range r.warnings {
 		p.warn(r.Place, w[0], w[1])
 	}
+	v.Stated.Add(r.Register)
 	p.HasNumbers = p.HasNumbers || len(r.Register.OutsideIds) > 0
 	p.Pieces += uint64(max(r.Register.Count, 1))
 	p.Micrograms += r.Register.Mass.GetMicrograms()

@@ -70,7 +70,7 @@ func (r *reading) stageIn(c *column) custodyv1.Stage {
 	if err != nil {
 		r.askCell(c, "rough or polished", askStage.Choices...)
 	}
-	stage, _ := words.Parse[custodyv1.Stage](word)
+	stage, _ := words.Lookup[custodyv1.Stage](word)
 	return stage
 }
 

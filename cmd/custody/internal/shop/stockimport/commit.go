@@ -107,7 +107,11 @@ func (s *Service) WarnOfListed(i *Import) error { return warnOfListed(i, s.core.
 func warnOfListed(i *Import, watch dealer.Watch) error {
 	const examplesMax = 5
 	var listed []*stocklist.Warning
+	mentioned := watch.Mentions(i.List.Stated)
 	for row := range i.Plan.NewRows {
+		if !mentioned {
+			break // the list need not be read again
+		}
 		text, err := watch.Registration(row.Register)
 		if err != nil {
 			return err

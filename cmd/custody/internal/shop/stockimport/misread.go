@@ -19,7 +19,7 @@ func Misreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[ledger
 	mark, err := b.ImportedItems(after, known, func(item book.Item) error {
 		var details map[string]string
 		goods, err := item.Decode()
-		if err != nil || json.Unmarshal([]byte(item.Details), &details) != nil {
+		if err != nil || !stocklist.MayBeMisread(goods) || json.Unmarshal([]byte(item.Details), &details) != nil {
 			return nil // whatever reads the whole item reports the damage
 		}
 		if found := stocklist.Misreadings(goods, item.Name, details); found != nil {

@@ -60,7 +60,7 @@ func GemNamesIn(details string) (n GemNames) {
 	for text := range strings.SplitSeq(all[GemNamesKey], "; ") {
 		var g gemName
 		first, rest, _ := strings.Cut(text, " ")
-		if nature, err := words.Parse[custodyv1.Nature](first); err == nil {
+		if nature, ok := words.Lookup[custodyv1.Nature](first); ok {
 			g.nature, text = nature, rest
 		}
 		if stone := parse.OtherGem(text); stone.Nature == 0 || stone.Nature == g.nature { // a list may have a column of that name

@@ -32,7 +32,7 @@ func Specs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string {
 
 // PieceSpecs is Specs for one piece of a lot.
 func PieceSpecs(g *custodyv1.ItemRegister, notes string, tag telling.Tag) string {
-	lot := &summary.Summary{Matter: telling.MatterOf(g)}
+	lot := &summary.Summary{Matter: telling.MatterOf(g), Parts: make([]summary.Part, 0, len(g.Bill))}
 	for _, line := range g.Bill {
 		lot.Parts = append(lot.Parts, summary.Part{Matter: telling.MatterOf(line)})
 	}
@@ -122,8 +122,9 @@ var (
 func PaperName(name string, goods *summary.Summary) string {
 	name = words.OneLine(name)
 	parts := goods.Parts
-	if claims := diamondCut.ReplaceAllString(name, ""); stonesHold(claims, parts) && metalsHold(claims, parts) &&
-		bareMetalsHold(claims, goods) && placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
+	claims := diamondCut.ReplaceAllString(name, "")
+	if metals := parse.Metals(claims); stonesHold(claims, parts) && metalsHold(metals, parts) &&
+		bareMetalsHold(metals, goods) && placesHold(claims, parts) && figuresHold(claims, goods.OnePiece()) {
 		return name
 	}
 	if kinds := kindOfPiece.FindAllString(name, -1); kinds != nil {
@@ -170,8 +171,8 @@ func stonesHold(name string, parts []summary.Part) bool {
 }
 
 // metalsHold checks the stamps in a name.
-func metalsHold(name string, parts []summary.Part) bool {
-	return !slices.ContainsFunc(parse.Metals(name), func(a parse.Alloy) bool {
+func metalsHold(named []parse.Alloy, parts []summary.Part) bool {
+	return !slices.ContainsFunc(named, func(a parse.Alloy) bool {
 		stamp := telling.AlloyName(rules.Matter{Metal: a.Metal, Fineness: a.Fineness})
 		return a.Metal != 0 && a.Fineness != 0 && !a.Plating && !slices.ContainsFunc(parts, func(p summary.Part) bool {
 			return p.Matter.Material == custodyv1.Material_MATERIAL_METAL && telling.AlloyName(p.Matter) == stamp
@@ -181,8 +182,8 @@ func metalsHold(name string, parts []summary.Part) bool {
 
 // bareMetalsHold checks precious metals that are named without a stamp against the recorded metals, if there are any.
 // Gold and silver may be a color or a plating that is not listed, so only a complete bill counts against them.
-func bareMetalsHold(name string, goods *summary.Summary) bool {
-	recorded, named := telling.MetalsOf(goods), parse.Metals(name)
+func bareMetalsHold(named []parse.Alloy, goods *summary.Summary) bool {
+	recorded := telling.MetalsOf(goods)
 	for _, a := range named {
 		switch a.Metal {
 		case custodyv1.Metal_METAL_PLATINUM, custodyv1.Metal_METAL_PALLADIUM:

@@ -63,11 +63,11 @@ func Mentions(text string) (k Kind) {
 			k.Jewelry, k.Rough = k.Jewelry || word == "jewelry", k.Rough || word == "rough"
 		} else if group := vocabulary.SpeciesGroup(word); group != "" {
 			k = k.With(Kind{Species: word, Material: materialOf(group)})
-		} else if nature, err := words.Parse[custodyv1.Nature](word); err == nil {
+		} else if nature, ok := words.Lookup[custodyv1.Nature](word); ok {
 			k = k.With(Kind{Nature: nature})
-		} else if material, err := words.Parse[custodyv1.Material](word); err == nil {
+		} else if material, ok := words.Lookup[custodyv1.Material](word); ok {
 			k = k.With(Kind{Material: material})
-		} else if growth, err := words.Parse[custodyv1.Growth](strings.TrimSuffix(word, " grown")); err == nil {
+		} else if growth, ok := words.Lookup[custodyv1.Growth](strings.TrimSuffix(word, " grown")); ok {
 			k = k.With(Kind{Growth: growth, Nature: custodyv1.Nature_NATURE_LAB_GROWN})
 		}
 	}

@@ -76,7 +76,7 @@ func markTokens(tokens []token) (kept []token, named []Alloy, err error) {
 		if slices.Contains([]string{"pt", "pd", "au", "ag", "sv", "rh"}, t.text) && length == 1 {
 			t.text = meaning
 		}
-		metal, _ := words.Parse[custodyv1.Metal](t.text)
+		metal, _ := words.Lookup[custodyv1.Metal](t.text)
 		switch {
 		case t.text == "ss", t.text == "s" && (tokenAt(tokens, i+1).text == "s" || tokenAt(tokens, i+2).text == "s"):
 			return nil, nil, ErrMarkUnsure

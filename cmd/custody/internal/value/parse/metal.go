@@ -160,7 +160,7 @@ func (s *metalScanner) next() {
 		s.add(Alloy{Metal: gold, Plating: true}, length)
 		s.found, s.last = append(s.found, Alloy{Metal: silver}), -1
 	default:
-		metal, _ := words.Parse[custodyv1.Metal](meaning)
+		metal, _ := words.Lookup[custodyv1.Metal](meaning)
 		s.add(Alloy{Metal: metal, Plating: tokenAt(s.tokens, s.at-1).text == "rolled"}, length)
 	}
 }
@@ -179,7 +179,7 @@ func (s *metalScanner) isOtherWord(t, after token) bool {
 
 // stampOf reads 925, .925, 999.9 and 9999.
 func stampOf(number string) uint32 {
-	digits := strings.TrimPrefix(strings.NewReplacer(".", "", ",", "").Replace(number), "0")
+	digits := strings.TrimPrefix(strings.ReplaceAll(strings.ReplaceAll(number, ".", ""), ",", ""), "0")
 	if mark := strings.IndexAny(number, ".,"); len(digits) < 3 || mark > 0 && mark != 3 && number[0] != '0' {
 		return 0
 	}

@@ -185,7 +185,7 @@ func stoneAt(tokens []token) (s Part, length int) {
 	case meaning == "lab-grown" && (strings.Contains(name, "diamond") || name == "lgd"):
 		s = Part{Material: custodyv1.Material_MATERIAL_DIAMOND, Nature: labGrown}
 	case meaning == "diamond", meaning == "pearl", meaning == "gem":
-		s.Material, _ = words.Parse[custodyv1.Material](meaning)
+		s.Material, _ = words.Lookup[custodyv1.Material](meaning)
 	default:
 		return s, 0
 	}

@@ -117,3 +117,25 @@ func (o *Origin) Component(micrograms uint64) *custodyv1.OriginComponent {
 		Countries:  o.Countries,
 	}
 }
+
+// Stated is the set of countries, and of mines, producers and refiners, that some goods name. Either may include "".
+type Stated struct{ Countries, Names map[string]bool }
+
+// Add adds those of a registration.
+func (s *Stated) Add(goods *custodyv1.ItemRegister) {
+	if s.Countries == nil {
+		s.Countries, s.Names = map[string]bool{}, map[string]bool{}
+	}
+	add := func(set map[string]bool, values ...string) {
+		for _, value := range values {
+			set[value] = true
+		}
+	}
+	add(s.Countries, goods.ProcessedIn, goods.CustomsOrigin, goods.ExportedFrom)
+	for _, line := range append([]*custodyv1.BillLine{{Origin: goods.Origin}}, goods.Bill...) {
+		for _, o := range line.Origin {
+			add(s.Countries, o.Countries...)
+			add(s.Names, o.Mine, o.Producer, o.Refiner, o.RefinerId)
+		}
+	}
+}

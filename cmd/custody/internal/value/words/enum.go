@@ -5,6 +5,7 @@ package words
 import (
 	"fmt"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -38,13 +39,31 @@ func OfNumber(choice protoreflect.EnumDescriptor, number protoreflect.EnumNumber
 // Parse finds the choice for a word that Of or InFull writes; case, spaces and
 // underscores for hyphens are forgiven. The error lists the words.
 func Parse[E Enum](text string) (E, error) {
-	wanted := strings.NewReplacer(" ", "-", "_", "-").Replace(strings.ToLower(text))
-	for _, choice := range vocabulary.Choices[E]() {
-		if InFull(choice) == vocabulary.InFull(wanted) {
-			return choice, nil
-		}
+	if choice, ok := Lookup[E](text); ok {
+		return choice, nil
 	}
-	return 0, fmt.Errorf("%.40q is not one of %s", text, strings.Join(Nearest(wanted, All[E]()), ", "))
+	return 0, fmt.Errorf("%.40q is not one of %s", text, strings.Join(Nearest(hyphenated(text), All[E]()), ", "))
+}
+
+var hyphens = strings.NewReplacer(" ", "-", "_", "-")
+
+func hyphenated(text string) string { return hyphens.Replace(strings.ToLower(text)) }
+
+// choicesByWord has a map[string]E for the zero value of each E that was looked up.
+var choicesByWord sync.Map
+
+// Lookup is like Parse, but does not spend time on an error.
+func Lookup[E Enum](text string) (choice E, ok bool) {
+	known, ok := choicesByWord.Load(E(0))
+	if !ok {
+		byWord := map[string]E{}
+		for _, choice := range vocabulary.Choices[E]() {
+			byWord[InFull(choice)] = choice
+		}
+		known, _ = choicesByWord.LoadOrStore(E(0), byWord)
+	}
+	choice, ok = known.(map[string]E)[vocabulary.InFull(hyphenated(text))]
+	return choice, ok
 }
 
 // All lists the words of a choice in the order of their numbers.

@@ -35,7 +35,22 @@ func Quote(text string) string {
 
 // OneLine makes text from a file safe to print: line breaks and control characters become single spaces.
 func OneLine(text string) string {
+	if isPlainLine(text) {
+		return text
+	}
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
+}
+
+// isPlainLine reports whether a text is words of printable ASCII with single spaces between them.
+func isPlainLine(text string) bool {
+	last := byte(' ')
+	for _, c := range []byte(text) {
+		if c < ' ' || c > '~' || c == ' ' && last == ' ' {
+			return false
+		}
+		last = c
+	}
+	return last != ' '
 }
 
 // After puts a label before a value, unless that is empty.

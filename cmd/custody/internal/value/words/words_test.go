@@ -82,3 +82,13 @@ func TestEnumsReadBack(t *testing.T) {
 		}
 	}
 }
+
+func TestOneLineChangesAllButPlainLines(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "", " ": "", "a b": "a b", " a": "a", "a ": "a", "a  b": "a b", "a\nb": "a b", "a\x7fb": "a b", "é\u00a0b": "é b",
+	} {
+		if got := OneLine(text); got != want {
+			t.Errorf("OneLine(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
