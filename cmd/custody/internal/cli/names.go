@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -50,12 +49,10 @@ func (a *App) ShowsIDs() bool {
 
 func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.naming == byID }
 
-var anyID = lazyregexp.New(`[0-9A-Z]{33}`)
-
 // Named replaces the ids in a text for people with names.
 func (a *App) Named(text string) string {
 	switch {
-	case a.wantsIDs() || !anyID.MatchString(text) || a.shopIfAny() == nil || a.shop.Storage.Absent():
+	case a.wantsIDs() || !dealer.MayHaveID(text) || a.shopIfAny() == nil || a.shop.Storage.Absent():
 		return text
 	case !a.ShowsIDs():
 		return a.shop.Named(text)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -152,13 +153,19 @@ func numberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issu
 func fetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*Fetched, error)) ([]*Fetched, error) {
 	found := make([]*Fetched, len(ids))
 	askers, ctx := errgroup.WithContext(ctx)
-	askers.SetLimit(askersCount)
 	step := meter.Begin(ctx, "Reading goods from the ledger", len(ids))
 	defer step.End()
-	for i, id := range ids {
+	var taken atomic.Int64
+	for range min(askersCount, len(ids)) { // a goroutine for each item would grow its stack anew
 		askers.Go(func() (err error) {
-			defer step.Add(1)
-			found[i], err = fetch(ctx, id)
+			for err == nil {
+				i := int(taken.Add(1)) - 1
+				if i >= len(ids) {
+					break
+				}
+				found[i], err = fetch(ctx, ids[i])
+				step.Add(1)
+			}
 			return err
 		})
 	}

@@ -29,6 +29,7 @@ func (s *Service) GemNames(item book.Copy) (names format.GemNames) {
 func NamedGems(s *Service, row *book.Row) string {
 	var goods summary.Summary
 	for open := []*Fetched{s.WithParts(row.Copy, 0)}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+		goods.Parts = slices.Grow(goods.Parts, 1+len(open[0].Goods.GetBill()))
 		goods.Parts = append(goods.Parts, summary.Part{Matter: telling.MatterOf(open[0].Goods)})
 		for _, line := range open[0].Goods.GetBill() {
 			goods.Parts = append(goods.Parts, summary.Part{Matter: telling.MatterOf(line)})

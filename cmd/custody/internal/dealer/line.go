@@ -67,6 +67,7 @@ type Line struct {
 	Record *provenance.Item
 
 	fetched *Fetched         // nil for a line from the book
+	worded  wordedGoods      // as they were copied, if nothing is set in them
 	home    string           // the business's country, if the goods are Waiting
 	left    bool             // see hasLeft
 	toTell  []ledger.PartyID // see membersToTell; only if the book corrects the record
@@ -184,6 +185,9 @@ func (n Namer) addConcerns(l *Line) {
 
 func (n Namer) placed(row *book.Row) *Line {
 	l := &Line{Row: *row, State: InStock, Status: "in stock"}
+	if row.View != nil && len(row.View.Matter.GetChildren()) == 0 {
+		l.worded = wordedGoods{row.Goods, row.Stone}
+	}
 	if row.Place != book.Gone && n.IsSelfKept() && n.carried() {
 		if to, _ := n.Book.Note(book.CarriedTo, row.ID.String()); to != "" { // signing reports the error
 			defer func() { l.Status = "moved to " + to }()

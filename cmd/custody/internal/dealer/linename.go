@@ -2,6 +2,7 @@ package dealer
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -27,12 +28,24 @@ func (l *Line) shortSpecs(tag telling.Tag) string {
 	named := NamedGoods(&l.Row)
 	isShort := l.Name != "" && named.Form == custodyv1.Form_FORM_PIECE
 	switch {
-	case !isShort && named == l.Goods, Unregistered(CorrectedGoods(&l.Row)).Stone != l.Stone:
+	case !isShort && named == l.Goods, !l.stoneFitsGoods():
 		return ""
 	case !isShort:
 		return (&Fetched{Copy: book.Copy{Goods: named}}).nameIn(tag)
 	}
 	return format.Specs(named, l.Name+"\n"+l.Details, tag)
+}
+
+// wordedGoods is goods with the Stone that describes them alone.
+type wordedGoods struct {
+	goods *custodyv1.ItemRegister
+	stone string
+}
+
+// stoneFitsGoods reports whether Stone says no more than the line's own goods do.
+func (l *Line) stoneFitsGoods() bool {
+	goods := CorrectedGoods(&l.Row)
+	return l.worded == wordedGoods{goods, l.Stone} || Unregistered(goods).Stone == l.Stone
 }
 
 // SpecsIn returns a line's Specs with the weights of a tag.
@@ -70,7 +83,15 @@ func (l *Line) Title() string {
 }
 
 // PaperName returns format.PaperName for a row, which may be brief.
-func PaperName(s *Service, row *book.Row) string {
+func PaperName(s *Service, row *book.Row) string { return PaperNamer(s)(row) }
+
+// PaperNamer returns PaperName for many rows, with one reading of the book's corrections.
+func PaperNamer(s *Service) func(*book.Row) string {
+	found, _ := s.corrections() // lists and plans report the error
+	return func(row *book.Row) string { return s.paperName(row, found.figures[row.ID]) }
+}
+
+func (s *Service) paperName(row *book.Row, figures []book.Figure) string {
 	if row.Name == "" {
 		return ""
 	}
@@ -80,7 +101,7 @@ func PaperName(s *Service, row *book.Row) string {
 			item = whole.Copy
 		}
 	}
-	top := s.WithParts(item, 0).withFigures(s.Figures(row.ID))
+	top := s.WithParts(item, 0).withFigures(figures)
 	goods := &summary.Summary{Matter: telling.MatterOf(top.Goods)}
 	goods.Matter.Incomplete = item.Goods.GetBillIncomplete()
 	var chains []summary.Chain
@@ -89,6 +110,7 @@ func PaperName(s *Service, row *book.Row) string {
 	}
 	for open := []*Fetched{top}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		g := open[0].Goods
+		goods.Parts = slices.Grow(goods.Parts, 1+len(g.GetBill()))
 		whole := statedPart(telling.MatterOf(g), g.GetOrigin())
 		whole.Description = g.GetDescription()
 		for _, id := range g.GetOutsideIds() {

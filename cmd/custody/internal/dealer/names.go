@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -133,7 +132,18 @@ func shorten(id string, others []string) string {
 const idLength = 33
 
 // idInText leaves out ids that are part of a link or of a file's name.
-var idInText = lazyregexp.New(`[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`)
+const idInText = `[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`
+
+// MayHaveID reports whether a text has a run of capitals and digits that is as long as an id.
+func MayHaveID(text string) bool {
+	run := 0
+	for i := 0; i < len(text) && run < idLength; i++ {
+		if run++; !isDigit(text[i]) && (text[i] < 'A' || text[i] > 'Z') {
+			run = 0
+		}
+	}
+	return run == idLength
+}
 
 // Named replaces the ids of items and parties in a text with what the shop calls them.
 func (s *Service) Named(text string) string {
@@ -164,7 +174,7 @@ const quotedText = `\B"(?:[^"\\\n]|\\.)*"`
 
 // nameIDs applies name to each id in a text, except within quotes and what the shop has typed into its book.
 func (s *Service) nameIDs(text string, name func(id string) string) string {
-	if !idInText.MatchString(text) {
+	if !MayHaveID(text) {
 		return text
 	}
 	withIDs, _ := s.Book.TypedTexts("*" + strings.Repeat("[0-9A-Z]", idLength) + "*") // an unreadable book has no names either
@@ -178,7 +188,7 @@ func (s *Service) nameIDs(text string, name func(id string) string) string {
 	for _, line := range typed {
 		patterns = append(patterns, regexp.QuoteMeta(line))
 	}
-	pattern, err := regexp.Compile(strings.Join(append(patterns, quotedText, idInText.String()), "|"))
+	pattern, err := regexp.Compile(strings.Join(append(patterns, quotedText, idInText), "|"))
 	if err != nil {
 		return text
 	}

@@ -263,6 +263,9 @@ func (m *Material) setPurchase(p book.Trade, supplierStock string) {
 
 // noted returns the note on the material, or else on that of a lot which it was split off.
 func (m *Material) noted(notes map[string]string) string {
+	if len(notes) == 0 {
+		return ""
+	}
 	note := notes[m.id().String()]
 	for _, split := range m.splits {
 		note = cmp.Or(note, notes[dealer.PartPlace{Item: split.From, Line: m.stableLine}.String()])

@@ -420,8 +420,9 @@ func (s *Service) addOwnWord(
 		if err := finder.addMembers(ctx, own, b, describe); err != nil {
 			return nil, err
 		}
+		paperName := dealer.PaperNamer(s.core)
 		for _, row := range rows {
-			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(s.declaredName(row))}
+			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(s.declaredName(row, paperName(row)))}
 		}
 		for _, lot := range lots {
 			if t := bought[lot]; t.Name != "" && !t.WithMember() {
@@ -439,8 +440,8 @@ func (s *Service) addOwnWord(
 }
 
 // declaredName returns the shop's words for goods and their gems. A gem alone does not name a piece.
-func (s *Service) declaredName(row *book.Row) string {
-	name, gems := dealer.PaperName(s.core, row), dealer.NamedGems(s.core, row)
+func (s *Service) declaredName(row *book.Row, name string) string {
+	gems := dealer.NamedGems(s.core, row)
 	if name == "" && row.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 		return words.After("jewelry with ", gems)
 	}
