@@ -36,7 +36,7 @@ type Browser struct {
 func New(tb testing.TB) *Browser {
 	suitetest.NeedLong(tb)
 	tb.Helper()
-	names := []string{"chromium", "chromium-browser", "google-chrome"}
+	names := []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} // the first takes half the time
 	at := slices.IndexFunc(names, func(name string) bool { _, err := exec.LookPath(name); return err == nil })
 	if at < 0 {
 		suitetest.Missing(tb, "this test needs a browser: none of %v is on PATH", names)
@@ -45,6 +45,10 @@ func New(tb testing.TB) *Browser {
 		chromedp.IgnoreCertErrors, // the shop's page signs its own certificate
 		chromedp.WSURLReadTimeout(patience), chromedp.Flag("no-sandbox", os.Geteuid() == 0),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true),
+		// Starting processes and frames would take a third of the time.
+		chromedp.Flag("disable-features", "Translate,RenderDocument,SpareRendererForSitePerProcess"),
+		chromedp.Flag("enable-features", "NetworkServiceInProcess2"),
+		chromedp.Flag("disable-site-isolation-trials", true), chromedp.Flag("in-process-gpu", true),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 127.0.0.2"))
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	tb.Cleanup(stop)
