@@ -33,7 +33,7 @@ test-long test-race bench-page operations-test chaos-processes mistakes historie
 # Fixed seeds decide these targets. The chaos targets, histories and fuzz draw new ones.
 test test-race: export RAPID_SEED ?= 1
 # The quick tests try a fifth of each property's cases.
-test test-race: export RAPID_CHECKS ?= $(if $(CUSTODY_LONG_TESTS),100,20)
+test test-race: export RAPID_CHECKS ?= $(if $(CUSTODY_QUICK_SEARCHES),20,$(if $(CUSTODY_LONG_TESTS),100,20))
 # Compiler, linker and tests trade memory for time.
 test test-race: export GOGC ?= 400
 # Files in memory save a quarter of the CPU time. A TMPDIR that is set wins.

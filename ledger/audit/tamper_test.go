@@ -70,7 +70,7 @@ func TestEveryBit(t *testing.T) {
 		verified := shared.Verify(raws(w.entries[from:]))
 		last := i == len(w.entries)-1 // nothing chains to it: only the root tells
 		for bit := range 8 * len(w.entries[i]) {
-			if bit%13 != 0 && !last && !suitetest.Long() {
+			if bit%13 != 0 && !last && !suitetest.Wide() {
 				continue
 			}
 			if w.goodsFrom > 0 && i >= w.goodsFrom && bit%7 != 0 && !last { // larger events, and replays of all that goes before

@@ -357,7 +357,7 @@ func sequential(t *testing.T) {
 
 // stride is how far a test steps through its cases: a sample is enough for the quick tests and the race detector.
 func stride() int {
-	if !suitetest.Long() || racetest.Enabled {
+	if !suitetest.Wide() || racetest.Enabled {
 		return 17
 	}
 	return 1

@@ -177,7 +177,7 @@ func everyBit(t *testing.T, w *world, file []byte) {
 		t.Fatal(err)
 	}
 	step := 1
-	if !suitetest.Long() || racetest.Enabled {
+	if !suitetest.Wide() || racetest.Enabled {
 		step = 61
 	}
 	var next atomic.Int64

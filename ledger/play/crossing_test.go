@@ -38,7 +38,7 @@ var crossingOutcomes = map[string]string{
 // versions 2, 3 and 4. Events of all versions are tried from the start.
 func TestCrossingHistories(t *testing.T) {
 	count := *crossingHistories
-	if !suitetest.Long() {
+	if !suitetest.Wide() {
 		count = min(count, 100)
 	}
 	search(t, count, play.Version4, (*mixed).cross, crossingOutcomes)

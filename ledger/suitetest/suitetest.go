@@ -7,13 +7,16 @@ import (
 	"testing"
 )
 
-// Long reports whether the long tests run, and searches have their full size.
+// Long reports whether the long tests run.
 // Call it from a test and not earlier, or the go command's cache misses the dependency.
 func Long() bool { return os.Getenv("CUSTODY_LONG_TESTS") != "" }
 
-// Size returns the extent of a search: full if Long is true, and quick otherwise.
+// Wide reports whether searches have their full extent: with the long tests, unless CUSTODY_QUICK_SEARCHES is set.
+func Wide() bool { return Long() && os.Getenv("CUSTODY_QUICK_SEARCHES") == "" }
+
+// Size returns the extent of a search: full if Wide is true, and quick otherwise.
 func Size[T any](quick, full T) T {
-	if Long() {
+	if Wide() {
 		return full
 	}
 	return quick

@@ -91,7 +91,7 @@ func histories(t *testing.T, use func(*testing.T, history)) {
 		Register: 6, Sales: 8, Lending: 2, Parts: 8, Outside: 1, Splits: 6, Merges: 4, Cuts: 4, Melts: 6, Pieces: 10, Scales: 2, Papers: 24, Incidents: 3,
 	}
 	for seed := range uint64(16) {
-		if (racetest.Enabled || !suitetest.Long()) && seed%12 > 1 { // a history has one goroutine
+		if (racetest.Enabled || !suitetest.Wide()) && seed%12 > 1 { // a history has one goroutine
 			continue
 		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -377,7 +377,7 @@ func TestTheIndexEqualsAWalkOfTheLog(t *testing.T) {
 		{kind: advisory.IssuerRevoked, scope: advisory.Own}, {kind: advisory.Recalled, scope: advisory.Own},
 		{kind: advisory.Contrary, scope: advisory.Related}, {kind: advisory.Withdrawn, scope: advisory.BehindMelt},
 	} {
-		if !met[l] && suitetest.Long() {
+		if !met[l] && suitetest.Wide() {
 			t.Errorf("no history has %s with scope %s", l.kind, l.scope)
 		}
 	}

@@ -79,7 +79,7 @@ func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
 			}
 		}
 	})
-	if len(outcomes) != 5 && suitetest.Long() && !racetest.Enabled {
+	if len(outcomes) != 5 && suitetest.Wide() && !racetest.Enabled {
 		t.Errorf("the histories have only the verdicts %v", outcomes)
 	}
 }

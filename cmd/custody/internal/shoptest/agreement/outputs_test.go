@@ -91,7 +91,7 @@ func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (a
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
 			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible), sampled: i%7 == 0 || r.lateNews}
-			if (g.quick || suitetest.Long()) && wanted(g) && (r.lateNews || shoptest.IsConfidential(i) == w.confidential) {
+			if (g.quick || suitetest.Wide()) && wanted(g) && (r.lateNews || shoptest.IsConfidential(i) == w.confidential) {
 				try(w.t, g, func() {
 					g.play(move)
 					all = append(all, g)
@@ -108,7 +108,7 @@ func filter(all []*goods, keep func(*goods) bool) []*goods {
 
 func forSale(g *goods) bool { return !g.refused && !g.away }
 
-func isSampled(g *goods) bool { return g.sampled || suitetest.Long() }
+func isSampled(g *goods) bool { return g.sampled || suitetest.Wide() }
 
 // each is for outputs of one item at a time. Two run at once, since much of their time is spent waiting.
 func each(t *testing.T, all []*goods, f func(g *goods, id string)) {

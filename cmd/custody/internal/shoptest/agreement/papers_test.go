@@ -27,7 +27,7 @@ func TestPapersAgreeWithTheRecord(t *testing.T) {
 	t.Parallel()
 	b := newWorld(t).holder
 	count := 6
-	if suitetest.Long() {
+	if suitetest.Wide() {
 		count = 36
 	}
 	for seed := range count {

@@ -52,7 +52,7 @@ func TestShopLives(t *testing.T) {
 			})
 		}
 		workers.Wait()
-	case suitetest.Long():
+	case suitetest.Wide():
 		t.Run("members", liveFixedSeeds)
 		t.Run("alone", func(t *testing.T) {
 			for seed := range uint64(fixedSeeds) {

@@ -60,7 +60,7 @@ func TestNothingWashes(t *testing.T) {
 		}
 		workers.Wait()
 		isLong = total.seeds >= longSearchSeeds
-	case suitetest.Long():
+	case suitetest.Wide():
 		isLong = true
 		for seed := uint64(1); seed <= longTestSeeds || seed <= longSearchSeeds && total.missing() != nil; seed++ {
 			run(seed)
