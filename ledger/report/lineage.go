@@ -2,13 +2,13 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -155,12 +155,22 @@ func (b *builder) node(i *provenance.Item) Node {
 	return n
 }
 
+// howMade is telling.Event without particulars.
+func howMade(e *provenance.Event) string {
+	switch body := e.Body.(type) {
+	case *custodyv1.ItemRegister:
+		return "registered"
+	case *custodyv1.Transform:
+		return vocabulary.Word(body.Process)
+	}
+	return telling.Event(e)
+}
+
 // details says in words how an item came to be and, where the record begins or late news adds to it, its origin.
 func (b *builder) details(i *provenance.Item, parts []provenance.Part) []string {
 	names := b.names
 	names.InWords = true
-	how, _, _ := strings.Cut(telling.Event(i.MadeBy), ":")
-	details := []string{how + ", " + telling.Date(i.MadeBy.RecordedAt), names.Parties[i.MadeBy.Party]}
+	details := []string{howMade(i.MadeBy) + ", " + telling.Date(i.MadeBy.RecordedAt), names.Parties[i.MadeBy.Party]}
 	for _, p := range parts {
 		for k, c := range p.Components {
 			late := b.late.of(p, k)
