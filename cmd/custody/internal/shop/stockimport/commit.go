@@ -106,12 +106,13 @@ func (s *Service) WarnOfListed(i *Import) error { return warnOfListed(i, s.core.
 // warnOfListed puts the new rows that have a listed country or name first among the preview's warnings.
 func warnOfListed(i *Import, watch dealer.Watch) error {
 	const examplesMax = 5
+	p := i.List.Preview
+	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Code == dealer.GoodsListed })
+	if !watch.Mentions(i.List.Stated) {
+		return nil // the list need not be read again
+	}
 	var listed []*stocklist.Warning
-	mentioned := watch.Mentions(i.List.Stated)
 	for row := range i.Plan.NewRows {
-		if !mentioned {
-			break // the list need not be read again
-		}
 		text, err := watch.Registration(row.Register)
 		if err != nil {
 			return err
@@ -127,9 +128,7 @@ func warnOfListed(i *Import, watch dealer.Watch) error {
 			listed[at].Examples = append(listed[at].Examples, stocklist.Example{Place: row.Place, Found: row.Stock})
 		}
 	}
-	p := i.List.Preview
-	others := slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Code == dealer.GoodsListed })
-	p.Warnings = slices.Insert(others, 0, listed...)
+	p.Warnings = slices.Insert(p.Warnings, 0, listed...)
 	return nil
 }
 
