@@ -56,7 +56,7 @@ func (t ScreeningTotals) String() string {
 		text += fmt.Sprintf(" Clear, but with a warning: %d.", t.ClearWithWarning)
 	}
 	if t.WorseLoose > 0 {
-		text += " For " + telling.Count(t.WorseLoose, "piece") + ", find out whether the stones were imported loose."
+		text += " That is as jewelry: " + telling.Count(t.WorseLoose, "piece") + " would be flagged or undetermined if a stone was imported loose, so find that out."
 	}
 	return text
 }
