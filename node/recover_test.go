@@ -22,7 +22,7 @@ func TestMostNodesLost(t *testing.T) {
 }
 
 func TestFoundedOnVersion3LosesMostNodes(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLong(t) // the race detector sees the same code in TestMostNodesLost
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
 		t.Run(found, func(t *testing.T) { mostNodesLost(t, foundedOnVersion3(t), found, func([]*member) {}) })
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 var errPower = errors.New("the power is gone")
@@ -71,7 +73,7 @@ func contents(t *testing.T, log raft.LogStore) map[uint64]string {
 // Whatever raft asks for, and wherever the power goes, what is left has no gap, nothing
 // that was neither there before nor after, and everything that was there before and after.
 func TestTieredLogLosesNothing(t *testing.T) {
-	for seed := range uint64(3000) {
+	for seed := range suitetest.Size[uint64](300, 3000) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		ahead, store := newMemDisk(), newMemDisk()
 		model := map[uint64]string{}

@@ -7,11 +7,14 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // TestTheCacheIsNotTheMemoryTables: tables in memory as large as the cache leave
 // it what it is for. What was read once is not read from the disk again.
 func TestTheCacheIsNotTheMemoryTables(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := bareStore(t, Options{FS: vfs.NewMem(), CacheBytes: 8 << 20, MemTableBytes: 8 << 20})
 	defer func() {
 		if err := s.Close(); err != nil {

@@ -181,6 +181,7 @@ func TestFailedStore(t *testing.T) {
 // TestReadFailures breaks reading in the middle. Apply must fail and write
 // nothing, views must say that they cannot be relied on, entries must be named.
 func TestReadFailures(t *testing.T) {
+	sequential(t)
 	trade := storetest.NewTrade(picks(5))
 	steps := script(trade, 20, 10)
 	disk := storetest.NewCrashable()

@@ -13,6 +13,7 @@ import (
 // A key that the filter missed would show an item as it was registered, and have a node
 // judge events otherwise than the others. Keys are written before, while and after it learns.
 func TestNoKeyOfAnItemIsMissed(t *testing.T) {
+	sequential(t)
 	trade := storetest.NewTrade(picks(5))
 	opts := storetest.NewCrashable().Options()
 	s := found(t, trade, opts)

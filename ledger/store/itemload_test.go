@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
 )
@@ -38,7 +39,9 @@ func TestItemsAreLoadedAfterAStartWhileTradeGoesOn(t *testing.T) {
 			record(trade.Next())
 		}
 		loading.Wait()
-		compare(t, s, trade.Twin)
+		if !racetest.Enabled { // it has one goroutine, and would take a minute
+			compare(t, s, trade.Twin)
+		}
 	}
 	closeStore(t, s)
 	s.LoadItems() // of a closed store: nothing happens

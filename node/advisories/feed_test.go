@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // contents returns every key of an index, its state included.
@@ -39,7 +40,7 @@ func (l countingLog) Entries(from, to uint64, use func(uint64, []byte) error) er
 // The live index stops inside batches and restarts, so it switches between apply's results and the log.
 func TestRebuiltIndexHasTheSameBytes(t *testing.T) {
 	trades := []func(func(int) int) *storetest.Trade{storetest.NewTrade, storetest.NewTradeOnVersion3, storetest.NewTradeOnVersion4}
-	for seed := range uint64(8) {
+	for _, seed := range suitetest.Size([]uint64{0, 2, 6}, []uint64{0, 1, 2, 3, 4, 5, 6, 7}) {
 		follows := seed >= 6 // the store is a read-only follower's
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
