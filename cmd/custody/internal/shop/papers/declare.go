@@ -77,6 +77,8 @@ type Declared struct {
 	Notes []string
 	// NotSigned says why a declaration is unsigned although the request asked to sign it.
 	NotSigned error
+
+	request DeclareRequest
 }
 
 // Declare fetches and verifies the record of goods, and makes their declaration of origin.
@@ -93,7 +95,17 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 		d.NotSigned = declaration.ErrUnsummarized
 		return d, nil
 	}
-	result, err := s.SignDeclared(ctx, d)
+	fetched := s.core.Now()
+	signer, err := s.core.Signer()
+	if err == nil && s.core.Now().Sub(fetched) > keyWaitMax {
+		if d, err = s.declareAgain(ctx, r, nil); err != nil {
+			return nil, err
+		}
+	}
+	var result *Declared
+	if err == nil {
+		result, err = s.sign(ctx, d, signer)
+	}
 	if err != nil && d.Bundles() > 0 && !errors.Is(err, client.ErrTampered) {
 		d.NotSigned = err // this form never fails or omits goods for want of a signature
 		return d, ctx.Err()
@@ -103,13 +115,10 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 		return d, nil
 	}
 	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
-		if err := s.core.Sync(ctx); err != nil {
+		if d, err = s.declareAgain(ctx, r, refused.Unrelated); err != nil {
 			return nil, err
 		}
-		if d, err = s.declare(ctx, r, refused.Unrelated); err != nil {
-			return nil, err
-		}
-		result, err = s.SignDeclared(ctx, d)
+		result, err = s.sign(ctx, d, signer)
 	}
 	if errors.Is(err, keyfile.ErrNoTerminal) || errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrUnreachable) {
 		d.NotSigned = err
@@ -170,7 +179,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		}
 		return s.core.ItemName(id)
 	}
-	d := &Declared{Omitted: dealer.NameOmissions(append(omitted, goods.usedUp...), label), Notes: goods.notes}
+	d := &Declared{Omitted: dealer.NameOmissions(append(omitted, goods.usedUp...), label), Notes: goods.notes, request: r}
 	for _, id := range goods.reduced {
 		own.Omit(validText(label(id)))
 	}

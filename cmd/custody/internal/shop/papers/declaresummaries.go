@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -29,36 +28,6 @@ const (
 	summariesPerFile    = 1000
 	summaryBytesPerFile = 16 << 20
 )
-
-// CanSign reports whether SignDeclared applies.
-func (d *Declared) CanSign() bool { return d.Unsummarized == 0 && !d.Signed }
-
-// SignDeclared opens the key, and returns a copy that the business has signed and a quorum has endorsed.
-func (s *Service) SignDeclared(ctx context.Context, d *Declared) (*Declared, error) {
-	signer, err := s.core.Signer()
-	if err != nil {
-		return nil, err
-	}
-	result := *d
-	result.Proof, err = d.Sign(signer.Key, func(by signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
-		items := make([]ledger.ItemID, len(goods))
-		for i, subject := range goods {
-			items[i] = subject.Item
-		}
-		if err := s.core.CheckNotCarried(items...); err != nil {
-			return nil, nil, err
-		}
-		return s.core.Client.Endorse(ctx, by, goods)
-	})
-	if refused, ok := errors.AsType[*declaration.RelationError](err); ok {
-		name := s.core.ItemName(slices.Concat(refused.Unrelated, refused.Outdated)[0])
-		return nil, fault.New(DeclarationOutdated, "", "declare again, or leave out %s: %w", name, err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &result, nil
-}
 
 // fetchSummarized is fetchDeclared for a destination, and under confidential trade. It fetches no bundle, since that
 // names earlier owners. It fills in own.NotOwned.

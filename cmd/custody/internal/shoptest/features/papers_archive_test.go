@@ -11,7 +11,10 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -20,9 +23,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // signedSample is a shop's declaration of a stone and a part of a parcel that came through a wholesaler. All is made up.
@@ -190,6 +195,35 @@ func TestOnlyTheDeclarantSigns(t *testing.T) {
 	WantEqual(t, "goods that moved since", len(refused.Outdated), 1)
 	_, err = s.shop.Papers.SignDeclared(ctx, s.declared)
 	WantEqual(t, "signing them", fault.CodeOf(err), papers.DeclarationOutdated)
+}
+
+func TestNewsBeforeSigningIsNotSignedAway(t *testing.T) {
+	t.Parallel()
+	ctx, m := t.Context(), NewMarket(t, ledgertest.Confidential)
+	seller, shop, first, second := m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Association(0)), m.Open(m.Association(1))
+	lot := m.Melee(seller, false)
+	shop.AcceptAll(seller.Ship(shipping.SaleShipment, shop, PartOf(lot, "2ct/100")))
+	isRecalled := func(d *papers.Declared) bool { return len(d.Concerns) > 0 && d.Concerns[0].Code == summary.Recalled }
+
+	read := Must(shop.Fresh().Papers.Declare(ctx, papers.DeclareRequest{}))
+	seller.Stone("A-1")
+	WantEqual(t, "signed after an unrelated entry", Must(shop.Papers.SignDeclared(ctx, read)).Signed, true)
+
+	// The recall comes while a second declaration waits for its passphrase.
+	openKey, now := shop.Signer, shop.Now
+	shop.Signer = func() (dealer.Signer, error) {
+		recall := oversight.Recall{Item: lot, Ground: custodyv1.RecallGround_RECALL_GROUND_SANCTIONS, Second: second.Book.Party}
+		first.Jointly(Must(first.Oversight.PlanRecall(ctx, recall)), second)
+		shop.Signer, shop.Now = openKey, func() time.Time { return now().Add(time.Minute) }
+		return openKey()
+	}
+	waited := Must(shop.Papers.Declare(ctx, papers.DeclareRequest{Sign: true}))
+	WantEqual(t, "signed with the recall", waited.Signed && isRecalled(waited), true)
+
+	today, err := shop.Papers.SignDeclared(ctx, read)
+	WantEqual(t, "signing what was read before", fault.CodeOf(err), papers.DeclarationOutdated)
+	WantEqual(t, "offered in its place", !today.Signed && isRecalled(today), true)
+	WantEqual(t, "that one signed", Must(shop.Papers.SignDeclared(ctx, today)).Signed, true)
 }
 
 func TestLinesOfAnUnsignedArchive(t *testing.T) {

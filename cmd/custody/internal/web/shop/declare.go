@@ -37,7 +37,7 @@ var declarationForms = []*form{{
 	Fields: []site.Field{{Name: "declaration", Type: "hidden", Required: true}},
 }}
 
-// signDeclaration signs what the person saw.
+// signDeclaration signs what the person saw, or else offers the declaration as it is now.
 func signDeclaration(t *task) error {
 	kept := &t.work.server.declarations
 	page := kept.find(t.Values["declaration"])
@@ -45,12 +45,14 @@ func signDeclaration(t *task) error {
 		return fault.New(papers.DeclarationOutdated, "", "this declaration is no longer open; declare the goods again")
 	}
 	d, err := t.Dealer.Papers.SignDeclared(t.Ctx, page.Declared)
+	if d != nil {
+		kept.add(&declarationPage{Declared: d, declarationChoice: page.declarationChoice})
+		t.Declaration = d.Fingerprint
+	}
 	if err != nil {
 		return err
 	}
-	kept.add(&declarationPage{Declared: d, declarationChoice: page.declarationChoice})
 	t.Text = "The declaration is signed. Save its files anew: those that you saved before are unsigned."
-	t.Declaration = d.Fingerprint
 	return nil
 }
 
@@ -65,6 +67,8 @@ func (v *visit) showKeptDeclaration() error {
 func (d *declarations) add(p *declarationPage) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	// Private concerns change no fingerprint.
+	d.latest = slices.DeleteFunc(d.latest, func(old *declarationPage) bool { return old.Declared.Fingerprint == p.Declared.Fingerprint })
 	if d.latest = append(d.latest, p); len(d.latest) > declarationsMax {
 		d.latest = slices.Delete(d.latest, 0, 1)
 	}
