@@ -61,7 +61,7 @@ func TestSuppliersPage(t *testing.T) {
 	b.Inspect("shop-request")
 	_, workbook := pageGet(browsertest.Eval[string](b.Browser, `() => document.querySelector('a[href$=xlsx]').href`))
 	b.Click("Back to today")
-	b.Shows("Asked, no answer yet")
+	b.Shows("Asked, still open")
 
 	file := sure(excelize.OpenReader(strings.NewReader(workbook)))
 	for cell, text := range map[string]string{"I7": "Botswana", "H9": "laboratory-grown", "I11": "Atlantis"} {

@@ -214,7 +214,7 @@ func (r *inbox) Text(w io.Writer) {
 		fmt.Fprintf(w, "     %s\n", arrival.Text)
 	}
 	if len(r.Unanswered) > 0 {
-		fmt.Fprintln(w, "Suppliers that have not answered yet ('custody import FILE' takes an answer)")
+		fmt.Fprintln(w, "Requests to suppliers that are still open ('custody import FILE' takes an answer)")
 	}
 	for _, request := range r.Unanswered {
 		fmt.Fprintf(w, "     %s\n", request)

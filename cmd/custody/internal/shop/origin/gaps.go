@@ -252,8 +252,8 @@ func (g *SupplierGaps) Status() string {
 		return "passed on to its own suppliers, as of " + g.Answered
 	case g.Answered != "":
 		return "answered on " + g.Answered
-	case g.Asked != "":
-		return "asked on " + g.Asked + ", no answer yet"
+	case g.Asked != "": // a member's origins arrive one by one, and without a reply
+		return "asked on " + g.Asked + ", still open"
 	}
 	return "not asked yet"
 }
@@ -316,7 +316,7 @@ func (u Unanswered) String() string {
 	return fmt.Sprintf("%s, asked on %s about %s", u.Supplier, u.Asked, telling.Count(u.Items, "item"))
 }
 
-// Unanswered lists the suppliers that have not answered their last request, the oldest first. It asks no node.
+// Unanswered lists the suppliers whose last request is still open, the oldest first. It asks no node.
 func (s *Suppliers) Unanswered() (open []Unanswered, err error) {
 	exchanges, err := s.exchanges()
 	maps.DeleteFunc(exchanges, func(_ string, e exchange) bool { return !e.answered.IsZero() })
