@@ -2,6 +2,7 @@ package book
 
 import (
 	"cmp"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -83,6 +84,34 @@ func (b *Book) FiledAnswers() (all []FiledAnswer, err error) {
 		return err
 	})
 	return all, err
+}
+
+// Refiled returns the standing copies that corrections have filed of some answers: later filings that say the same, on
+// fixed goods that are the answer's or were split off them.
+func (b *Book) Refiled(answers map[ledger.EventID]bool) (copies []FiledAnswer, _ error) {
+	isFixed, err := b.FixedItems()
+	if len(isFixed) == 0 || err != nil {
+		return nil, err
+	}
+	filings, filingsErr := b.FiledAnswers()
+	splits, err := b.Splits()
+	earlier := map[ledger.ItemID][]FiledAnswer{}
+	for _, f := range filings {
+		item := wire.ItemID(f.Attest.Item)
+		repeats := func(s Split) bool { return slices.ContainsFunc(earlier[s.From], f.repeats) }
+		if answers[f.Event] {
+			earlier[item] = append(earlier[item], f)
+		} else if isFixed[item] && !f.Withdrawn && slices.ContainsFunc(append(splits.Of(item), Split{From: item}), repeats) {
+			copies = append(copies, f)
+		}
+	}
+	return copies, cmp.Or(filingsErr, err)
+}
+
+func (f FiledAnswer) repeats(earlier FiledAnswer) bool {
+	said := proto.CloneOf(earlier.Attest)
+	said.Item, said.Past = f.Attest.Item, f.Attest.Past
+	return f.Supplier == earlier.Supplier && proto.Equal(said, f.Attest)
 }
 
 // MarkOfPurchases returns a text that changes with the suppliers' declarations, and with the names and invoices of trades.

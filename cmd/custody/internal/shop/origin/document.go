@@ -391,5 +391,35 @@ func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target,
 		body.Attestor = w.Attestor[:]
 	}
 	p.SetBody(body)
-	return p, nil
+	return p, s.withdrawRefiled(ctx, p, w)
+}
+
+// withdrawRefiled adds the withdrawals of the copies that corrections have filed of the business's supplier's answer.
+func (s *Documents) withdrawRefiled(ctx context.Context, p *dealer.Plan, w DocumentWithdrawal) error {
+	filings, err := s.book.FiledAnswers()
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(filings, func(f book.FiledAnswer) bool { return f.Event == w.Attestation }) {
+		for _, f := range s.filingsAbout(ctx, p.Fetched()) { // only the book of its author can find the copies
+			if f.ID == w.Attestation && f.Issuer == "" && f.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
+				p.Note("If a correction of the karat has filed this answer again, take that copy back too.")
+			}
+		}
+		return nil
+	}
+	if err := s.core.Sync(ctx); err != nil {
+		return err
+	}
+	copies, err := s.book.Refiled(map[ledger.EventID]bool{w.Attestation: true})
+	var names []string
+	for _, f := range copies {
+		item := wire.ItemID(f.Attest.Item)
+		p.Then(p.Step(&custodyv1.AttestWithdraw{Item: item[:], Attestation: f.Event[:], Reason: w.Reason}, item))
+		names = words.AppendOnce(names, s.core.ItemName(item))
+	}
+	if names != nil {
+		p.Note("This includes each copy that was filed after a correction of " + telling.List(names, "and") + ".")
+	}
+	return err
 }

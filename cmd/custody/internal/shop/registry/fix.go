@@ -68,6 +68,7 @@ func (s *Service) PlanFix(ctx context.Context, t dealer.Target, f Fix) (*dealer.
 	var kept []dealer.Warning
 	for _, r := range fixed {
 		plans, notes, kept = append(plans, r.plans...), append(notes, r.kept...), append(kept, r.keptWarnings...)
+		warnings = append(warnings, s.tellHolders(r.Line)...)
 	}
 	b, err := dealer.Several(plans, err)
 	if err != nil {

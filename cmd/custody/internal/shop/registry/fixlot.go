@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -116,6 +117,38 @@ func (s *Service) tellBuyer(sale book.Trade, what, advice string) dealer.Warning
 	}
 	return dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ", "Tell "+name,
 		"who bought "+what+" on "+s.core.Locale().Day(sale.At), words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice}
+}
+
+// tellHolders names those who hold or are offered goods, or the piece that they are set in.
+func (s *Service) tellHolders(l *dealer.Line) (warnings []dealer.Warning) {
+	if len(l.View.GetWithin()) > 0 {
+		if piece, err := s.core.Item(wire.ItemID(l.View.Within)); err == nil {
+			return s.tellHolders(piece)
+		}
+	}
+	if !s.core.Owns(l.View) {
+		return nil
+	}
+	var whom []string
+	add := func(party []byte, clause string) {
+		if len(party) > 0 && !s.core.IsMe(party) {
+			whom = words.AppendOnce(whom, s.core.PartyName(wire.PartyID(party))+clause+l.Label)
+		}
+	}
+	add(l.View.GetCustody().GetParty(), ", who has ")
+	for _, offer := range l.View.GetOpenOffers() {
+		if offer.GoodsLeft || !offer.Expired {
+			add(offer.To, ", to whom you sent ")
+		}
+	}
+	if l.View.GetCustody().GetOutside() != nil {
+		whom = append(whom, "whoever has "+l.Label+", which is "+l.Status)
+	}
+	for _, who := range whom {
+		warnings = append(warnings, dealer.Warning{Code: TellBuyer, Routine: true,
+			Message: "Tell " + who + ". Their lists and papers may keep the wrong values."})
+	}
+	return warnings
 }
 
 // hasValues reports whether the book's copy of goods has the right value for each changed name. An empty value

@@ -111,6 +111,24 @@ func (u *unlogged) addObjections() error {
 	return err
 }
 
+// addRefiled adds a step for each copy that a correction has filed of the action's answers.
+func (r *planner) addRefiled() error {
+	if r.action.Kind != book.AnswerAction || r.action.Undone { // what stands after an undo was entered again on purpose
+		return nil
+	}
+	answers := map[ledger.EventID]bool{}
+	for _, step := range r.steps {
+		answers[step.Event] = true
+	}
+	copies, err := r.book.Refiled(answers)
+	r.refiled = map[ledger.EventID]bool{}
+	for _, f := range copies {
+		r.refiled[f.Event] = true
+		r.steps = append(r.steps, book.Step{Verb: book.Filed, Item: wire.ItemID(f.Attest.Item), Event: f.Event, Entry: f.Entry})
+	}
+	return err
+}
+
 // withdrawAnswer plans the withdrawal of a supplier's declaration.
 func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 	if r.withdrawn[l.step.Event] || slices.ContainsFunc(p.Fetched().History, func(e client.Entry) bool {
@@ -144,11 +162,15 @@ func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
 			}
 		}
 	}
-	l.Caveat = words.Join(" ", l.Caveat, r.others[l.step.Event])
 	p.Say("Withdraw the supplier declaration about", "Withdrew the supplier declaration about")
 	p.SetBody(&custodyv1.AttestWithdraw{
 		Item: l.Item[:], Attestation: l.step.Event[:], Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
 	})
+	if r.refiled[l.step.Event] {
+		l.will("withdraw the copy of the answer that was filed after a correction", p)
+		return nil
+	}
+	l.Caveat = words.Join(" ", l.Caveat, r.others[l.step.Event])
 	l.will("withdraw the answer as a mistake; screening and the item's details keep its countries", p)
 	return nil
 }

@@ -22,6 +22,8 @@ import (
 type planner struct {
 	*Service
 	action    *Action
+	steps     []book.Step // the action's, then those of addRefiled
+	refiled   map[ledger.EventID]bool
 	copies    map[ledger.ItemID]*dealer.Line // with the concerns of the last sync
 	marks     map[string]string
 	heirs     map[ledger.ItemID][]ledger.ItemID
@@ -42,14 +44,17 @@ func (s *Service) Plan(ctx context.Context, id string) (*Reversal, error) {
 }
 
 func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
-	r := &planner{Service: s, action: a}
-	changed, err := s.book.ChangedSince(a.steps)
+	r := &planner{Service: s, action: a, steps: slices.Clip(a.steps)}
+	if err := r.addRefiled(); err != nil {
+		return nil, err
+	}
+	changed, err := s.book.ChangedSince(r.steps)
 	if err := cmp.Or(err, r.loadBook(ctx)); err != nil {
 		return nil, err
 	}
-	lines := make([]*Line, len(a.steps))
+	lines := make([]*Line, len(r.steps))
 	err = meter.Each(ctx, "Checking what can be undone", len(lines), func(ctx context.Context, i int) error {
-		step := a.steps[i]
+		step := r.steps[i]
 		lines[i] = &Line{
 			Item: step.Item, Stock: s.label(step), Was: step.Verb, Event: step.Event, Outcome: UndoneBefore,
 			step: step, mark: a.ID + " " + step.Key(),
@@ -89,7 +94,7 @@ func (r *planner) loadBook(ctx context.Context) (err error) {
 		return err
 	}
 	var items []ledger.ItemID
-	for _, step := range r.action.steps {
+	for _, step := range r.steps {
 		items = append(items, step.Item)
 	}
 	switch r.action.Kind {

@@ -278,3 +278,47 @@ func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
 	WantEqual(t, "origin", found.Parts[0].Origins[0].Kind, custodyv1.OriginKind_ORIGIN_KIND_RECYCLED)
 	WantEqual(t, "warnings", len(found.Concerns.Adverse()), 0)
 }
+
+func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
+	for _, byUndo := range []bool{true, false} {
+		t.Run(fmt.Sprint("undo=", byUndo), func(t *testing.T) {
+			s := newShop(t, ledgertest.Confidential)
+			b := &bench{Shop: s.Shop, t: t}
+			lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
+			Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
+			s.answers("gold", inquiry.Reply{Source: "recycled"})
+			action, answer := Must(s.Undo.Recent(1))[0].ID, Must(s.Book.FiledAnswers())[0].Event
+			gaps := func() int { return len(Must(s.Fresh().Supplier.Gaps(""))) }
+			Must(fix(s.Shop, lot, set("1.material=gold 14k")))
+			b.Take(t, "L", 1)
+			Must(fix(s.Shop, b.item("L"), set("1.material=gold 10k")))
+			WantEqual(t, "gaps and filings", [2]int{gaps(), len(Must(s.Book.FiledAnswers()))}, [2]int{0, 4})
+			if byUndo {
+				WantEqual(t, "undo", b.undo(action), "")
+			} else {
+				s.Do(s.Documents.PlanDocumentWithdrawal(t.Context(), lot, origin.DocumentWithdrawal{
+					Attestation: answer, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
+				}))
+			}
+			WantEqual(t, "items with gaps", origin.CountItems(Must(s.Fresh().Supplier.GapsOf(Castings)).Gaps), 2)
+			for _, f := range Must(s.Book.FiledAnswers()) {
+				WantEqual(t, "withdrawn", f.Withdrawn, true)
+			}
+		})
+	}
+}
+
+func TestFixNamesTheHolder(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	b.enter("R", "form=piece", shank)
+	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
+	ring, holder := b.item("R"), b.market.Trader("North Gems")
+	toTell := func(karat string) bool {
+		return warned(Must(fix(b.Shop, ring, set("1.material=gold "+karat))), registry.TellBuyer)
+	}
+	WantEqual(t, "on the shelf", toTell("14k"), false)
+	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
+	WantEqual(t, "offered", toTell("10k"), true)
+	holder.AcceptAll(memo)
+	WantEqual(t, "on memo", toTell("9k"), true)
+}
