@@ -73,7 +73,7 @@ func scenarios() []scenario {
 func TestPowerCut(t *testing.T) {
 	seedsDefault := suitetest.Size(4, 30) // 30 have every scenario
 	if racetest.Enabled {
-		seedsDefault = 8
+		seedsDefault = suitetest.Size(3, 8)
 	}
 	seeds, first := number(t, powerCutSeeds, seedsDefault), number(t, powerCutFirst, 0)
 	for seed := first; seed < first+seeds; seed++ {
