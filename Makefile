@@ -114,7 +114,7 @@ test-concurrency: ## run the quick tests of test-race, and test-simulation
 	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS=
 
 test-simulation: ## run eight more fixed seeds of the simulation
-	$(GO) test ./node/simulation -vet off -count 1 -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds 8
+	$(GO) test ./node/simulation -vet off -count 1 -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds $(if $(CUSTODY_QUICK_SEARCHES),2,8)
 
 test-race: ## run the tests of RACE_PACKAGES with the race detector
 	@GO=$(GO) scripts/race.sh test -vet off -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
