@@ -49,7 +49,7 @@ var outcomes = map[string]string{
 func TestMixedHistories(t *testing.T) {
 	suitetest.NeedLong(t) // a short search does not reach every outcome
 	mix := play.Mix{Register: 4, Sales: 12, Lending: 12, Outside: 4, Papers: 3, Incidents: 6}
-	search(t, *mixedHistories, mix, (*mixed).play, outcomes)
+	search(t, suitetest.Size(250, *mixedHistories), mix, (*mixed).play, outcomes)
 }
 
 // search plays so many histories. From 2,500 on, it demands that all outcomes occur.
