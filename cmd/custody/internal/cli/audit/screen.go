@@ -203,6 +203,9 @@ func (r screeningResult) Text(w io.Writer) {
 	if r.withOrigins {
 		for _, item := range r.Items {
 			fmt.Fprintf(w, "%s, %s: %s\n", item.Label, item.Verdict, strings.Join(append(item.Origin(), item.Disclosures()...), "; "))
+			if caveat := item.IfLoose(); caveat != "" {
+				fmt.Fprintln(w, " ", caveat)
+			}
 		}
 	}
 	if len(r.Matches) > 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -126,5 +127,14 @@ func TestReleasedDeclarationLeadsWithWhatItsFilesLack(t *testing.T) {
 		for _, c := range s.Warnings.Adverse() {
 			demands(t, start, c.Text)
 		}
+	}
+}
+
+func TestClearPieceShowsTheVerdictOfItsLooseStones(t *testing.T) {
+	var text strings.Builder
+	ring := screening.ScreenedItem{Label: "R-1", Report: &screen.Report{Verdict: screen.Clear, Loose: screen.Flagged}}
+	screeningResult{Screening: &screening.Screening{Items: []screening.ScreenedItem{ring}}, withOrigins: true}.Text(&text)
+	if _, line, _ := strings.Cut(text.String(), ring.Label); !strings.Contains(line, screen.Flagged.String()) {
+		t.Errorf("the ring's line is %q", line)
 	}
 }

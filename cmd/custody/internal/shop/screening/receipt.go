@@ -111,7 +111,7 @@ func (s *Service) ScreenDelivery(
 			continue
 		}
 		lines[i].Verdict = item.Verdict.String()
-		lines[i].Caveat = r.Caveat
+		lines[i].Caveat = words.Join(" ", item.IfLoose(), r.Caveat)
 		plans[i].Screening = lines[i].Verdict
 		if verdict := max(item.Verdict, item.Loose); verdict != screen.Clear {
 			code := map[screen.Verdict]fault.Code{screen.Flagged: GoodsFlagged, screen.Undetermined: GoodsUndecided}[verdict]

@@ -71,6 +71,14 @@ type ScreenedItem struct {
 	position int // among the chosen items, omitted ones included
 }
 
+// IfLoose returns the caveat on the verdict of a piece whose stones would have a worse one by themselves.
+func (i ScreenedItem) IfLoose() string {
+	if i.Loose <= i.Verdict {
+		return ""
+	}
+	return "That is as jewelry; it is " + i.Loose.String() + " if a stone was imported loose."
+}
+
 // Origin says where each material came from, and who says so.
 func (i ScreenedItem) Origin() (origins []string) {
 	for _, c := range i.Components {
