@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -172,7 +174,12 @@ func (l *Line) setSummary(found *ItemSummary) {
 
 // ItemReport returns the report of a line that has its Summary.
 func (l *Line) ItemReport() *format.ItemReport {
-	r := format.NewItemReport(l.View, CorrectedGoods(&l.Row))
+	view, goods := l.View, CorrectedGoods(&l.Row)
+	if bill := view.GetMatter().GetBill(); l.Figures != nil && len(bill) > 0 && len(bill) == len(goods.GetBill()) {
+		view = proto.CloneOf(view)
+		view.Matter.Bill = goods.Bill // as the origins beside its lines are corrected
+	}
+	r := format.NewItemReport(view, goods)
 	r.Treated = l.Treatments
 	r.Route = l.Route
 	r.AddConcerns(l.Concerns)

@@ -317,6 +317,10 @@ func TestFixNamesTheHolder(t *testing.T) {
 		return warned(Must(fix(b.Shop, ring, set("1.material=gold "+karat))), registry.TellBuyer)
 	}
 	WantEqual(t, "on the shelf", toTell("14k"), false)
+	line, _, err := b.Look(t.Context(), Must(b.Fresh().Item(ring.Item)).View)
+	var shown strings.Builder
+	Must(line, err).ItemReport().Text(&shown)
+	WantEqual(t, "its line shows the lower karat", strings.Contains(shown.String(), "14K gold"), true)
 	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
 	WantEqual(t, "offered", toTell("10k"), true)
 	holder.AcceptAll(memo)
