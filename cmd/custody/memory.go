@@ -9,7 +9,7 @@ import (
 
 const (
 	firstPercent = 800       // lets the heap grow to 32 MiB; most commands end before
-	heapGoal     = 320 << 20 // beyond it, the heap grows by as little as percentMin
+	heapGoal     = 288 << 20 // beyond it, the heap grows by as little as percentMin
 	percentMin   = 35
 	percentMax   = 200
 )
