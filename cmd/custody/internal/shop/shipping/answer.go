@@ -281,16 +281,16 @@ func (s *Service) FillAccepted() error {
 			lines[offer] = line
 		}
 	}
-	var adopted []book.Note
+	var corrections []adopted
 	for _, o := range offers {
-		notes, err := s.adoptFigures(o, lines[o.Event.ID])
-		if adopted = append(adopted, notes...); err != nil {
+		more, err := s.adoptFigures(o, lines[o.Event.ID].Figures)
+		if corrections = append(corrections, more...); err != nil {
 			return err
 		}
 	}
 	return s.book.Update(func(t *book.Tx) error {
-		for _, n := range adopted {
-			n.Write(t, s.core.Now())
+		for _, c := range corrections {
+			c.note().Write(t, s.core.Now())
 		}
 		for _, o := range offers {
 			t.SetFilled(o.Event.ID)

@@ -40,6 +40,14 @@ const letterFormat = "custody-shipment/v1\n"
 type letterBody struct {
 	Manifest *manifest   `json:"manifest,omitzero"`
 	Keep     *keepNotice `json:"keep,omitzero"`
+	Revision *revision   `json:"revision,omitzero"`
+}
+
+func (b letterBody) hasOneField() bool {
+	if b.Revision != nil {
+		return b.Manifest == nil && b.Keep == nil
+	}
+	return (b.Manifest == nil) != (b.Keep == nil)
 }
 
 func (b letterBody) encode() []byte { return []byte(letterFormat + book.JSONText(b)) }
@@ -82,6 +90,7 @@ func (s *Service) Post(ctx context.Context) {
 	}
 	s.posting.Lock()
 	defer s.posting.Unlock()
+	_ = s.queueRevisions() // the next call tries again
 	queued, _ := s.book.Notes(book.Unposted)
 	maps.DeleteFunc(queued, func(_, text string) bool { return text == "" })
 	names := slices.Sorted(maps.Keys(queued))
@@ -108,6 +117,7 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 		return
 	}
 	id, isKeep := strings.CutSuffix(name, keepSuffix)
+	id, isRevision := strings.CutSuffix(id, revisionSuffix)
 	offers, err := s.book.OffersOf(id)
 	if err != nil || len(offers) == 0 { // another computer has sent it, and this one is behind
 		return
@@ -122,7 +132,9 @@ func (s *Service) postOne(ctx context.Context, name, text string) {
 		letters = []mail.Letter{{
 			To: offers[0].Event.Party, ID: mail.IDOf(name + p.Nonce), Trade: offers[0].Event.ID, Body: letterBody{Keep: p.Keep}.encode(),
 		}}
-	} else if slices.ContainsFunc(offers, s.needsManifest) {
+	} else if isNeeded := slices.ContainsFunc(offers, s.needsManifest); isNeeded && isRevision {
+		letters, err = s.revisionLetters(offers[0])
+	} else if isNeeded {
 		letters, err = s.lettersOf(id, letterBytes)
 	}
 	confirmed := false
@@ -189,7 +201,7 @@ func photoName(offer ledger.EventID) string { return "photo " + offer.String() }
 // lettersOf returns a shipment's manifest as a letter of its own, so that files cannot hold up the prices, and
 // then its files in letters of about bytesMax. Each has the manifest as its body.
 func (s *Service) lettersOf(id string, bytesMax int) ([]mail.Letter, error) {
-	m, err := s.manifestOf(id)
+	m, err := s.sentManifest(id)
 	if m == nil || m.From != s.book.Party {
 		return nil, cmp.Or[error](err, fault.New(NoManifest, "", "your book has no prices or documents that you sent with this shipment"))
 	}
@@ -340,6 +352,7 @@ func (s *Service) noteRefusal(from ledger.PartyID, cause error) {
 
 func (s *Service) mailNotices() (notices []string, err error) {
 	n := s.core.Namer()
+	notices, revisionsErr := s.revisionNotices()
 	refused, refusedErr := s.book.Notes(refusedMailNote)
 	for subject, text := range refused {
 		var r refusal
@@ -351,11 +364,14 @@ func (s *Service) mailNotices() (notices []string, err error) {
 	for name, text := range queued {
 		var p posting
 		id, isKeep := strings.CutSuffix(name, keepSuffix)
+		id, isRevision := strings.CutSuffix(id, revisionSuffix)
 		if json.Unmarshal([]byte(text), &p) != nil || p.Code == "" || p.Code == mail.NoMailbox && !isKeep {
 			continue // without mailboxes, trade goes on quietly
 		}
 		switch sh, err := s.Shipment(id); {
 		case err != nil:
+		case isRevision:
+			notices = append(notices, fmt.Sprintf("A changed karat or weight on %s has not gone out: %s. Call them.", sh.Title(), p.Problem))
 		case !isKeep:
 			notices = append(notices,
 				fmt.Sprintf("Prices or documents of %s have not gone out: %s. They can go as a file.", sh.Title(), p.Problem))
@@ -363,7 +379,7 @@ func (s *Service) mailNotices() (notices []string, err error) {
 			notices = append(notices, fmt.Sprintf("%s could not be told what you keep: %s. Call them.", sh.PartnerName, p.Problem))
 		}
 	}
-	return notices, cmp.Or(refusedErr, err)
+	return notices, cmp.Or(revisionsErr, refusedErr, err)
 }
 
 // Exchange is the part of a sync that concerns shipments.

@@ -60,18 +60,14 @@ type manifestLine struct {
 	Item     ledger.ItemID     `json:"item"`
 	Openings []manifestOpening `json:"openings,omitzero"` // of all commitments of the offer
 	Stock    string            `json:"stock,omitzero"`
-	Name     string            `json:"name,omitzero"`
+	lineGoods
 	// Rate is for the eye. The receiver computes Total from the opened price.
 	Rate  money.Price `json:"rate,omitzero"`
 	Total money.Price `json:"total,omitzero"`
 	// Sealed opens the description of goods that were registered discreetly.
 	Sealed *manifestOpening `json:"sealed,omitzero"`
 	// Described takes its place under confidential trade, on the sender's word.
-	Described string `json:"described,omitzero"`
-	// Figures are the karats and weights that the sender's book corrects. Name then says so, for earlier releases,
-	// and PlainName does not.
-	Figures   []book.Figure  `json:"figures,omitzero"`
-	PlainName string         `json:"plain_name,omitzero"`
+	Described string         `json:"described,omitzero"`
 	Files     []manifestFile `json:"files,omitzero"`
 	Photo     bool           `json:"photo,omitzero"`
 	// Position, in the receiver's book, is the line's place in the sender's manifest, from 1.
@@ -114,8 +110,23 @@ func (m *manifest) byOffer() map[ledger.EventID]manifestLine {
 	return lines
 }
 
-// manifestOf returns nil if the book has none.
+// manifestOf returns a manifest with its revision applied, or nil if the book has none.
 func (s *Service) manifestOf(shipment string) (*manifest, error) {
+	m, err := s.sentManifest(shipment)
+	if m == nil {
+		return nil, err
+	}
+	r, err := s.revisionOf(shipment)
+	for i, l := range m.Lines {
+		if goods, isRevised := r.Lines[l.Offer.String()]; isRevised {
+			m.Lines[i].lineGoods = goods
+		}
+	}
+	return m, err
+}
+
+// sentManifest is manifestOf without the revision.
+func (s *Service) sentManifest(shipment string) (*manifest, error) {
 	m := &manifest{}
 	if found, err := s.book.DecodeNote(book.Manifest, shipment, m); !found {
 		return nil, err
@@ -176,6 +187,9 @@ func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) err
 	if err == nil {
 		tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, signedAt)
+		if slices.ContainsFunc(m.Lines, func(l manifestLine) bool { return l.Figures != nil }) {
+			tx.SuggestNote(revision{Shipment: m.Shipment}.note()) // lets queueRevisions find it after an undo
+		}
 	}
 	return err
 }
@@ -254,13 +268,7 @@ func (l manifestLine) verified(o *book.Offer, number string, row *book.Row) (v m
 	}
 	v = manifestLine{
 		Offer: l.Offer, Item: l.Item, Openings: l.Openings, Sealed: l.Sealed, Photo: l.Photo, First: l.First, Reverses: l.Reverses,
-		Stock: shortText(l.Stock, numberBytesMax), Name: shortText(l.Name, textBytesMax), Position: l.Position,
-	}
-	v.PlainName = shortText(l.PlainName, textBytesMax)
-	for _, f := range l.Figures[:min(len(l.Figures), lineFiguresMax)] {
-		if dealer.IsPlausible(f.Change) {
-			v.Figures = append(v.Figures, f)
-		}
+		Stock: shortText(l.Stock, numberBytesMax), lineGoods: l.lineGoods.verified(), Position: l.Position,
 	}
 	row = cmp.Or(row, &book.Row{})
 	if takesDescription(row) && l.Sealed == nil && len(l.Described) <= descriptionBytesMax {

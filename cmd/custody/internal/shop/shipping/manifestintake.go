@@ -33,14 +33,14 @@ func parseLetter(data []byte) (b letterBody, err error) {
 			dealer.PlansMax, bodyBytesMax>>20)
 	}
 	text, ok := bytes.CutPrefix(data, []byte(letterFormat))
-	if !ok || json.Unmarshal(text, &b) != nil || (b.Manifest == nil) == (b.Keep == nil) {
+	if !ok || json.Unmarshal(text, &b) != nil || !b.hasOneField() {
 		return letterBody{}, fault.New(ManifestAltered, "", "it is no list of goods that this version of the program can read")
 	}
 	tooLarge := func(l manifestLine) bool {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
 	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
-		b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax {
+		b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax || b.Revision != nil && len(b.Revision.Lines) > dealer.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "",
 			"the list of goods is too large: expected at most %d lines with %d documents each",
 			dealer.PlansMax, lineFilesMax)
@@ -57,6 +57,9 @@ func (s *Service) takeIn(message *mail.Message) (string, error) {
 	}
 	if body.Keep != nil {
 		return body.Keep.Shipment, s.takeKeepNotice(message.From, body.Keep)
+	}
+	if body.Revision != nil {
+		return body.Revision.Shipment, s.takeRevision(message.From, body.Revision)
 	}
 	m, err := s.takeManifest(message.From, body.Manifest, fmt.Sprintf("%x", sha256.Sum256(message.Body)))
 	if err != nil {

@@ -139,10 +139,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		s.core.Expect(ctx, p, ledger.OwnGoods, dealer.InStock, dealer.Out)
 	} else {
-		listed.Name, listed.Photo = shortText(dealer.LineName(s.core, &p.Line.Row), textBytesMax), p.Line.HasPicture
-		if listed.Figures = s.core.Figures(p.Item); listed.Figures != nil {
-			listed.PlainName = shortText(dealer.PaperName(s.core, &p.Line.Row), textBytesMax)
-		}
+		listed.lineGoods, listed.Photo = s.goodsOf(&p.Line.Row), p.Line.HasPicture
 	}
 	listed.Stock = shortText(p.Line.Stock, numberBytesMax)
 	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Line.State == dealer.InStock {

@@ -344,6 +344,7 @@ func FuzzManifest(f *testing.F) {
 	offers := Must(seller.Book.OffersOf(id))
 	f.Add(shipping.LetterBody{Manifest: Must(seller.Shipping.ManifestOf(id))}.Encode())
 	f.Add(shipping.LetterBody{Keep: &shipping.KeepNotice{Shipment: id}}.Encode())
+	f.Add(revisionBody(id, offers[0], 1, "5850"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		body, err := shipping.ParseLetter(data)
 		if err != nil || body.Manifest == nil {

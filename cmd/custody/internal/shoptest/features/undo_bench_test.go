@@ -326,3 +326,32 @@ func TestFixNamesTheHolder(t *testing.T) {
 	holder.AcceptAll(memo)
 	WantEqual(t, "on memo", toTell("9k"), true)
 }
+
+func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
+	b := newBench(t, ledgertest.Confidential)
+	ring := b.enter("R", "form=piece", shank)
+	b.resize("R", workshop.Sizing{Mass: mass("3.8g")})
+	holder := b.market.Trader("North Gems")
+	want := func(when, fineness string) {
+		t.Helper()
+		var got string
+		for _, f := range Must(holder.Fresh().Item(ring.Item)).Figures {
+			got += f.Now
+		}
+		WantEqual(t, when, got, fineness)
+	}
+	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
+	first := Must(b.Undo.Recent(1))[0].ID
+	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
+	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
+	holder.AcceptAll(memo)
+	want("corrected while on offer", "3750")
+	WantEqual(t, "notices", len(Must(holder.Unsettled())), 1)
+	WantEqual(t, "undo", b.takeBack(), "")
+	want("undone", "5850")
+	WantEqual(t, "undo", b.undo(first), "")
+	want("the manifest's correction undone", "")
+	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
+	want("corrected while held", "5850")
+	WantEqual(t, "mail left", Must(b.Fresh().Book.HasNotes(book.Unposted)), false)
+}
