@@ -106,6 +106,7 @@ func benchmarkBatch(b *testing.B, items []signed, keysMax int) {
 func BenchmarkCheckRegistrable(b *testing.B) {
 	key := seeded(1).Public()
 	for b.Loop() {
+		registrable[key.raw()[0]].Store(nil)
 		if err := key.CheckRegistrable(); err != nil {
 			b.Fatal(err)
 		}

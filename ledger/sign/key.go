@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"sync/atomic"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
 )
@@ -89,6 +90,10 @@ func (k PublicKey) CheckRegistrable() error {
 		return ErrKindUnknown
 	}
 	raw := k.raw()
+	slot := &registrable[raw[0]]
+	if known := slot.Load(); known != nil && *known == *raw {
+		return nil
+	}
 	if !canonical(raw) {
 		return ErrKeyNotCanonical
 	}
@@ -102,8 +107,12 @@ func (k PublicKey) CheckRegistrable() error {
 	if !p.IsTorsionFree() {
 		return ErrKeyTorsion
 	}
+	slot.Store(new(*raw))
 	return nil
 }
+
+// registrable has keys that passed CheckRegistrable, by their first byte. Each replay of the members checks them again.
+var registrable [256]atomic.Pointer[[32]byte]
 
 // raw is the Ed25519 key without its kind.
 func (k *PublicKey) raw() *[32]byte { return (*[32]byte)(k.wire[1:ed25519WireSize]) }

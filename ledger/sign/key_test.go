@@ -258,3 +258,23 @@ func TestFailureTexts(t *testing.T) {
 		t.Error("wrapped failure")
 	}
 }
+
+func TestCheckedKeyVouchesForNoOther(t *testing.T) {
+	private, err := NewPrivateKey(make([]byte, SeedSize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := 1; i < 32; i++ {
+		key := private.Public()
+		if err := key.CheckRegistrable(); err != nil {
+			t.Fatal(err)
+		}
+		key.raw()[i]++
+		want := secondRegistrable(key.raw()[:])
+		for range 2 {
+			if err := key.CheckRegistrable(); (err == nil) != want {
+				t.Errorf("byte %d changed: %v, want registrable = %v", i, err, want)
+			}
+		}
+	}
+}
