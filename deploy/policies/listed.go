@@ -10,11 +10,7 @@ import (
 var parsed = sync.OnceValue(func() *screen.Policy {
 	all := &screen.Policy{}
 	for _, name := range []string{"us", "eu", "uk"} {
-		p, err := screen.ParsePolicy(Read(name))
-		if err != nil {
-			panic("policies: the built-in rules " + name + " are not valid: " + err.Error())
-		}
-		all.Rules = append(all.Rules, p.Rules...)
+		all.Rules = append(all.Rules, Policy(name).Rules...)
 	}
 	return all
 })

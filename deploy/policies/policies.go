@@ -3,7 +3,11 @@ package policies
 
 import (
 	"embed"
+	"fmt"
 	"strings"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/ledger/screen"
 )
 
 //go:embed *.yaml
@@ -18,4 +22,24 @@ func Names() []string {
 func Read(name string) []byte {
 	content, _ := files.ReadFile(strings.TrimSuffix(strings.ToLower(name), ".yaml") + ".yaml")
 	return content
+}
+
+// byContent has the results of Policy.
+var byContent sync.Map
+
+// Policy is like Read, but returns the parsed file. Callers must not modify the result.
+func Policy(name string) *screen.Policy {
+	content := Read(name)
+	if content == nil {
+		return nil
+	}
+	if policy, ok := byContent.Load(string(content)); ok {
+		return policy.(*screen.Policy)
+	}
+	policy, err := screen.ParsePolicy(content)
+	if err != nil {
+		panic(fmt.Sprintf("built-in rules %s: %v", name, err)) // embedded, so only a broken build gets here
+	}
+	byContent.Store(string(content), policy)
+	return policy
 }

@@ -37,19 +37,19 @@ type Rules struct {
 // BuiltInRules returns the names of the rule files that need no Text.
 func BuiltInRules() []string { return policies.Names() }
 
-// Parse reads the rule file.
+// Parse reads the rule file. Callers must not modify the result.
 func (r Rules) Parse() (*screen.Policy, error) {
-	text := []byte(r.Text)
 	if r.Text == "" {
 		if r.Name == NoRules {
 			return screen.NoRules(), nil
 		}
-		if text = policies.Read(r.Name); text == nil {
-			return nil, fault.New(UnknownRules, "rules", "%.200q is neither a rule file with content nor one of the built-in rules: %s",
-				r.Name, telling.List(BuiltInRules(), "or"))
+		if policy := policies.Policy(r.Name); policy != nil {
+			return policy, nil
 		}
+		return nil, fault.New(UnknownRules, "rules", "%.200q is neither a rule file with content nor one of the built-in rules: %s",
+			r.Name, telling.List(BuiltInRules(), "or"))
 	}
-	policy, err := screen.ParsePolicy(text)
+	policy, err := screen.ParsePolicy([]byte(r.Text))
 	if err != nil {
 		return nil, fault.At("file", fmt.Errorf("rule file %s:\n%w", r.Name, err))
 	}
