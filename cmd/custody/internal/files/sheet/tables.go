@@ -64,7 +64,11 @@ func WriteTables(w io.Writer, tables ...Table) error {
 // newZIP replaces the default compressor, which takes three times as long.
 func newZIP(w io.Writer) *zip.Writer {
 	z := zip.NewWriter(w)
-	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, 2) })
+	compressor, _ := flate.NewWriter(nil, 2) // the level is valid
+	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		compressor.Reset(w) // z writes one file at a time
+		return compressor, nil
+	})
 	return z
 }
 
