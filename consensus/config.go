@@ -79,6 +79,8 @@ type Config struct {
 
 	// Dir holds raft.db, the raft log and this server's votes. It must exist.
 	Dir string
+	// LogFileBytes is the disk space that each file of the raft log takes in advance; default 32 MiB.
+	LogFileBytes int
 
 	Ledger  Ledger
 	Machine Machine

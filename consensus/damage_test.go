@@ -100,7 +100,7 @@ func TestCheckPausesAndFindsAMissingEntry(t *testing.T) {
 	if err == nil {
 		err = errors.Join(store.StoreLogs(withChecksums(commands(1, 5*perStep))), store.DeleteRange(2*perStep, 2*perStep), store.Close())
 	}
-	disk, openErr := raftlog.Open(dir, hclog.NewNullLogger(), func(err error) { t.Error(err) })
+	disk, openErr := raftlog.Open(dir, 0, hclog.NewNullLogger(), func(err error) { t.Error(err) })
 	if err := errors.Join(err, openErr); err != nil {
 		t.Fatal(err)
 	}

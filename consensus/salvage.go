@@ -15,7 +15,7 @@ type Salvage struct{ disk *raftlog.Disk }
 
 // OpenSalvage opens the log in a folder. The caller closes it.
 func OpenSalvage(dir string) (*Salvage, error) {
-	disk, err := raftlog.Open(dir, hclog.NewNullLogger(), func(error) {})
+	disk, err := raftlog.Open(dir, 0, hclog.NewNullLogger(), func(error) {})
 	return &Salvage{disk}, err
 }
 

@@ -29,7 +29,7 @@ func (c Config) Substitute(s Substitutes) Config {
 func (n *Node) openLog() (*raftlog.Disk, error) {
 	s := n.config.seams
 	if s.logs == nil {
-		return raftlog.Open(n.config.Dir, raftLogger(n.logger), n.fatal)
+		return raftlog.Open(n.config.Dir, n.config.LogFileBytes, raftLogger(n.logger), n.fatal)
 	}
 	return raftlog.OpenOn(s.logs, s.stable, s.journal, raftLogger(n.logger), n.fatal)
 }

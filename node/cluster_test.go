@@ -17,10 +17,8 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/store"
-	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/localnet"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
@@ -121,7 +119,7 @@ func serve(tb testing.TB) *cluster {
 
 func (c *cluster) start(m *member) {
 	c.tb.Helper()
-	n, err := Start(m.config, Options{Logger: testLogger(c.tb), RecallPatience: 100 * time.Millisecond})
+	n, err := Start(m.config, Options{Logger: testLogger(c.tb), RecallPatience: 100 * time.Millisecond, LogFileBytes: 2 << 20})
 	must(c.tb, err)
 	m.running = n
 }
@@ -321,12 +319,4 @@ func isVoter(in *member, server consensus.ServerID) bool {
 	return slices.ContainsFunc(in.running.Replica().Status().Members, func(m *custodyv1.MemberStatus) bool {
 		return m.ServerId == server.String() && m.Voter
 	})
-}
-
-// needLongOrRace skips a slow test of a cluster in 'make test'. It mostly waits, so it costs the race detector little.
-func needLongOrRace(t *testing.T) {
-	t.Helper()
-	if !racetest.Enabled {
-		suitetest.NeedLong(t)
-	}
 }

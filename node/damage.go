@@ -38,7 +38,7 @@ func (n *Node) openStore() (err error) {
 	if err := knownDamage(n.config.DataDir); err != nil {
 		return err
 	}
-	var memTableBytes uint64
+	memTableBytes := uint64(n.logFileBytes)
 	if n.private != nil {
 		memTableBytes = privateMemTableBytes
 	}

@@ -4,11 +4,13 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // As in the simulation, but over TLS: the node that was away must first learn the newcomer's key.
 func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
@@ -28,7 +30,7 @@ func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
 
 // The runbook's way out for a node that reaches none of the members that it knows.
 func TestMembersFileLetsAStaleNodeVote(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	a, b, away := c.members[0], c.members[1], c.members[2]
 	dealer := c.dealer(a, "dealer")

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/joining"
@@ -85,7 +86,7 @@ func (e *Erasure) names(path string) bool {
 }
 
 func TestErasedNameIsInNoFileButThoseNamed(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	const admitted, refused = custodyv1.InvitationState_INVITATION_STATE_ADMITTED, custodyv1.InvitationState_INVITATION_STATE_REFUSED
 	c := serve(t)

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	"github.com/custodyledger/custodyledger/node/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -149,7 +150,7 @@ func TestStatementsOfSeveralAssociations(t *testing.T) {
 func second[T any](_ T, err error) error { return err }
 
 func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -186,7 +187,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 
 // While the original is down, nothing tells a copy from a node that has moved.
 func TestACopyStopsWhenItsOriginalIsBack(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

@@ -22,6 +22,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/delegation"
@@ -76,7 +77,7 @@ func (c *cluster) asFollower(f *member, node int) (*grpc.ClientConn, tls.Certifi
 }
 
 func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c, ctx := serve(t), t.Context()
 	source, others := c.leader()
@@ -135,7 +136,7 @@ func TestFollowerServesWhatItCopiesUntilItIsRemoved(t *testing.T) {
 
 // A running follower verifies the signatures of a newcomer, and asks it in place of its leading source.
 func TestFollowerKeepsUpWithMembers(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Run("version 2 by vote", func(t *testing.T) { followerKeepsUp(t, activated(t)) })
 	t.Run("founded on version 3", func(t *testing.T) { followerKeepsUp(t, foundedOnVersion3(t)) })
 }

@@ -277,7 +277,7 @@ func (c *cluster) awaitAccess(calls *peer.Client, at *member, want bool) {
 
 // No node is restarted, and a connection that was open under an old key is cut.
 func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	leader, others := c.leader()
 	dealer := c.dealer(leader, "dealer")
@@ -293,7 +293,7 @@ func TestTLSKeysChangeWhileNodesRun(t *testing.T) {
 
 // The expelled node keeps its data, its keys and its connections, and never hears of the vote.
 func TestExpelledNodeCountsForNothing(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	dealer := c.dealer(c.members[0], "dealer")
 	c.awaitSettled(3, c.members...)
@@ -352,7 +352,7 @@ func TestExpelledNodeCountsForNothing(t *testing.T) {
 }
 
 func TestExpelledLeaderGetsNothing(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	target, rest := c.leader()
 	now := uint64(time.Now().UnixMilli())
@@ -390,7 +390,7 @@ func TestExpelledLeaderGetsNothing(t *testing.T) {
 
 // With two nodes, and then one, every step needs the very node that it changes.
 func TestChangesOfTheSmallestClusters(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	a, b := c.members[0], c.members[1]
 	c.carry(c.removal(c.members[2]), nil, b, a)
@@ -421,7 +421,7 @@ func (c *cluster) changeNodeKeys(m, approver *member) {
 // Under rules version 1 no node says that keys have changed. A node that missed it believes the
 // new keys only with a proof, and then only as a quorum.
 func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	a, b := c.members[0], c.members[1]
@@ -457,7 +457,7 @@ func TestMissedKeysAreLearnedFromAProof(t *testing.T) {
 
 // Each mistake is refused with its reason, and neither ledger nor raft changes.
 func TestMistakesOfAnAdministrator(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	a, b := c.members[0], c.members[1]
 	c.awaitSettled(3, c.members...)
@@ -506,7 +506,7 @@ func TestMistakesOfAnAdministrator(t *testing.T) {
 
 // A machine is lost with its disk and its keys.
 func TestLostMachineIsReplaced(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	c := activated(t)
 	lost, rest := c.leader()
 	dealer, old := c.dealer(lost, "dealer"), c.identity(lost).Part.Node

@@ -49,6 +49,9 @@ type Options struct {
 	RecallPatience time.Duration
 	// Private replaces all ports and sockets of a ledger's only node. Whoever it accepts is the operator.
 	Private net.Listener
+	// LogFileBytes replaces the size of the write-ahead files of raft and the store, which take their disk space
+	// in advance. Tests that start many nodes lower it.
+	LogFileBytes int
 }
 
 // RecallPatienceDefault is the default of Options.RecallPatience.
@@ -96,11 +99,13 @@ type Node struct {
 	ledAt    atomic.Int64 // unix seconds at which a leader was last known
 	disk     *disk
 	private  net.Listener // see Options.Private
-	scrubbed prometheus.Gauge
-	fatal    chan error  // capacity 1
-	failed   atomic.Bool // fatal has its error, or is about to
-	stopping atomic.Bool
-	faulty   atomic.Bool // a mistake of this program was caught
+
+	logFileBytes int // see Options.LogFileBytes
+	scrubbed     prometheus.Gauge
+	fatal        chan error  // capacity 1
+	failed       atomic.Bool // fatal has its error, or is about to
+	stopping     atomic.Bool
+	faulty       atomic.Bool // a mistake of this program was caught
 
 	// Each is stopped by Close, in the reverse of this order.
 	store      *store.Store
@@ -200,8 +205,8 @@ func newNode(config Config, options Options, name string, genesis *ledger.Genesi
 		config: config, name: name, logger: options.Logger.With("node", name), registry: prometheus.NewRegistry(),
 		id: ledger.GenesisID(file), genesis: genesis, fatal: make(chan error, 1),
 		disk:    &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
-		private: options.Private,
-		shares:  share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
+		private: options.Private, logFileBytes: options.LogFileBytes,
+		shares: share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n
@@ -439,6 +444,7 @@ func (n *Node) startReplica(identity *Identity, folder server, options Options) 
 		Statement: identity.keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
 		CheckSpace: n.disk.check, Clock: options.Clock, Metrics: metrics, Logger: countRepeats(n.logger),
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
+		LogFileBytes:   n.logFileBytes,
 		SubmissionsMax: n.config.Limits.SubmissionsInFlight, Recorded: n.shares.Recorded,
 		Fatal: n.stopProcess,
 	})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -325,7 +326,7 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 }
 
 func TestRejoinKeepsTheLedger(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

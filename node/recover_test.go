@@ -15,7 +15,7 @@ import (
 )
 
 func TestMostNodesLost(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	for _, found := range []string{"an uncommitted tail", "a backup", "only a checkpoint"} {
 		t.Run(found, func(t *testing.T) { mostNodesLost(t, activated(t), found, func([]*member) {}) })
 	}

@@ -25,7 +25,7 @@ func (c *cluster) mountEmptyDisk(m *member) {
 }
 
 func TestDataFolderIsAMountPoint(t *testing.T) {
-	needLongOrRace(t)
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	for _, m := range c.members {

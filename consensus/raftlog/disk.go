@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -51,8 +52,8 @@ type Disk struct {
 
 // Open opens raft's log and votes in dir, each write fsynced. What is
 // damaged comes back as ErrStateLost. fatal is told when entries cannot be moved
-// from the WAL.
-func Open(dir string, logger hclog.Logger, fatal func(error)) (*Disk, error) {
+// from the WAL. fileBytes is the size of the WAL's new files; 0 means 32 MiB.
+func Open(dir string, fileBytes int, logger hclog.Logger, fatal func(error)) (*Disk, error) {
 	store, err := openBolt(dir)
 	if err != nil {
 		return nil, err
@@ -62,7 +63,7 @@ func Open(dir string, logger hclog.Logger, fatal func(error)) (*Disk, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	bolt := &Disk{Logs: store, Stable: store, Close: store.Close}
-	return bolt.withWAL(files, walFileBytes, logger, fatal)
+	return bolt.withWAL(files, cmp.Or(fileBytes, walFileBytes), logger, fatal)
 }
 
 // withWAL puts a WAL in front of d. It closes d if it fails.

@@ -177,7 +177,7 @@ func TestTieredLogWithAGap(t *testing.T) {
 
 func openForTest(t *testing.T, dir string) (*Disk, error) {
 	t.Helper()
-	return Open(dir, hclog.NewNullLogger(), func(err error) { t.Error(err) })
+	return Open(dir, 0, hclog.NewNullLogger(), func(err error) { t.Error(err) })
 }
 
 func TestDiskLogIsThereAfterAReopen(t *testing.T) {

@@ -5,6 +5,8 @@ package suitetest
 import (
 	"os"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/racetest"
 )
 
 // Long reports whether the long tests run.
@@ -27,6 +29,14 @@ func NeedLong(tb testing.TB) {
 	tb.Helper()
 	if !Long() {
 		tb.Skip("a long test: run 'make test-all', or set CUSTODY_LONG_TESTS=1")
+	}
+}
+
+// NeedLongOrRace is NeedLong for a slow test of concurrent work, which also runs under the race detector.
+func NeedLongOrRace(tb testing.TB) {
+	tb.Helper()
+	if !racetest.Enabled {
+		NeedLong(tb)
 	}
 }
 

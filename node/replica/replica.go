@@ -103,6 +103,8 @@ type Config struct {
 	HeartbeatTimeout time.Duration
 	WriteTimeout     time.Duration
 	ApplyTimeout     time.Duration
+	// LogFileBytes is that of consensus.Config.
+	LogFileBytes int
 	// SubmissionsMax is how many submissions are worked on at a time; default
 	// SubmissionsMaxDefault.
 	SubmissionsMax int
@@ -220,7 +222,7 @@ func Start(c Config) (*Replica, error) {
 	gate := &proposalGate{cluster: cluster, keys: r.keys, seen: r.proposals, verifier: r.verifier, clock: c.Clock}
 	config := consensus.Config{
 		Server: c.Server, Cluster: cluster, Mode: c.Mode, Founders: founders, Nodes: c.Roster.IDs, Dir: c.RaftDir,
-		Ledger: c.Store, Machine: r.machine, Peers: c.Port,
+		Ledger: c.Store, Machine: r.machine, Peers: c.Port, LogFileBytes: c.LogFileBytes,
 		CatchUp:      newCatchUp(c, genesis, r.noteSize, r.machine.diverged),
 		CheckCommand: gate.check,
 		Admission:    admission{r},
