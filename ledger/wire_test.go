@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -72,13 +73,19 @@ func (n *node) clone() *node {
 	return &c
 }
 
+var testKeys sync.Map // by name
+
 func testKey(name string) sign.PrivateKey {
+	if key, ok := testKeys.Load(name); ok {
+		return key.(sign.PrivateKey)
+	}
 	var seed [sign.SeedSize]byte
 	copy(seed[:], name)
 	key, err := sign.NewPrivateKey(seed[:])
 	if err != nil {
 		panic(err)
 	}
+	testKeys.Store(name, key)
 	return key
 }
 

@@ -26,8 +26,11 @@ func initCommand() *cobra.Command {
 	return command
 }
 
+// keyOptions apply to a new governance key. Tests lower the work factor.
+var keyOptions keyfile.Options
+
 func initNodeCommand() *cobra.Command {
-	var request node.IdentityRequest
+	request := node.IdentityRequest{KeyOptions: keyOptions}
 	var dir, passphraseFile, governanceKey, sheet string
 	command := &cobra.Command{
 		Use:   "node",

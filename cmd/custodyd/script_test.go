@@ -10,7 +10,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"custodyd": main}) }
+func TestMain(m *testing.M) {
+	keyOptions.WorkFactor = 2
+	testscript.Main(m, map[string]func(){"custodyd": main})
+}
 
 // TestScripts runs the program as a person types it, up to where nodes run
 // together; from there on the scripts of cmd/custody take over.

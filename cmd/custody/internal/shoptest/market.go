@@ -5,7 +5,9 @@ package shoptest
 import (
 	"context"
 	"crypto/tls"
+	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -58,7 +60,7 @@ func (m Market) Open(author *client.Author) *Shop {
 	c := m.Client(func(c *client.Config) {
 		c.Login = func(context.Context) (*tls.Certificate, error) { return login, nil }
 	}, m.Server)
-	b := Must(book.Open(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()}))
+	b := newBook(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()})
 	m.TB.Cleanup(func() { b.Close() })
 	return NewShop(&dealer.Service{Book: b, Config: dealer.Config{
 		Client: c, Now: m.Now,
@@ -66,6 +68,21 @@ func (m Market) Open(author *client.Author) *Shop {
 			return dealer.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
 		},
 	}})
+}
+
+// emptyBooks has the file of a new book by its owner. Most markets have the same ids, and a copy spares the migrations.
+var emptyBooks sync.Map
+
+func newBook(path string, owner book.Owner) *book.Book {
+	content, isKnown := emptyBooks.Load(owner)
+	if isKnown {
+		Must(0, os.WriteFile(path, content.([]byte), 0o600))
+	}
+	b := Must(book.Open(path, owner))
+	if !isKnown {
+		emptyBooks.Store(owner, Must(os.ReadFile(path)))
+	}
+	return b
 }
 
 // RestartEmpty returns the same business on another computer.
