@@ -34,8 +34,8 @@ type Browser struct {
 
 // New starts a browser that reaches nothing but 127.0.0.1 and 127.0.0.2, or skips the test if none is installed.
 func New(tb testing.TB) *Browser {
-	suitetest.NeedLong(tb)
 	tb.Helper()
+	suitetest.NeedLong(tb)
 	names := []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} // the first takes half the time
 	at := slices.IndexFunc(names, func(name string) bool { _, err := exec.LookPath(name); return err == nil })
 	if at < 0 {
