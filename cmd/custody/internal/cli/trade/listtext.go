@@ -157,7 +157,7 @@ func standingOf(l *dealer.Line, ids bool) string {
 func totalsText(t dealer.Totals, shown int) string {
 	text := telling.Count(t.Count, "item")
 	if t.Micrograms > 0 {
-		text += ", " + parse.FormatCarats(t.Micrograms) + " ct"
+		text += ", " + parse.FormatCarats(t.Micrograms) + " ct of loose stones"
 	}
 	if text = words.Join(", ", text, strings.Join(t.Prices, " + ")); t.Unpriced > 0 && len(t.Prices) > 0 {
 		text += fmt.Sprintf(" (%d without a price)", t.Unpriced)

@@ -251,7 +251,7 @@ func (g *SupplierGaps) Status() string {
 	case g.Answered != "" && slices.ContainsFunc(g.Materials, func(m MaterialGaps) bool { return m.PassedOn > 0 }):
 		return "passed on to its own suppliers, as of " + g.Answered
 	case g.Answered != "":
-		return "answered on " + g.Answered
+		return "answered on " + g.Answered + ", with gaps left"
 	case g.Asked != "": // a member's origins arrive one by one, and without a reply
 		return "asked on " + g.Asked + ", still open"
 	}
