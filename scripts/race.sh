@@ -10,6 +10,12 @@ if ! command -v "${cc%% *}" >/dev/null; then
 	echo "race detector: skipped: no C compiler (${cc%% *} is not installed)"
 	exit 0
 fi
-# SQLite is C code translated to Go. Instrumented, it makes a test of the client ten times slower.
-# Its driver must be instrumented: the linker may use its copy of sync.Map's generic code for every package.
-CGO_ENABLED=1 exec "$go" "$1" -race -gcflags='modernc.org/...=-race=false -d=checkptr=0' -gcflags='modernc.org/sqlite=-d=checkptr=0' "${@:2}"
+# SQLite, which is C code translated to Go, and the arithmetic of ciphers and compression are not instrumented:
+# they would take most of the time. SQLite's driver must be, since the linker may use its copy of sync.Map's generic
+# code for every package.
+flags=(-gcflags=all=-d=checkptr=0)
+for packages in modernc.org/... github.com/oasisprotocol/curve25519-voi/... compress/flate crypto/ecdh \
+	crypto/internal/fips140/{edwards25519/...,mlkem}; do
+	flags+=(-gcflags="$packages=-race=false -d=checkptr=0")
+done
+CGO_ENABLED=1 exec "$go" "$1" -race "${flags[@]}" -gcflags=modernc.org/sqlite=-d=checkptr=0 "${@:2}"
