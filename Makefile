@@ -12,7 +12,7 @@ TEST_PACKAGES ?= ./...
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
-TEST_FIRST ?= ./node ./node/localnet
+TEST_FIRST ?= ./node/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./ledger/store/... ./consensus/... ./node/... ./cmd/custodyd/internal/... \
 	$(addprefix ./cmd/custody/internal/,cli/trade dealer local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter verify/proof web/api)
@@ -108,7 +108,7 @@ test-all: ## run test-long, then test-concurrency
 	@$(MAKE) --no-print-directory -j 1 test-long test-concurrency
 
 test-long: ## run the quick and the long tests, old releases included
-	@$(MAKE) --no-print-directory test TEST_FIRST=
+	@$(MAKE) --no-print-directory test TEST_FIRST='$(if $(TEST_FIRST),./cmd/custody ./scripts/manual $(TEST_FIRST))'
 
 test-concurrency: ## run the quick tests of test-race, and test-simulation
 	@$(MAKE) --no-print-directory -j 2 test-race test-simulation CUSTODY_LONG_TESTS=
