@@ -292,6 +292,7 @@ func TestFurtherKeysOfAnIdentity(t *testing.T) {
 // TestAChangeOfKeysAndQuorum has an association change its node's keys and the
 // quorum. From the handover on the new keys sign, and three must.
 func TestAChangeOfKeysAndQuorum(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	m := c.members[0]

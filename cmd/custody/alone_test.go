@@ -24,6 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // ownNodes returns the nodes of the self-kept ledgers in a settings folder.
@@ -123,6 +124,7 @@ func (c *loneComputer) backup() (status backup.Status) {
 }
 
 func TestAloneStartsOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := newLoneComputer(t)
 	wantText(t, c.run("start"), "Start:")
@@ -170,6 +172,7 @@ func TestAloneStartsOnce(t *testing.T) {
 }
 
 func TestAloneBackup(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	old := newLoneComputer(t)
 	for _, args := range readmeCommands(t)[:2] {

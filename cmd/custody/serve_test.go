@@ -401,6 +401,7 @@ func TestAPITrade(t *testing.T) {
 
 // Each write is sent twice at once, and again until it is answered, while the server is killed now and then.
 func TestAPIWritesHappenOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	writes := 60
 	if suitetest.Long() {

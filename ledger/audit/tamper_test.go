@@ -59,6 +59,7 @@ func raws(entries [][]byte) []Raw {
 // the last, and every seventh of the others. The finding must name the entry that
 // was changed.
 func TestEveryBit(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	w := story(t)
 	states, of := prefixes(w)

@@ -204,6 +204,7 @@ func TestForm(t *testing.T) {
 // TestLongestFile: a file at the limit is read, one byte past it is not written and
 // not read.
 func TestLongestFile(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, over := range []int{0, 1} {
 		e := &Evidence{kind: KindLateStamp, content: &lateStamp{Event: eventJSON{Signatures: []octets{}}}}
 		empty, err := e.Encode()

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // grown makes a ledger of a few applies.
@@ -128,6 +129,7 @@ func TestNoHeadIsSignedInACatchUp(t *testing.T) {
 // What a node has signed lies never above what survives, and is never
 // forgotten: cut at any moment, with any part of what was not synced.
 func TestSignedHeadSurvivesAPowerCut(t *testing.T) {
+	suitetest.NeedLong(t)
 	for seed := range uint64(40) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()

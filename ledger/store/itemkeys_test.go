@@ -8,11 +8,13 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // A key that the filter missed would show an item as it was registered, and have a node
 // judge events otherwise than the others. Keys are written before, while and after it learns.
 func TestNoKeyOfAnItemIsMissed(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	trade := storetest.NewTrade(picks(5))
 	opts := storetest.NewCrashable().Options()

@@ -8,9 +8,11 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func TestItemsAreLoadedAfterAStartWhileTradeGoesOn(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	trade := storetest.NewTrade(picks(7))
 	opts := storetest.NewCrashable().Options()
 	s := found(t, trade, opts)

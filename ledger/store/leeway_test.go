@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func succeed(t *testing.T, err error) {
@@ -76,6 +77,7 @@ func storeHas(t *testing.T, s *store.Store, items map[ledger.ItemID]rules.Item) 
 }
 
 func TestOlderStateGoesToVersion4(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	for seed := range uint64(3) {
 		l := ledgertest.New(t, 2)

@@ -182,6 +182,7 @@ func second[V any](_ V, err error) error { return err }
 // TestCrashDuringFill cuts the disk off before every write of a fill that others append
 // beside. What is left must lead to the same rights.
 func TestCrashDuringFill(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	trade := storetest.NewTrade(picks(22))
 	steps := scriptOf(trade, 14, 25, func() ledger.Submission { return hand(trade) })

@@ -7,11 +7,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // A node asks for the root of a new size every second. Those rows must neither fill its
 // memory nor push out the full rows that proofs need.
 func TestRootsOfManySizesLeaveLittleInTheCache(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := bareStore(t, Options{FS: vfs.NewMem()})
 	defer s.Close()
 	var frontier merkle.Frontier

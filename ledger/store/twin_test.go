@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/store/storetest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 const folder = "/ledger"
@@ -141,6 +142,7 @@ func TestTwin(t *testing.T) {
 // TestLongTwin: a trade long enough to set stones, draw on papers, strike numbers and
 // destroy pieces; then the store, its twin and an audit have the same state.
 func TestLongTwin(t *testing.T) {
+	suitetest.NeedLong(t)
 	sequential(t)
 	trade := storetest.NewTrade(picks(5))
 	s := found(t, trade, storetest.NewCrashable().Options())

@@ -39,6 +39,7 @@ func (l countingLog) Entries(from, to uint64, use func(uint64, []byte) error) er
 
 // The live index stops inside batches and restarts, so it switches between apply's results and the log.
 func TestRebuiltIndexHasTheSameBytes(t *testing.T) {
+	suitetest.NeedLong(t)
 	trades := []func(func(int) int) *storetest.Trade{storetest.NewTrade, storetest.NewTradeOnVersion3, storetest.NewTradeOnVersion4}
 	for _, seed := range suitetest.Size([]uint64{0, 2, 6}, []uint64{0, 1, 2, 3, 4, 5, 6, 7}) {
 		follows := seed >= 6 // the store is a read-only follower's

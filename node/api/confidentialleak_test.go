@@ -17,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,6 +33,9 @@ func TestConfidentialTrade(t *testing.T) {
 		"open":    {ledgertest.OnVersion4, []string{"prospect"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "founded" {
+				suitetest.NeedLong(t)
+			}
 			t.Parallel()
 			c := newChain(t, test.founding)
 			if name == "voted" {

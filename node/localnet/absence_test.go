@@ -10,11 +10,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node"
 )
 
 // A promise becomes evidence once its deadline has passed, and only if it was not kept.
 func TestAbsence(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	dealer := &released{t: t, dir: t.TempDir()}
 	n.must(os.WriteFile(dealer.path("genesis.json"), n.Genesis(), 0o600))

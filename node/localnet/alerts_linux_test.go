@@ -138,6 +138,7 @@ func TestForkIsNoticedWhoeverLeads(t *testing.T) {
 }
 
 func TestDoctorAndWatch(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := startLinked(t)
 	node, other := c.Nodes()[0], c.Nodes()[1]
 	expect := func(healthy bool, patterns ...string) {

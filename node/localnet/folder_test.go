@@ -217,6 +217,7 @@ func (n *network) appendUntil(index uint64) error {
 // comes from the others. One that is damaged, unfinished, of another node, or that would
 // go over a folder that is there, is refused, with nothing changed.
 func TestBackupAndRestore(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	n.finish(n.trade(100))
 	node, other := n.followers()[0], n.followers()[1]

@@ -11,6 +11,7 @@ import (
 	pt "github.com/custodyledger/custodyledger/ledger/provenance/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/racetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -26,6 +27,7 @@ func (w *world) meltedRings(lots, rings, atATime int) (subjects []signed.Subject
 }
 
 func TestRingFromAThousandLots(t *testing.T) {
+	suitetest.NeedLong(t)
 	if racetest.Enabled {
 		t.Skip("it has one goroutine")
 	}

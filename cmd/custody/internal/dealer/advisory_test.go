@@ -8,12 +8,14 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/advisories"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 func TestSyncOutlivesAFailingAdvisoryIndex(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	w := apitest.New(t)
 	serve := func(edit func(*api.Config)) Market {

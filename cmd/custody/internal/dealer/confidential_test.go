@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -58,6 +59,7 @@ func certify(t *testing.T, s *Shop, item ledger.ItemID) (*certificate.Certificat
 }
 
 func TestAmendedLotReachesItsBuyers(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
 		ctx := t.Context()
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")

@@ -22,6 +22,7 @@ import (
 )
 
 func TestLastRingOfALargeLot(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	count := suitetest.Size(24, 250)
 	if racetest.Enabled { // the detector makes the records of a large lot outlast the client's timeouts

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
@@ -76,6 +77,7 @@ func (c counter) warns(code fault.Code) bool {
 }
 
 func TestBookNoticesALossWithoutARecord(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, synced := range []bool{false, true} {
 		for _, later := range [][]string{nil, {"N1", "N2"}, {"N1", "N2", "N3"}} { // shorter, as long, longer

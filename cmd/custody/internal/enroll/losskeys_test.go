@@ -40,6 +40,7 @@ func (c counter) wantRevoked() {
 }
 
 func TestLostRemovalComesFirst(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, who := range []string{"signer", "witness"} {
 		t.Run(who, func(t *testing.T) {
@@ -122,6 +123,7 @@ func TestLostAdditionIsNoRemoval(t *testing.T) {
 }
 
 func TestLostAdmission(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, way := range []string{"journal", "invitation", "no key log"} {
 		t.Run(way, func(t *testing.T) {
@@ -187,6 +189,7 @@ func (c counter) forge() {
 func (c counter) hasForgery() bool { return must(c.Book.Note(book.Telephone, "forged")) != "" }
 
 func TestRecoveryAfterARevivedKey(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, removedAgain := range []bool{true, false} {
 		t.Run(fmt.Sprint(removedAgain), func(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -162,6 +163,7 @@ func (m *market) set(holder *client.Author, stone *custodyv1.ItemRef, matter rul
 
 // TestBooksAreTheSame: a dealer's books from its own proofs are those of the whole log.
 func TestBooksAreTheSame(t *testing.T) {
+	suitetest.NeedLong(t)
 	kinds := map[string]int{}
 	for seed := range uint64(6) {
 		w := apitest.New(t)

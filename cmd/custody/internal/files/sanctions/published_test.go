@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // published reads a folder with OFAC's files of 2021, and aliases of 2022 or later.
@@ -81,6 +82,7 @@ func ordinaryNames(seed uint64, count int) (names []string) {
 }
 
 func TestFewFalseAlarmsOnThePublishedList(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := Watchlist(published(t))
 	for seed := range uint64(2) {
 		names := ordinaryNames(seed, 500)
@@ -103,6 +105,7 @@ func TestFewFalseAlarmsOnThePublishedList(t *testing.T) {
 
 // Two letters in the longest word of each listed name are swapped.
 func TestTypingErrorsOnThePublishedList(t *testing.T) {
+	suitetest.NeedLong(t)
 	l := published(t)
 	w := Watchlist(l)
 	tried, caught := 0, 0

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -20,6 +21,7 @@ import (
 // decisions that make nine rows in ten right, as the page asks for them: the questions that must be answered, one
 // confirmation of each list's proposals, and edited rows.
 func TestCatalogs(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	dir := cmp.Or(os.Getenv("CUSTODY_CATALOG_DIR"), "../../../../../../shared/data")
 	if _, err := os.Stat(dir); err != nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -185,6 +186,7 @@ func TestConfirmationShowsTheCountry(t *testing.T) {
 
 // TestOriginsInPublicLists reads lists that are not in the repository. Rows that the labels lack must get no country.
 func TestOriginsInPublicLists(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	dir := cmp.Or(os.Getenv("CUSTODY_DATA_DIR"), "../../../../../../shared/data")
 	if _, err := os.Stat(dir); err != nil {

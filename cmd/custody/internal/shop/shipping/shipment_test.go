@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -185,6 +186,7 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 }
 
 func TestInterruptedShipmentArrivesOnce(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	steps := []string{"signed", "stored", "sent", "settled"}

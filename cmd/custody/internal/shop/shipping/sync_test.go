@@ -26,6 +26,7 @@ func onPaper(sh *shipping.Shipment) string {
 }
 
 func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, discreet := range []bool{false, true} {
 		m, ctx := NewMarket(t), t.Context()

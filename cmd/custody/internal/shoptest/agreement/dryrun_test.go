@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -34,6 +35,7 @@ func (b *company) state() string {
 
 // Each command runs twice: as a dry run without a passphrase, and then for real with the same request id.
 func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	w := newWorld(t)
 	owner, holder := w.prospect, w.holder

@@ -32,6 +32,9 @@ func TestOutputsAgree(t *testing.T) {
 	for name, confidential := range map[string]bool{"open": false, "confidential": true} {
 		if shoptest.IsConfidential(0) == confidential || shoptest.IsConfidential(1) == confidential {
 			t.Run(name, func(t *testing.T) {
+				if !confidential && shoptest.IsConfidential(0) != shoptest.IsConfidential(1) { // unless -trade asks for it
+					suitetest.NeedLong(t)
+				}
 				t.Parallel()
 				outputsAgree(t, newWorldOf(t, confidential))
 			})

@@ -24,6 +24,7 @@ import (
 )
 
 func TestPapersAgreeWithTheRecord(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	b := newWorld(t).holder
 	count := 6

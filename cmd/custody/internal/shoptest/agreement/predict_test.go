@@ -79,6 +79,7 @@ func TestDryRunPredictsRefusals(t *testing.T) {
 }
 
 func TestSaleFromMemo(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	w := newWorld(t)
 	owner, shop := w.prospect, w.holder

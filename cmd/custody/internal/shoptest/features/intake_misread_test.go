@@ -21,6 +21,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -65,6 +66,7 @@ func (s store) recordedOrigin(number string) string {
 }
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 	s.importsMisread("C-1,3", "N-1,1", "sent,1", "true,1", "given,1")
 	sold := s.order(1, 1)
@@ -141,6 +143,7 @@ func (s store) inboxSection(item ledger.ItemID) dealer.Kind {
 }
 
 func TestMisreadGoodsOnOfferWait(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()
 	s.importsMisread("N-1,1", "N-2,1", "N-3,1")
 	buyer := s.m.Trader("North Gems")

@@ -340,6 +340,7 @@ func TestRowOfAnEarlierVersionIsUnchanged(t *testing.T) {
 }
 
 func TestMixedDeliveriesWarn(t *testing.T) {
+	suitetest.NeedLong(t)
 	for second, want := range map[string]bool{"6,South,Canada\n": true, "6,North,Peru\n": false} {
 		t.Run(second, func(t *testing.T) {
 			s, ctx := newStore(t, ledgertest.OnVersion4), t.Context()

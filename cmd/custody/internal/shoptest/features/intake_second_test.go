@@ -14,6 +14,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 // Made-up lists.
@@ -92,6 +93,7 @@ func TestRenumberedGoods(t *testing.T) {
 }
 
 func TestCorrectedInvoice(t *testing.T) {
+	suitetest.NeedLong(t)
 	const addition, delivery, correction = stockimport.Addition, stockimport.Delivery, stockimport.Correction
 	for name, c := range map[string]struct {
 		sold, listed   int

@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
@@ -107,6 +108,7 @@ func checkEveryMemberCounts(t *testing.T, s *Shop, p *declaration.Proof, count i
 }
 
 func TestOpenDeclarationCarriesSummaries(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())

@@ -143,6 +143,7 @@ func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
 }
 
 func TestExportIsThatOfTheShipment(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market) {
 		seller, buyer, ctx := m.Trader("North Gems"), m.Trader("South Shop"), t.Context()
 		goods := apitest.Stone()
@@ -222,6 +223,7 @@ func TestInvoicesOfNonMembers(t *testing.T) {
 }
 
 func TestExportOfAPartOfALot(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market) {
 		seller, buyer, ctx := m.Trader("North Gems"), m.Trader("South Shop"), t.Context()
 		parcel := m.Melee(seller, false)
@@ -263,6 +265,7 @@ func TestExportOfAPartOfALot(t *testing.T) {
 }
 
 func TestMembersInvoiceIsNamedOnRequest(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market) {
 		seller, buyer := m.Trader("North Gems"), m.Trader("South Shop")
 		id := seller.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: seller.Stone("N-1").Item}, PartOf(m.Melee(seller, false), "1ct/50"))

@@ -26,6 +26,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -78,6 +79,7 @@ func (t trade) steal(goods dealer.Target) {
 }
 
 func TestPurchaseUndoAndNews(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	goods := bt.Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", bt.HeatedRuby))
 	goods.Goods.Bill[1].Origin[0].Producer = "Example Gems Ltd"
@@ -126,6 +128,7 @@ func TestGoodsSoldToAMemberComeOnce(test *testing.T) {
 }
 
 func TestParcelComesOnce(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	parcel := t.seller.Melee(test, "M-1")
 	files := t.declare(declaration.Customer, parcel.Item)
@@ -199,6 +202,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func TestInvoiceLineComesOnceFromTwoLedgers(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	t.shop.Stone("S-1")
 	t.take(t.shop, t.declare(declaration.Customer, t.seller.Stone("S-1").Item), transfer.Registered)

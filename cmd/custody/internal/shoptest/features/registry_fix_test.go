@@ -272,6 +272,7 @@ func planImport(s *Shop, content string) *stockimport.Import {
 }
 
 func TestImportAfterAFix(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range []struct {
 		rules        func(*ledger.Genesis)

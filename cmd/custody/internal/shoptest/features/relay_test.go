@@ -33,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -284,6 +285,7 @@ var pieces = flag.Int("pieces", 8, "the `number` of rings in TestQuestionTravels
 var cpuTime = func() time.Duration { return 0 }
 
 func TestQuestionTravels(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := newChain(t, *pieces)
 	shop, sold := c.shop, c.rings[0]
@@ -361,6 +363,7 @@ func newPair(t *testing.T, diamonds ...string) pair {
 }
 
 func TestRequestForAnotherCustomersInvoice(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA")
 	rival := alone(t, "Rival Shop Two")
 	p.supplier.sellOutside("Rival Shop Two", "K-561", p.supplier.Stone("S-1").Item)
@@ -373,6 +376,7 @@ func TestRequestForAnotherCustomersInvoice(t *testing.T) {
 }
 
 func TestLinesThatFitSeveralSalesOrNone(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA", "BW")
 	own := p.shop.typeIn("Example Gems Inc.", "K560", "S", "7", "", "wrong")
 	c := p.supplier.open(p.shop.request("Example Gems"))
@@ -418,6 +422,7 @@ func TestUndoOfAReply(t *testing.T) {
 }
 
 func TestReplyThatReplacesAnOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	supplier.sellOutside("Corner Shop", "INV-LOT", supplier.buy("LOT", Castings, unknownLot).Item)

@@ -13,10 +13,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestEditedSaleKeepsEarlierValuesUntilErased(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for erased, remains := range map[string]string{"Customer A": "Customer B", "Customer B": ""} {
 		m := NewMarket(t)

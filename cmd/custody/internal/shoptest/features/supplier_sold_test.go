@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -137,6 +138,7 @@ func TestLateBadNewsListsCustomersToCall(t *testing.T) {
 }
 
 func TestAnswerOnSoldGoodsIsUndone(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		lot := cutter.buy("LOT", Castings, unknownLot).Item

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -39,6 +40,7 @@ func advisedRanks(t *testing.T, s *Shop, item ledger.ItemID) string {
 }
 
 func TestCountryNamedAfterTheSaleStays(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for name, say := range map[string]func(cutter *bench){
 		"corrected twice": func(cutter *bench) {
@@ -70,6 +72,7 @@ func TestCountryNamedAfterTheSaleStays(t *testing.T) {
 }
 
 func TestWithdrawnAnswerIsANoteForAll(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, unknownLot)
@@ -117,6 +120,7 @@ func TestAssociationsFindAndDismissLateNews(t *testing.T) {
 }
 
 func TestOtherComputersKnowOfAnswersOnSoldGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.sell(shop, cutter.buy("LOT", Castings, unknownLot).Item)

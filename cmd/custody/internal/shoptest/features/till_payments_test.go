@@ -9,9 +9,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 )
 
 func TestPaymentsAreBookedOnceOrListed(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())

@@ -23,6 +23,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -124,6 +125,7 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 }
 
 func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
 	s := store{b.Shop, b.market, t}
 	lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
@@ -243,6 +245,7 @@ func TestSizingIsUndone(t *testing.T) {
 }
 
 func TestStoneWorkIsUndone(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
 	ring := b.enter("R", "form=piece", shank, diamond+"mass=1ct origin=CA")
 	asBefore := func() {
@@ -280,6 +283,7 @@ func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
 }
 
 func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, byUndo := range []bool{true, false} {
 		t.Run(fmt.Sprint("undo=", byUndo), func(t *testing.T) {
 			s := newShop(t, ledgertest.Confidential)

@@ -62,8 +62,10 @@ func TestShopLives(t *testing.T) {
 				})
 			}
 		})
-	default:
+	case suitetest.Long():
 		live(t, shortSeed, shortSteps)
+	default:
+		live(t, shortSeed, shortSteps/4)
 	}
 }
 

@@ -65,10 +65,12 @@ func TestNothingWashes(t *testing.T) {
 		for seed := uint64(1); seed <= longTestSeeds || seed <= longSearchSeeds && total.missing() != nil; seed++ {
 			run(seed)
 		}
-	default:
+	case suitetest.Long():
 		for _, seed := range quickSeeds {
 			run(seed)
 		}
+	default:
+		run(quickSeeds[0])
 	}
 	total.report(t, isLong)
 }
