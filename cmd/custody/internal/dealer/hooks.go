@@ -43,6 +43,8 @@ type Hooks struct {
 
 	// Misreadings returns the misread origins of the imported items that are among known or follow a mark, and a new mark.
 	Misreadings func(b *book.Book, mark int64, known []ledger.ItemID) (map[ledger.ItemID][]stocklist.Misreading, int64, error)
+	// CorrectOffered gives the book's corrections what the senders of offered goods say. It must not build lines.
+	CorrectOffered func(map[ledger.ItemID][]book.Correction) error
 
 	// Notices adds to Service.Unsettled, and Warnings to Service.Warnings. They ask no node.
 	Notices  func() ([]string, error)

@@ -101,6 +101,7 @@ func New(core *dealer.Service) *Service {
 		AfterSync:       s.afterSync,
 		AfterCopyWrites: s.Shipping.KeepAgain,
 		Misreadings:     stockimport.Misreadings,
+		CorrectOffered:  s.Shipping.CorrectOffered,
 		Notices:         s.Shipping.ShipmentNotices,
 		Warnings:        s.warnings,
 	})

@@ -19,6 +19,8 @@ type Correction struct {
 	Line uint32 `json:"line,omitzero"`
 	// Size is that of the ledger at the time. Whoever bought the goods before was not told.
 	Size uint64 `json:"size"`
+	// From is the sender of the goods, if the correction is its word.
+	From ledger.PartyID `json:"from,omitzero"`
 }
 
 // Note returns the note that keeps the correction of an item.

@@ -97,6 +97,11 @@ func (b *Book) OffersNoted(kind Kind) ([]*Offer, error) {
 	return b.offers(`event IN (SELECT subject FROM notes WHERE kind = ? AND value != '')`, string(kind))
 }
 
+// UnansweredOffers returns the offers without an outcome whose shipment has a note of a kind.
+func (b *Book) UnansweredOffers(kind Kind) ([]*Offer, error) {
+	return b.offers(`outcome = '' AND shipment IN (SELECT subject FROM notes WHERE kind = ?)`, string(kind))
+}
+
 // UnfilledOffers returns the accepted offers that have a manifest, and no call of SetFilled.
 func (b *Book) UnfilledOffers() ([]*Offer, error) {
 	return b.offers(`NOT filled AND received != '' AND shipment IN (SELECT subject FROM notes WHERE kind = ?)`, string(Manifest))

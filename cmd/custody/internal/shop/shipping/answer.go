@@ -281,16 +281,20 @@ func (s *Service) FillAccepted() error {
 			lines[offer] = line
 		}
 	}
-	var corrections []adopted
+	kept, err := s.book.Corrections()
+	if err != nil {
+		return err
+	}
+	var adopted []book.Note
 	for _, o := range offers {
-		more, err := s.adoptFigures(o, lines[o.Event.ID].Figures)
-		if corrections = append(corrections, more...); err != nil {
+		notes, err := s.adoptFigures(kept, o, lines[o.Event.ID].Figures)
+		if adopted = append(adopted, notes...); err != nil {
 			return err
 		}
 	}
 	return s.book.Update(func(t *book.Tx) error {
-		for _, c := range corrections {
-			c.note().Write(t, s.core.Now())
+		for _, n := range adopted {
+			n.Write(t, s.core.Now())
 		}
 		for _, o := range offers {
 			t.SetFilled(o.Event.ID)

@@ -57,6 +57,9 @@ func (s *Service) listedLine(item ledger.ItemID, offer *custodyv1.OpenOffer) (ma
 
 func (l manifestLine) warnOfFigures(p *dealer.Plan) {
 	if c := dealer.FigureConcern(l.Figures); c.Changes != nil {
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(w dealer.Warning) bool { // the same news, without its source
+			return w.Concern != nil && w.Concern.Code == c.Code && slices.Contains(c.Changes, w.Concern.Changes[0])
+		})
 		p.Warn(dealer.Warning{
 			Code: dealer.GoodsInDoubt, Routine: true, Concern: &c,
 			Message: p.Line.Title() + ": the sender corrects the record: " + telling.Correction(c) + ". Your book will keep that.",
@@ -64,17 +67,49 @@ func (l manifestLine) warnOfFigures(p *dealer.Plan) {
 	}
 }
 
-// adopted is a sender's figure as a correction of the receiver's item.
-type adopted struct {
-	book.Correction
-	item ledger.ItemID
+func (m *manifest) hasFigures() bool {
+	return slices.ContainsFunc(m.Lines, func(l manifestLine) bool { return l.Figures != nil })
 }
 
-func (a adopted) note() book.Note { return a.Note(a.item) }
+// corrections are those of a book, by item.
+type corrections = map[ledger.ItemID][]book.Correction
 
-// adoptFigures returns the corrections for the figures of an accepted line. It leaves out those about other goods.
-func (s *Service) adoptFigures(o *book.Offer, figures []book.Figure) (list []adopted, err error) {
-	if figures == nil || o.Mode == custodyv1.Mode_MODE_RETURN {
+func hasAnyFrom(kept corrections, sender ledger.PartyID) bool {
+	for _, list := range kept {
+		if slices.ContainsFunc(list, func(c book.Correction) bool { return c.From == sender }) {
+			return true
+		}
+	}
+	return false
+}
+
+// CorrectOffered adopts the figures of the open offers to the business into kept. The book stores them only on acceptance.
+func (s *Service) CorrectOffered(kept map[ledger.ItemID][]book.Correction) error {
+	offers, err := s.book.UnansweredOffers(revisionNote)
+	offers = slices.DeleteFunc(offers, func(o *book.Offer) bool { return !s.core.IsMe(o.To) || !o.Missed.IsZero() || !s.needsManifest(o) })
+	lines := map[string]map[ledger.EventID]manifestLine{}
+	for _, o := range offers {
+		if lines[o.Shipment] == nil {
+			m, err := s.manifestOf(o.Shipment)
+			if err != nil {
+				return err
+			}
+			lines[o.Shipment] = m.byOffer()
+		}
+		if l, isListed := lines[o.Shipment][o.Event.ID]; isListed {
+			if _, err := s.adoptFigures(kept, o, l.Figures); err != nil {
+				return err
+			}
+		}
+	}
+	return err
+}
+
+// adoptFigures replaces in kept what a sender has said of a line's goods, and returns the notes that do so in the book.
+// It leaves out figures about other goods, and those that the business has corrected itself since the offer.
+func (s *Service) adoptFigures(kept corrections, o *book.Offer, figures []book.Figure) (notes []book.Note, err error) {
+	sender := o.Event.Party
+	if o.Mode == custodyv1.Mode_MODE_RETURN || figures == nil && !hasAnyFrom(kept, sender) {
 		return nil, nil
 	}
 	offered := wire.ItemID(o.Item.Item)
@@ -83,23 +118,46 @@ func (s *Service) adoptFigures(o *book.Offer, figures []book.Figure) (list []ado
 	if err := cmp.Or(rowsErr, err); err != nil {
 		return nil, err
 	}
-	received := []ledger.ItemID{o.Received}
-	if len(rows) > 0 && o.Received == offered {
-		received = s.core.WithParts(rows[0].Copy, 0).Items()
+	item, size := offered, o.Entry
+	if o.Received != (ledger.ItemID{}) {
+		item, size = o.Received, s.core.Synced()
+	}
+	goods := []ledger.ItemID{item}
+	if len(rows) > 0 && item == offered {
+		goods = s.core.WithParts(rows[0].Copy, 0).Items()
+	}
+	for _, id := range goods {
+		earlier := kept[id]
+		delete(kept, id)
+		for _, c := range earlier {
+			if note := c.Note(id); c.From == sender {
+				notes = append(notes, book.Note{Kind: note.Kind, Subject: note.Subject})
+			} else {
+				kept[id] = append(kept[id], c)
+			}
+		}
 	}
 	for _, f := range figures {
-		isPart := f.Item == offered && o.Received != offered // of a lot, so its weights are others
+		isPart := f.Item == offered && item != offered // of a lot, so its weights are others
 		if isPart {
-			f.Item = o.Received
+			f.Item = item
 		}
-		if !slices.Contains(received, f.Item) || f.Field == summary.FieldWeight && (isPart || f.Of == "") {
+		if !slices.Contains(goods, f.Item) || f.Field == summary.FieldWeight && (isPart || f.Of == "") {
 			continue
 		}
-		c := book.Correction{Change: f.Change, Size: s.core.Synced()}
+		c := book.Correction{Change: f.Change, Size: size, From: sender}
 		if f.Line > 0 {
 			c.Line = numbers.Removed(f.Item).Stable(f.Line)
 		}
-		list = append(list, adopted{c, f.Item})
+		note := c.Note(f.Item)
+		isSame := func(other book.Correction) bool { return other.Note(f.Item).Subject == note.Subject }
+		isOwn := func(other book.Correction) bool {
+			return isSame(other) && other.From == ledger.PartyID{} && other.Size > o.Entry
+		}
+		if !slices.ContainsFunc(kept[f.Item], isOwn) {
+			kept[f.Item] = append(slices.DeleteFunc(kept[f.Item], isSame), c)
+			notes = append(notes, note)
+		}
 	}
-	return list, nil
+	return notes, nil
 }

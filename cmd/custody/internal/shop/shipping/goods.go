@@ -3,6 +3,7 @@ package shipping
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -19,6 +20,14 @@ type sentGoods struct {
 	Goods      string `json:"goods"`
 	Report     string `json:"report,omitzero"`
 	Treatments string `json:"treatments,omitzero"`
+}
+
+// restatedGoods returns the note that describes a line's goods with the figures of a row.
+func restatedGoods(o *book.Offer, row *book.Row) book.Note {
+	var sent sentGoods
+	_ = json.Unmarshal([]byte(o.Goods), &sent) // it is empty until fixGoods has run
+	sent.Goods = retail.GoodsText(row, o.Part)
+	return book.Note{Kind: book.OfferedGoods, Subject: o.Event.ID.String(), Value: book.JSONText(sent)}
 }
 
 // completeLines stores what the lines of shipments need beyond the ledger's copy. It follows the merge and the mail.
@@ -62,6 +71,9 @@ func (s *Service) fixGoods() error {
 			l := &dealer.Line{Row: *row}
 			if err := s.core.Describe(l); err != nil {
 				return err
+			}
+			if s.core.Figures(row.ID) != nil {
+				row = &s.core.Namer().Line(row).Row
 			}
 			texts[o] = book.JSONText(sentGoods{retail.GoodsText(row, o.Part), row.Report, l.Treatments})
 		}

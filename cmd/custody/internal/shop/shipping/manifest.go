@@ -187,8 +187,8 @@ func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) err
 	if err == nil {
 		tx.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
 		book.Note{Kind: book.Unposted, Subject: m.Shipment}.Write(tx, signedAt)
-		if slices.ContainsFunc(m.Lines, func(l manifestLine) bool { return l.Figures != nil }) {
-			tx.SuggestNote(revision{Shipment: m.Shipment}.note()) // lets queueRevisions find it after an undo
+		if m.hasFigures() {
+			tx.SuggestNote(revision{Shipment: m.Shipment}.note())
 		}
 	}
 	return err

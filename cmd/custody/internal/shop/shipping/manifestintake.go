@@ -119,12 +119,16 @@ func (s *Service) takeManifest(from ledger.PartyID, m *manifest, digest string) 
 	if err == nil {
 		err = s.verifyReversals(m, offers, rows)
 	}
-	if err != nil {
+	kept, keptErr := s.book.Corrections()
+	if err := cmp.Or(err, keptErr); err != nil {
 		return nil, err
 	}
 	m.Digest = digest
 	return m, s.book.Update(func(t *book.Tx) error {
 		t.SetNote(book.Manifest, m.Shipment, book.JSONText(m))
+		if m.hasFigures() || hasAnyFrom(kept, from) {
+			t.SuggestNote(revision{Shipment: m.Shipment, Incoming: true}.note())
+		}
 		if m.ReadsRequests {
 			ReadsRequestsNote(from).Write(t, s.core.Now())
 		}

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -19,12 +21,13 @@ import (
 const revisionSuffix = " revision"
 
 // A revision has all lines of a shipment whose figures have changed since its manifest. Both books store the
-// one with the highest serial as JSON.
+// one with the highest serial as JSON. One without lines marks a shipment whose figures need to be followed.
 type revision struct {
 	Shipment string               `json:"shipment"`
 	Serial   int64                `json:"serial"`
 	Lines    map[string]lineGoods `json:"lines,omitempty"` // by offer
-	// Received is set in the receiver's book.
+	// Incoming and Received are set in the receiver's book.
+	Incoming bool      `json:"incoming,omitzero"`
 	Received time.Time `json:"received,omitzero"`
 }
 
@@ -43,7 +46,7 @@ func (s *Service) revisionOf(shipment string) (revision, error) {
 func (s *Service) queueRevisions() error {
 	kept, keptErr := s.book.Corrections()
 	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
-	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return !r.Received.IsZero() })
+	maps.DeleteFunc(revisions, func(_ string, r revision) bool { return r.Incoming })
 	if err := cmp.Or(keptErr, err); err != nil || len(kept)+len(revisions) == 0 {
 		return err
 	}
@@ -89,7 +92,7 @@ func (s *Service) queueRevision(id string) error {
 	if err := cmp.Or(shipmentErr, err); err != nil {
 		return err
 	}
-	last := r.Serial
+	var notes []book.Note
 	for _, l := range sh.In(LineOpen, LineHeld, LineKept, LineInvoiced) {
 		if !changed[l.Offer] {
 			continue
@@ -99,12 +102,13 @@ func (s *Service) queueRevision(id string) error {
 			return err
 		}
 		r.Lines[l.Offer.String()] = s.goodsOf(&line.Row)
-		r.Serial = max(last+1, s.core.Now().UnixMilli())
+		notes = append(notes, restatedGoods(l.offer, &line.Row))
 	}
-	if r.Serial == last {
+	if notes == nil {
 		return nil
 	}
-	return s.core.WriteNotes(r.note(), book.Note{Kind: book.Unposted, Subject: id + revisionSuffix})
+	r.Serial = max(r.Serial+1, s.core.Now().UnixMilli())
+	return s.core.WriteNotes(append(notes, r.note(), book.Note{Kind: book.Unposted, Subject: id + revisionSuffix})...)
 }
 
 // sameFigures ignores the items, since an accepted part of a lot gets a new id.
@@ -118,61 +122,44 @@ func (s *Service) revisionLetters(first *book.Offer) ([]mail.Letter, error) {
 	return []mail.Letter{{To: wire.PartyID(first.To), ID: mail.IDOf(string(body)), Trade: first.Event.ID, Body: body}}, err
 }
 
-// takeRevision stores a revision, and replaces the corrections that the book has adopted from its sender.
-// One that the business has made itself stays.
+// takeRevision stores a revision, and applies it to the lines that it changes.
 func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 	offers, offersErr := s.offersBetween(sent.Shipment, from, s.book.Party)
 	r, revisionErr := s.revisionOf(sent.Shipment)
-	m, manifestErr := s.manifestOf(sent.Shipment)
 	kept, err := s.book.Corrections()
-	if err := cmp.Or(offersErr, revisionErr, manifestErr, err); err != nil || sent.Serial <= r.Serial {
+	if err := cmp.Or(offersErr, revisionErr, err); err != nil || sent.Serial <= r.Serial {
 		return err
 	}
-	r.Serial, r.Received = sent.Serial, s.core.Now()
-	told := m.byOffer()
+	r.Serial, r.Incoming, r.Received = sent.Serial, true, s.core.Now()
+	var changed []*book.Offer
 	var notes []book.Note
 	for _, o := range offers {
-		goods, isRevised := sent.Lines[o.Event.ID.String()]
-		if !isRevised {
+		id := o.Event.ID.String()
+		goods, isRevised := sent.Lines[id]
+		if known, isKnown := r.Lines[id]; !isRevised || isKnown && sameFigures(known.Figures, goods.Figures) {
 			continue
 		}
-		r.Lines[o.Event.ID.String()] = goods.verified()
-		if m == nil || o.Received == (ledger.ItemID{}) { // FillAccepted adopts them later
-			continue
+		r.Lines[id], changed = goods.verified(), append(changed, o)
+		if o.Received != (ledger.ItemID{}) {
+			more, err := s.adoptFigures(kept, o, r.Lines[id].Figures)
+			if notes = append(notes, more...); err != nil {
+				return err
+			}
 		}
-		before, beforeErr := s.adoptFigures(o, told[o.Event.ID].Figures)
-		after, err := s.adoptFigures(o, r.Lines[o.Event.ID.String()].Figures)
-		if err := cmp.Or(beforeErr, err); err != nil {
-			return err
-		}
-		notes = append(notes, replaceAdopted(kept, before, after)...)
 	}
-	return s.core.WriteNotes(append(notes, r.note())...)
+	if err := s.core.WriteNotes(append(notes, r.note())...); err != nil {
+		return err
+	}
+	var texts []book.Note
+	for _, o := range changed {
+		if line, err := s.core.Item(cmp.Or(o.Received, wire.ItemID(o.Item.Item))); err == nil && o.Goods != "" { // else fixGoods follows
+			texts = append(texts, restatedGoods(o, &line.Row))
+		}
+	}
+	return s.core.WriteNotes(texts...)
 }
 
-// replaceAdopted returns the notes that remove the corrections before and add those after, where kept has no other word.
-func replaceAdopted(kept map[ledger.ItemID][]book.Correction, before, after []adopted) (notes []book.Note) {
-	said := map[string]string{} // by subject
-	for _, a := range before {
-		said[a.note().Subject] = a.Now
-	}
-	for i, a := range slices.Concat(before, after) {
-		note := a.note()
-		isOwn := func(c book.Correction) bool {
-			now, wasSaid := said[note.Subject]
-			return c.Note(a.item).Subject == note.Subject && (!wasSaid || c.Now != now)
-		}
-		if slices.ContainsFunc(kept[a.item], isOwn) {
-			continue
-		}
-		if i < len(before) {
-			note.Value = ""
-		}
-		notes = append(notes, note)
-	}
-	return notes
-}
-
+// revisionNotices tells of recent revisions of goods that the business has or is offered.
 func (s *Service) revisionNotices() (notices []string, _ error) {
 	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
 	for id, r := range revisions {
@@ -183,16 +170,21 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 		if err != nil { // the ledger has lost it
 			continue
 		}
-		var labels []string
-		for _, l := range sh.Lines {
-			if _, isRevised := r.Lines[l.Offer.String()]; isRevised {
-				labels = append(labels, l.Label)
+		labels := map[string][]string{} // by news
+		for _, l := range sh.In(LineOpen, LineAccepted, LineHeld, LineKept, LineInvoiced) {
+			if goods, isRevised := r.Lines[l.Offer.String()]; isRevised {
+				news := "the recorded karat and weight are right after all"
+				if goods.Figures != nil {
+					news = telling.Correction(dealer.FigureConcern(goods.Figures))
+				}
+				labels[news] = append(labels[news], l.Label)
 			}
 		}
-		if labels != nil {
-			notices = append(notices, fmt.Sprintf("The sender has changed the karat or weight of %s (%s). Print their tags and papers again.",
-				words.Some(labels, 5, "and"), sh.Title()))
+		for news, list := range labels {
+			notices = append(notices, fmt.Sprintf("%s: the sender now says of %s that %s. Print any tags and papers again.",
+				sh.Title(), words.Some(list, 5, "and"), news))
 		}
 	}
+	slices.Sort(notices)
 	return notices, err
 }

@@ -11,6 +11,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -51,7 +52,7 @@ func TestRevisionIsChecked(t *testing.T) {
 	revise(owner, 2, "3750", "5850") // replayed
 
 	own := Must(holder.Book.Corrections())[chains][0]
-	own.Now = "4170"
+	own.Now, own.From = "4170", ledger.PartyID{}
 	Must(0, holder.WriteNotes(own.Note(chains)))
 	revise(owner, 4, "6250", "4170")
 }

@@ -410,6 +410,9 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		line := r.names.Line(row)
 		_ = r.core.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
+		if line.Figures != nil { // its name may have the recorded karat
+			l.Name = dealer.PaperName(r.core, row)
+		}
 		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
 	}
 	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {

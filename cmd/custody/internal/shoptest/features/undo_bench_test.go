@@ -347,9 +347,11 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
 	first := Must(b.Undo.Recent(1))[0].ID
 	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
+	want("on offer", "5850")
 	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
-	holder.AcceptAll(memo)
 	want("corrected while on offer", "3750")
+	WantEqual(t, "goods on the memo", holder.AcceptAll(memo).Lines[0].Goods, b.line("R").Stone)
+	want("accepted", "3750")
 	WantEqual(t, "notices", len(Must(holder.Unsettled())), 1)
 	WantEqual(t, "undo", b.takeBack(), "")
 	want("undone", "5850")
@@ -358,4 +360,12 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
 	want("corrected while held", "5850")
 	WantEqual(t, "mail left", Must(b.Fresh().Book.HasNotes(book.Unposted)), false)
+
+	last := Must(b.Undo.Recent(1))[0].ID
+	b.AcceptAll(holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item}))
+	WantEqual(t, "undo", b.undo(last), "")
+	memo = b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
+	want("offered again after an undo", "")
+	holder.AcceptAll(memo)
+	want("held again after an undo", "")
 }
