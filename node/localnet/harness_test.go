@@ -67,8 +67,8 @@ type network struct {
 	changed      chan struct{}
 }
 
-// testTimeout bounds every test; nothing here takes half as long.
-const testTimeout = 2 * time.Minute
+// testTimeout ends a test that hangs. The longest takes two minutes on a busy machine.
+const testTimeout = 5 * time.Minute
 
 // start founds a ledger and admits five dealers. The nodes end with the test.
 func start(t testing.TB, prepare func(*localnet.Net)) *network {
