@@ -40,7 +40,7 @@ func (e Edit) Restored() string {
 	case e.Kind == itemFile:
 		return "without the file"
 	case e.Kind == corrected:
-		return "without this correction"
+		return "without this correction (whoever has bought the goods keeps it, so tell them)"
 	case e.Kind == StandingAnswer:
 		return "without this standing answer"
 	case name == "" || e.Was == e.Now:

@@ -20,6 +20,9 @@ import (
 // revisionSuffix follows a shipment's id in the name of the message with its revision.
 const revisionSuffix = " revision"
 
+// revisable are the states of a line whose sender still tells the receiver of corrections.
+var revisable = []LineState{LineOpen, LineHeld, LineKept, LineInvoiced, LineReturning}
+
 // A revision has all lines of a shipment whose figures have changed since its manifest. Both books store the
 // one with the highest serial as JSON. One without lines marks a shipment whose figures need to be followed.
 type revision struct {
@@ -93,7 +96,7 @@ func (s *Service) queueRevision(id string) error {
 		return err
 	}
 	var notes []book.Note
-	for _, l := range sh.In(LineOpen, LineHeld, LineKept, LineInvoiced) {
+	for _, l := range sh.In(revisable...) {
 		if !changed[l.Offer] {
 			continue
 		}
@@ -161,6 +164,8 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 
 // revisionNotices tells of recent revisions of goods that the business has or is offered.
 func (s *Service) revisionNotices() (notices []string, _ error) {
+	type news struct{ sender, text string }
+	labels := map[news][]string{}
 	revisions, err := book.JSONNotes[revision](s.book, revisionNote)
 	for id, r := range revisions {
 		if s.core.Now().Sub(r.Received) > noticeDays {
@@ -170,20 +175,20 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 		if err != nil { // the ledger has lost it
 			continue
 		}
-		labels := map[string][]string{} // by news
-		for _, l := range sh.In(LineOpen, LineAccepted, LineHeld, LineKept, LineInvoiced) {
+		for _, l := range append(sh.In(revisable...), sh.In(LineAccepted)...) {
 			if goods, isRevised := r.Lines[l.Offer.String()]; isRevised {
-				news := "the recorded karat and weight are right after all"
+				n := news{sh.PartnerName, "the recorded karat and weight are right after all"}
 				if goods.Figures != nil {
-					news = telling.Correction(dealer.FigureConcern(goods.Figures))
+					n.text = telling.Correction(dealer.FigureConcern(goods.Figures))
 				}
-				labels[news] = append(labels[news], l.Label)
+				labels[n] = append(labels[n], l.Label)
 			}
 		}
-		for news, list := range labels {
-			notices = append(notices, fmt.Sprintf("%s: the sender now says of %s that %s. Print any tags and papers again.",
-				sh.Title(), words.Some(list, 5, "and"), news))
-		}
+	}
+	for n, list := range labels {
+		slices.Sort(list)
+		notices = append(notices, fmt.Sprintf("%s now says of %s that %s. Print any tags and papers again.",
+			n.sender, words.Some(slices.Compact(list), 5, "and"), n.text))
 	}
 	slices.Sort(notices)
 	return notices, err

@@ -362,7 +362,11 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	WantEqual(t, "mail left", Must(b.Fresh().Book.HasNotes(book.Unposted)), false)
 
 	last := Must(b.Undo.Recent(1))[0].ID
-	b.AcceptAll(holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item}))
+	back := holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item})
+	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
+	want("corrected on its way back", "3750")
+	WantEqual(t, "undo", b.takeBack(), "")
+	b.AcceptAll(back)
 	WantEqual(t, "undo", b.undo(last), "")
 	memo = b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
 	want("offered again after an undo", "")
