@@ -104,6 +104,9 @@ func (s *Service) queueRevision(id string) error {
 		if err != nil {
 			return err
 		}
+		if line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+			continue // goods that were used up have no figures, but what was made of them does
+		}
 		r.Lines[l.Offer.String()] = s.goodsOf(&line.Row)
 		notes = append(notes, restatedGoods(l.offer, &line.Row))
 	}
