@@ -24,22 +24,22 @@ func Read(name string) []byte {
 	return content
 }
 
-// byContent has the results of Policy.
-var byContent sync.Map
+// byName has the results of Policy.
+var byName sync.Map
 
 // Policy is like Read, but returns the parsed file. Callers must not modify the result.
 func Policy(name string) *screen.Policy {
+	if policy, ok := byName.Load(strings.ToLower(name)); ok {
+		return policy.(*screen.Policy)
+	}
 	content := Read(name)
 	if content == nil {
 		return nil
-	}
-	if policy, ok := byContent.Load(string(content)); ok {
-		return policy.(*screen.Policy)
 	}
 	policy, err := screen.ParsePolicy(content)
 	if err != nil {
 		panic(fmt.Sprintf("built-in rules %s: %v", name, err)) // embedded, so only a broken build gets here
 	}
-	byContent.Store(string(content), policy)
+	byName.Store(strings.ToLower(name), policy)
 	return policy
 }
