@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"errors"
 	"strings"
 
@@ -52,7 +51,10 @@ func (s *sender) withhold(id raft.ServerID, entries ...*raft.Log) error {
 			err = s.admission.Withhold(to, c.batch)
 		}
 	}
-	return cmp.Or(err, s.admission.Withhold(to, nil))
+	if err != nil {
+		return err
+	}
+	return s.admission.Withhold(to, nil)
 }
 
 func (s *sender) setAside(id raft.ServerID) bool {

@@ -127,7 +127,10 @@ func (s salvaged) extend(ctx context.Context, source audit.CheckpointSource) err
 	}
 	target, err := consensus.FirstPointer(at.Cluster, consensus.ServerID{Node: "salvage"})
 	target.Index, target.Term, target.Size, target.Root, target.FinalNote = at.Index+1, at.Term, head.Size, head.Root, note
-	if err = cmp.Or(err, s.SetTarget(target)); err == nil {
+	if err == nil {
+		err = s.SetTarget(target)
+	}
+	if err == nil {
 		err = s.replay(ctx, source, head)
 	}
 	if _, wrong := errors.AsType[*audit.Finding](err); wrong {

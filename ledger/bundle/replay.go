@@ -1,7 +1,6 @@
 package bundle
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,7 +52,10 @@ type Walk struct {
 // From calls use, in order, with some entries and all that they build on. The event is nil if the entry has none.
 func (w Walk) From(indexes []uint64, use func(*ledger.Entry, *ledger.Event, rules.Changes) error) error {
 	c := collector{source: entriesOnly{entry: w.Entry}, size: w.Size, entries: map[uint64][]byte{}, open: slices.Clone(indexes)}
-	if err := cmp.Or(c.governance(w.Governance), c.collect()); err != nil {
+	if err := c.governance(w.Governance); err != nil {
+		return err
+	}
+	if err := c.collect(); err != nil {
 		return err
 	}
 	state := newState(w.Genesis)

@@ -48,7 +48,10 @@ func exactly(data []byte, mode fs.FileMode) func(*os.File) error {
 func buffered(fill func(io.Writer) error) func(*os.File) error {
 	return func(f *os.File) error {
 		w := bufio.NewWriterSize(f, 64<<10)
-		return cmp.Or(fill(w), w.Flush())
+		if err := fill(w); err != nil {
+			return err
+		}
+		return w.Flush()
 	}
 }
 
@@ -58,7 +61,12 @@ func write(path string, mode fs.FileMode, fill func(*os.File) error, publish fun
 	if err != nil {
 		return &fs.PathError{Op: "write", Path: path, Err: errors.Unwrap(err)}
 	}
-	if err = cmp.Or(fill(f), f.Sync(), f.Close()); err == nil {
+	err = fill(f)
+	if err == nil {
+		err = f.Sync()
+	}
+	closeErr := f.Close()
+	if err = cmp.Or(err, closeErr); err == nil {
 		err = publish(f.Name(), path)
 	}
 	if err != nil {

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -111,7 +110,9 @@ func timeWrites(dir string) (syncs []time.Duration, bulk time.Duration, err erro
 	write := func(data []byte) (time.Duration, error) {
 		began := time.Now()
 		_, err := file.Write(data)
-		err = cmp.Or(err, file.Sync())
+		if err == nil {
+			err = file.Sync()
+		}
 		return time.Since(began), err
 	}
 	for range syncsCount {

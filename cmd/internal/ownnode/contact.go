@@ -58,7 +58,10 @@ func (c Contact) Admit(conn net.Conn) (Purpose, error) {
 		return 0, err
 	}
 	_, err := io.WriteString(conn, c.Answer)
-	return Purpose(purpose[0]), cmp.Or(err, conn.SetDeadline(time.Time{}))
+	if err != nil {
+		return Purpose(purpose[0]), err
+	}
+	return Purpose(purpose[0]), conn.SetDeadline(time.Time{})
 }
 
 // Connect returns a connection to the running node. It does not start one.
@@ -76,7 +79,13 @@ func (d Dir) Connect(ctx context.Context, purpose Purpose) (net.Conn, error) {
 		return nil, err
 	}
 	_, err = conn.Write(append([]byte(c.Knock), byte(purpose)))
-	if err := cmp.Or(err, expect(conn, c.Answer), conn.SetDeadline(time.Time{})); err != nil {
+	if err == nil {
+		err = expect(conn, c.Answer)
+	}
+	if err == nil {
+		err = conn.SetDeadline(time.Time{})
+	}
+	if err != nil {
 		conn.Close()
 		return nil, err
 	}

@@ -158,7 +158,9 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([
 	case err == nil && done.Draft != nil:
 		return a.Show(NewDrafted(c.Draft, done.Draft), WriteDraft(c.Draft, done.Draft))
 	}
-	return cmp.Or(err, c.print(a, done.Results))
+	// What was recorded before a failure is printed too.
+	printErr := c.print(a, done.Results)
+	return cmp.Or(err, printErr)
 }
 
 // operation returns the shop, and the options that the command line gives.

@@ -113,7 +113,16 @@ func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	if a.Output != "text" && a.Output != "json" {
 		return Usage(cmd, "--output %q: expected text or json", a.Output)
 	}
-	return cmp.Or(checkFlags(cmd), checkLengths(cmd), a.ChooseProfile(), a.checkNeedsOthers(cmd.CommandPath()))
+	if err := checkFlags(cmd); err != nil {
+		return err
+	}
+	if err := checkLengths(cmd); err != nil {
+		return err
+	}
+	if err := a.ChooseProfile(); err != nil {
+		return err
+	}
+	return a.checkNeedsOthers(cmd.CommandPath())
 }
 
 // alone is 'custody' without a command: the inbox, or help where no business has joined.

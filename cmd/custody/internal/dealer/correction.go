@@ -56,7 +56,10 @@ func (s *Service) corrections() (corrections, error) {
 func (s *Service) findCorrections() (found corrections, err error) {
 	kept, keptErr := s.Book.Corrections()
 	misread, err := s.searchImports()
-	if err := cmp.Or(keptErr, err, s.hooks.CorrectOffered(kept)); err != nil || len(kept)+len(misread) == 0 {
+	if err := cmp.Or(keptErr, err); err != nil {
+		return found, err
+	}
+	if err := s.hooks.CorrectOffered(kept); err != nil || len(kept)+len(misread) == 0 {
 		return found, err
 	}
 	heirs, heirsErr := s.HeirsOf(slices.AppendSeq(slices.Collect(maps.Keys(kept)), maps.Keys(misread)))

@@ -27,7 +27,10 @@ func (op Operation) rehearse(ctx context.Context, s *Service, b *Batch) error {
 			return err
 		}
 		events := eventPlans(group)
-		if err := cmp.Or(checkEvents(s, group), predict(ctx, s, events)); err != nil {
+		if err := checkEvents(s, group); err != nil {
+			return s.explainFailure(ctx, events, err)
+		}
+		if err := predict(ctx, s, events); err != nil {
 			return s.explainFailure(ctx, events, err)
 		}
 	}

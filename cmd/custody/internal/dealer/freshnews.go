@@ -73,7 +73,10 @@ func (s *Service) refresh(ctx context.Context, lines []*Line, read depth) error 
 			l.Concerns = l.Concerns.With(news...)
 		}
 	}
-	return cmp.Or(err, s.flagViews(lines), s.Describe(lines...), ctx.Err())
+	// Lines whose record could not be read still get their flags and descriptions.
+	flagErr := s.flagViews(lines)
+	describeErr := s.Describe(lines...)
+	return cmp.Or(err, flagErr, describeErr, ctx.Err())
 }
 
 // flagViews screens the lines whose record was never read.
@@ -130,13 +133,16 @@ func (s *Service) addRecords(ctx context.Context, lines []*Line, read depth) err
 			q.Goods = append(q.Goods, l.Copy)
 		}
 	}
-	q.Found = func(r *proof.Summarized) (err error) {
+	q.Found = func(r *proof.Summarized) error {
 		for _, l := range byID[r.Item] {
-			if err = cmp.Or(err, s.AddRecord(l, r)); read == wholeRecords {
+			if err := s.AddRecord(l, r); err != nil {
+				return err
+			}
+			if read == wholeRecords {
 				l.Record = r.Entries
 			}
 		}
-		return err
+		return nil
 	}
 	_, err = s.readPromptly(ctx, q)
 	return err

@@ -103,7 +103,10 @@ func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []
 		return nil, nil, err
 	}
 	duplicates, err := s.duplicatesOf(ctx, f)
-	return l, duplicates, cmp.Or(err, s.refresh(ctx, []*Line{l}, wholeRecords))
+	if err != nil {
+		return l, duplicates, err
+	}
+	return l, duplicates, s.refresh(ctx, []*Line{l}, wholeRecords)
 }
 
 // LineOf returns the described line of a fetched item.
@@ -115,7 +118,10 @@ func (s *Service) LineOf(f *Fetched) (*Line, error) {
 	l.Label = s.RowLabel(&l.Row)
 	l.fetched = f
 	l.Summary = nil
-	return l, cmp.Or(err, s.Describe(l))
+	if err != nil {
+		return l, err
+	}
+	return l, s.Describe(l)
 }
 
 // Lines returns the selected lines of the book's copy.
@@ -344,5 +350,8 @@ func (s *Service) LookUnproven(ctx context.Context, item ledger.ItemID) (*Line, 
 		return nil, nil, s.Explain(ctx, item, err)
 	}
 	l, err := s.LineOf(f)
-	return l, f, cmp.Or(err, s.refresh(ctx, []*Line{l}, advisoriesOnly))
+	if err != nil {
+		return l, f, err
+	}
+	return l, f, s.refresh(ctx, []*Line{l}, advisoriesOnly)
 }

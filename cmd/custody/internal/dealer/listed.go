@@ -64,7 +64,13 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 			unread = append(unread, l)
 		}
 	}
-	if err := cmp.Or(own.addRecords(ctx, unread, changedSummaries), own.flagViews(all), own.Describe(all...)); err != nil {
+	if err := own.addRecords(ctx, unread, changedSummaries); err != nil {
+		return nil, err
+	}
+	if err := own.flagViews(all); err != nil {
+		return nil, err
+	}
+	if err := own.Describe(all...); err != nil {
 		return nil, err
 	}
 	for _, l := range all {

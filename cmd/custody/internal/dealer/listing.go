@@ -30,7 +30,12 @@ func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 		lines[i] = n.Line(row)
 	}
 	table, err := s.tableRows(lines, true)
-	err = cmp.Or(err, s.addPast(table))
+	if err != nil {
+		return nil, err
+	}
+	if err := s.addPast(table); err != nil {
+		return nil, err
+	}
 	listings := make([]*book.Listing, len(table))
 	for i, row := range table {
 		listings[i] = row.listing(true)

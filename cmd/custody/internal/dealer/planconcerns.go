@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -110,7 +109,10 @@ func (s *Service) CheckCopy(ctx context.Context, l *Line) error {
 		return ctx.Err()
 	}
 	now, err := s.LineOf(f)
-	err = cmp.Or(err, s.refresh(ctx, []*Line{now}, changedSummaries))
+	if err != nil {
+		return err
+	}
+	err = s.refresh(ctx, []*Line{now}, changedSummaries)
 	l.Concerns = now.Concerns
 	return err
 }

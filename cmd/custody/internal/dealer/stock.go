@@ -63,6 +63,9 @@ func (s *Service) Described(lines []*Line) (copies []*Line, err error) {
 		}
 	}
 	rows, err := s.Book.RowsByID(brief)
+	if err != nil {
+		return nil, err
+	}
 	n := s.Namer()
 	for _, l := range lines {
 		switch row := rows[l.ID]; {
@@ -74,7 +77,7 @@ func (s *Service) Described(lines []*Line) (copies []*Line, err error) {
 			copies = append(copies, whole)
 		}
 	}
-	return copies, cmp.Or(err, s.Describe(copies...))
+	return copies, s.Describe(copies...)
 }
 
 // Matching is Stock without the totals.

@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,7 +107,9 @@ func (s *Service) deliverSummaries(
 		switch {
 		case waiting[c.ID] != nil:
 		case r.Signed != nil && (hidden || q.Entries == nil || !q.Entries(r)):
-			err = cmp.Or(err, q.Found(r))
+			if err := q.Found(r); err != nil {
+				return nil, err
+			}
 		case c.View == nil || s.Owns(c.View):
 			own = append(own, c.ID)
 			waiting[c.ID] = r
@@ -134,10 +135,10 @@ func (s *Service) deliverSummaries(
 		var refused []proof.Omission
 		refused, err = proof.EachItem(ctx, s.Client, ids, keep)
 		for _, o := range refused {
-			if r := waiting[o.Item]; r.Signed != nil {
-				err = cmp.Or(err, q.Found(r))
-			} else {
+			if r := waiting[o.Item]; r.Signed == nil {
 				omitted = append(omitted, o)
+			} else if err == nil {
+				err = q.Found(r)
 			}
 		}
 	}
@@ -183,7 +184,9 @@ func (s *Service) readPromptly(ctx context.Context, q SummaryQuery) (refused []p
 				return context.DeadlineExceeded
 			}
 		}
-		failure = cmp.Or(failure, keep(r))
+		if failure == nil {
+			failure = keep(r)
+		}
 		return failure
 	}
 	refused, _ = s.ReadSummaries(ctx, q)

@@ -23,7 +23,13 @@ func (s *Service) UpdateSummaries(ctx context.Context, recheck ...ledger.ItemID)
 	defer s.summarizing.Unlock()
 	s.learnOwnRecord(ctx)
 	setup, err := s.screeningSetup()
-	if err := cmp.Or(err, s.Book.ExpireSummaries(s.Now()), s.recheckSummaries(ctx, recheck)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := s.Book.ExpireSummaries(s.Now()); err != nil {
+		return err
+	}
+	if err := s.recheckSummaries(ctx, recheck); err != nil {
 		return err
 	}
 	rows, err := s.summarizeOffline(setup)
@@ -34,7 +40,9 @@ func (s *Service) UpdateSummaries(ctx context.Context, recheck ...ledger.ItemID)
 	slices.SortStableFunc(rows, func(a, b *book.Row) int { return cmp.Compare(a.View.GetRegisteredIndex(), b.View.GetRegisteredIndex()) })
 	for batch := range slices.Chunk(rows, syncBatch) {
 		found, err := s.encodeSummaries(ctx, setup, batch)
-		if err = cmp.Or(err, storeSummaries(s.Book, found), ctx.Err()); err != nil || len(found) < len(batch) {
+		// The summaries that came before a failure are kept, so that the next sync need not read them again.
+		storeErr := storeSummaries(s.Book, found)
+		if err = cmp.Or(err, storeErr, ctx.Err()); err != nil || len(found) < len(batch) {
 			return err
 		}
 	}
@@ -196,7 +204,10 @@ func (s *Service) encodeSummary(setup *screeningSetup, row *book.Row, r *proof.S
 	if r.Signed != nil {
 		found.Digest = digestOf(r.Signed)
 	}
-	newsErr := cmp.Or(s.findArrivals(&stored, row, found.Summary), s.findCustomerNews(&stored, row, found.Summary))
+	newsErr := s.findArrivals(&stored, row, found.Summary)
+	if newsErr == nil {
+		newsErr = s.findCustomerNews(&stored, row, found.Summary)
+	}
 	found.Concerns = nil
 	var err error
 	stored.Body, err = json.Marshal(found)

@@ -49,7 +49,10 @@ func StartAlone(ctx context.Context, a *account.Account, applicant Applicant, sa
 	if earlier := findAlone(a, s.folder, applicant.Name); earlier != nil {
 		a.Use(earlier)
 		if sheet, err := UnshownSheet(a); sheet != nil || err != nil {
-			return true, cmp.Or(err, handOver(a, s.folder, save))
+			if err != nil {
+				return true, err
+			}
+			return true, handOver(a, s.folder, save)
 		}
 		return false, fault.New(AlreadyStarted, "", "%s has started on this computer already; nothing was changed", applicant.Name).
 			With("profile", earlier.Name)
@@ -59,7 +62,10 @@ func StartAlone(ctx context.Context, a *account.Account, applicant Applicant, sa
 		return false, err
 	}
 	text, err := json.Marshal(sheet)
-	if err := cmp.Or(err, account.SaveFile(filepath.Join(s.Profile.Dir, unshownSheet), text)); err != nil {
+	if err != nil {
+		return false, err
+	}
+	if err := account.SaveFile(filepath.Join(s.Profile.Dir, unshownSheet), text); err != nil {
 		return false, err
 	}
 	if err := s.addProfile(ctx, applicant.Name); err != nil {
@@ -73,7 +79,10 @@ func StartAlone(ctx context.Context, a *account.Account, applicant Applicant, sa
 // handOver makes the account's profile the chosen one, and passes its sheet to save.
 func handOver(a *account.Account, folder string, save func(RecoverySheet) error) error {
 	sheet, err := UnshownSheet(a)
-	if err := cmp.Or(err, account.UseProfile(folder, a.Profile.Name)); err != nil || save == nil || sheet == nil {
+	if err != nil {
+		return err
+	}
+	if err := account.UseProfile(folder, a.Profile.Name); err != nil || save == nil || sheet == nil {
 		return err
 	}
 	if err := save(*sheet); err != nil {

@@ -1,7 +1,6 @@
 package enroll
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -45,7 +44,10 @@ func newStaging(ctx context.Context, a *account.Account) (*staging, error) {
 	if _, err := s.lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.clear(), os.Mkdir(dir, 0o700)); err != nil {
+	if err := s.clear(); err != nil {
+		return nil, errors.Join(err, s.lock.Unlock())
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, errors.Join(err, s.lock.Unlock())
 	}
 	return s, nil
@@ -55,7 +57,10 @@ func (s *staging) clear() error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s.Close()
-	return cmp.Or(s.node.Stop(ctx), ownnode.RemoveTree(s.dir))
+	if err := s.node.Stop(ctx); err != nil {
+		return err
+	}
+	return ownnode.RemoveTree(s.dir)
 }
 
 func (s *staging) close() {
@@ -78,7 +83,10 @@ func (s *staging) createNode(ctx context.Context, party ledger.PartyID, step str
 // addProfile publishes the profile under an unused name.
 func (s *staging) addProfile(ctx context.Context, legalName string) error {
 	name, err := unusedProfileName(s.folder, legalName)
-	if err := cmp.Or(err, pinProfile(s.folder)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := pinProfile(s.folder); err != nil {
 		return err
 	}
 	s.Profile.Name = unusedName(name, func(name string) bool {

@@ -1,7 +1,6 @@
 package enroll
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -64,7 +63,10 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 		return nil, err
 	}
 	signed, err := signLast(d, key.Private)
-	if err = cmp.Or(err, s.Settings.NameComputer(added.ID(), e.Name)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Settings.NameComputer(added.ID(), e.Name); err != nil {
 		return nil, err
 	}
 	receipt, err := s.Client.Append(ctx, signed)

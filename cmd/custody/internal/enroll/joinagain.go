@@ -2,7 +2,6 @@ package enroll
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -83,7 +82,10 @@ func (plan *JoinPlan) renew(p *pendingJoin, folder string, applicant Applicant) 
 	if p.Request, err = plan.signRequest(applicant, key.Private, recovery); err != nil {
 		return err
 	}
-	if err := cmp.Or(p.decode(), endJoining(folder, key.Party)); err != nil {
+	if err := p.decode(); err != nil {
+		return err
+	}
+	if err := endJoining(folder, key.Party); err != nil {
 		return err
 	}
 	return p.create()

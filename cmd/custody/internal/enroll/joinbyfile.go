@@ -1,7 +1,6 @@
 package enroll
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -131,9 +130,11 @@ func rememberBusiness(a *account.Account, r *Request, association string, genesi
 		return err
 	}
 	defer b.Close()
-	return cmp.Or(
-		b.SetBusiness(book.Business{Name: r.LegalName.Value, Country: r.Admit.Country}),
-		b.SetNote(book.Association, r.Party.String(), association),
-		keyfile.Write(a.KeyPath+account.GenesisSuffix, genesis, 0o644),
-	)
+	if err := b.SetBusiness(book.Business{Name: r.LegalName.Value, Country: r.Admit.Country}); err != nil {
+		return err
+	}
+	if err := b.SetNote(book.Association, r.Party.String(), association); err != nil {
+		return err
+	}
+	return keyfile.Write(a.KeyPath+account.GenesisSuffix, genesis, 0o644)
 }

@@ -135,7 +135,9 @@ func (r *RecoveryPlan) forgetLostAdditions(ctx context.Context) {
 	_, err := keys.Compare(ctx, keylog.Comparison{Client: r.client, Party: r.Party})
 	for _, c := range keys.Lost() {
 		if !c.Revoked {
-			err = cmp.Or(err, keys.ForgetAddition(c.Key))
+			// A lost computer is kept out even if the comparison or another key failed.
+			forgetErr := keys.ForgetAddition(c.Key)
+			err = cmp.Or(err, forgetErr)
 		}
 	}
 	if err != nil {

@@ -70,7 +70,10 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 	if err := s.createNode(ctx, r.Party, "restore"); err != nil {
 		return err
 	}
-	if err := cmp.Or(account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil), r.removeUnfinished(ctx, s.folder)); err != nil {
+	if err := account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil); err != nil {
+		return err
+	}
+	if err := r.removeUnfinished(ctx, s.folder); err != nil {
 		return err
 	}
 	if r.earlier = r.profileOf(r.backup.Fingerprint); r.earlier != nil {

@@ -95,7 +95,10 @@ func (r *RecoveryPlan) choosePlace(view *custodyv1.PartyView) error {
 		return err
 	}
 	profiles, err := account.ListProfiles(folder)
-	if err = cmp.Or(err, pinProfile(folder)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := pinProfile(folder); err != nil {
 		return err
 	}
 	at := slices.IndexFunc(profiles, func(p *account.Profile) bool {
@@ -134,7 +137,10 @@ func (r *RecoveryPlan) selectProfile() error {
 	if own.DiscreetOf != "" { // the usual party stays the chosen one
 		return err
 	}
-	return cmp.Or(err, account.UseProfile(folder, own.Name))
+	if err != nil {
+		return err
+	}
+	return account.UseProfile(folder, own.Name)
 }
 
 // sponsor returns the name of an association that sponsors the party, or else of one that did.

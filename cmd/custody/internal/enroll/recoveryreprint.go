@@ -43,5 +43,8 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(),
 		Association: r.sponsor(response.Party), Nodes: dealer.NodeAddresses(members),
 	}
-	return sheet, cmp.Or(err, s.Settings.NoteSheetPrinted(members))
+	if err != nil {
+		return sheet, err
+	}
+	return sheet, s.Settings.NoteSheetPrinted(members)
 }

@@ -71,7 +71,11 @@ func (s Server) Run(ctx context.Context, ready func()) (err error) {
 	if err != nil {
 		return s.forShop(logger, err)
 	}
-	if err = cmp.Or(s.awaitReady(starting, n, logger), s.Dir.NoteTime(clock.now())); err == nil {
+	err = s.awaitReady(starting, n, logger)
+	if err == nil {
+		err = s.Dir.NoteTime(clock.now())
+	}
+	if err == nil {
 		err = s.Dir.Publish(g.contact)
 	}
 	if err == nil {

@@ -204,7 +204,7 @@ func findInOtherProfiles(a *cli.App, result *bookResult, name string) error {
 		b, err := other.Book()
 		if err == nil {
 			mentions, err = b.Mentions(name)
-			err = cmp.Or(err, b.Close())
+			err = errors.Join(err, b.Close())
 		}
 		switch {
 		case err != nil:

@@ -50,7 +50,9 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 		}
 	}
 	if err != nil || run.check || a.DryRun {
-		return cmp.Or(err, a.Print(r))
+		// The report says why an answer is refused.
+		printErr := a.Print(r)
+		return cmp.Or(err, printErr)
 	}
 	if a.Output == "text" {
 		r.writePlan(a.Out)

@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,7 +95,10 @@ func writeInquiry(ctx context.Context, s *shop.Service, g *origin.SupplierGaps, 
 	}
 	base := unusedName(filepath.Join(folder, q.FileName))
 	asked = askedSupplier{Supplier: q.Supplier, Items: q.Items, Draft: base + ".eml", Workbook: base + ".xlsx"}
-	err = cmp.Or(keyfile.WriteNew(asked.Draft, q.Draft, 0o600), keyfile.WriteNew(asked.Workbook, q.Workbook, 0o600))
+	err = keyfile.WriteNew(asked.Draft, q.Draft, 0o600)
+	if err == nil {
+		err = keyfile.WriteNew(asked.Workbook, q.Workbook, 0o600)
+	}
 	if err == nil {
 		err = s.Supplier.KeepInquiries(q)
 	}

@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -39,7 +38,10 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			if len(args) == 0 {
 				items, err = s.Supplier.BoughtFrom(supplier, invoice)
 			}
-			if err := cmp.Or(err, flags.read()); err != nil {
+			if err != nil {
+				return err
+			}
+			if err := flags.read(); err != nil {
 				return err
 			}
 			done, err := flags.save(s, items)

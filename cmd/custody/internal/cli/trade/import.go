@@ -142,7 +142,9 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 		i.show(i.report.writeAssumptions)
 		i.show(i.report.writeNotCompared)
 	}
-	return cmp.Or(err, i.app.Print(&i.report))
+	// After a failure, the report says which rows were refused and which were registered.
+	printErr := i.app.Print(&i.report)
+	return cmp.Or(err, printErr)
 }
 
 // takeAnswer imports a request that a supplier has filled in, or a customer's.
@@ -158,7 +160,10 @@ func (i *listImport) takeAnswer(returned *origin.Returned) error {
 		}
 		if isCustomers, err := s.Supplier.IsCustomers(returned); isCustomers || err != nil {
 			s.DryRun = s.DryRun || f.check
-			return cmp.Or(err, i.openRequest(s, returned))
+			if err != nil {
+				return err
+			}
+			return i.openRequest(s, returned)
 		}
 	}
 	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}

@@ -29,7 +29,10 @@ func (i *listImport) askQuestions(ctx context.Context) (err error) {
 		}
 		i.Dropped = nil
 		if q == nil {
-			return cmp.Or(err, i.offerToKeepWords(ctx, stated))
+			if err != nil {
+				return err
+			}
+			return i.offerToKeepWords(ctx, stated)
 		}
 		if err := i.ask(ctx, q); err != nil {
 			return err

@@ -20,7 +20,10 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 	if fault.CodeOf(err) == transfer.Altered {
 		return cmp.Or[error](cli.NewerRules(err), &cli.ExitError{Err: err, Code: cli.ExitTampered})
 	}
-	if err := cmp.Or(err, f.bought.read()); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := f.bought.read(); err != nil {
 		return err
 	}
 	s, err := a.OwnShop()

@@ -78,7 +78,10 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 	f.query.Brief, f.query.InTrades = !export, true
-	if err := cmp.Or(f.readFilters(a, cmd), f.readCursor(a, cmd)); err != nil {
+	if err := f.readFilters(a, cmd); err != nil {
+		return err
+	}
+	if err := f.readCursor(a, cmd); err != nil {
 		return err
 	}
 	of, err := a.OwnParty()

@@ -98,7 +98,10 @@ func writeReply(a *cli.App, s *shop.Service, name, to, folder string) error {
 	}
 	base := unusedName(filepath.Join(folder, r.FileName))
 	done := replyResult{Customer: r.Customer, Email: r.Email, Items: r.Items, Draft: base + ".eml", Archive: base + ".zip"}
-	err = cmp.Or(keyfile.WriteNew(done.Draft, r.Draft, 0o600), keyfile.WriteNew(done.Archive, r.Archive, 0o600))
+	err = keyfile.WriteNew(done.Draft, r.Draft, 0o600)
+	if err == nil {
+		err = keyfile.WriteNew(done.Archive, r.Archive, 0o600)
+	}
 	if r.Workbook != nil && err == nil {
 		done.Workbook = base + ".xlsx"
 		err = keyfile.WriteNew(done.Workbook, r.Workbook, 0o600)

@@ -62,7 +62,7 @@ func shipmentFileCommand(a *cli.App, suffix string, prefer func(*shipping.Shipme
 			return err
 		}
 		what, err := write(s, file, sh)
-		if err := cmp.Or(err, file.Close()); err != nil {
+		if err := errors.Join(err, file.Close()); err != nil {
 			return errors.Join(err, os.Remove(path))
 		}
 		return a.Print(shipmentDone{Done: "Wrote " + what + " to " + path + ".", File: path})

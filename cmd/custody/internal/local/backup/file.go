@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"bufio"
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -110,7 +109,13 @@ func pack(w io.Writer, h Header, to []age.Recipient, paths map[string]string) er
 			return err
 		}
 	}
-	if err := cmp.Or(archive.Close(), compressed.Close(), sealed.Close()); err != nil {
+	if err := archive.Close(); err != nil {
+		return err
+	}
+	if err := compressed.Close(); err != nil {
+		return err
+	}
+	if err := sealed.Close(); err != nil {
 		return err
 	}
 	_, err = w.Write(sum.Sum(nil))

@@ -170,7 +170,8 @@ func (k *Keeper) locked(ctx context.Context, do func(*state) error) error {
 	if reflect.DeepEqual(s, before) {
 		return err
 	}
-	return cmp.Or(err, s.save(k.node.Dir))
+	saveErr := s.save(k.node.Dir)
+	return cmp.Or(err, saveErr)
 }
 
 // update stamps a changed book even if it writes no backup, so that an older copy is noticed.

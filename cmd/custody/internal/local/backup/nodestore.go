@@ -105,7 +105,8 @@ func (n *nodeStore) listOthers(ctx context.Context, places mail.Places, retry bo
 		if keeper := slices.Contains(places.Keepers, at); failures[i] == nil {
 			all = append(all, newReplica(at, keeper, listings[i]))
 		} else if !keeper {
-			err = cmp.Or(err, n.noteEarlier(at, today))
+			noteErr := n.noteEarlier(at, today)
+			err = cmp.Or(err, noteErr)
 		}
 	}
 	return all, err

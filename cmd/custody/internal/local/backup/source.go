@@ -124,7 +124,13 @@ func (s *Source) Unpack(dir string) error {
 			return err
 		}
 		s.all[s.tried-1].Damaged = true
-		if err := cmp.Or(os.Remove(bookPath), ownnode.RemoveTree(string(node)), s.next()); err != nil {
+		if err := os.Remove(bookPath); err != nil {
+			return err
+		}
+		if err := ownnode.RemoveTree(string(node)); err != nil {
+			return err
+		}
+		if err := s.next(); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -38,17 +37,23 @@ func clearArrived(b *book.Book) error {
 		return err
 	}
 	objects, err := b.Objects()
+	if err != nil {
+		return err
+	}
 	var arrived []string
 	for _, o := range objects {
 		if handle := contract.BookHandle(o.Name); o.State == book.Stored && slices.Contains(missing, handle) {
 			arrived = append(arrived, handle)
 		}
 	}
-	return cmp.Or(err, setMissing(b, arrived, ""))
+	return setMissing(b, arrived, "")
 }
 
 // DismissMissing resets Status.Missing, on all computers of the business.
 func DismissMissing(b *book.Book) error {
 	missing, err := missingHandles(b)
-	return cmp.Or(err, setMissing(b, missing, ""))
+	if err != nil {
+		return err
+	}
+	return setMissing(b, missing, "")
 }

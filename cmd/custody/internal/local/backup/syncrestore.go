@@ -60,8 +60,9 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (Restored, error)
 	}
 	places, failure := box.Places(ctx)
 	r := &restorer{book: b, box: box, outcomes: map[string]*int{}, waiting: map[mail.Place]bool{}, stored: map[sign.KeyID][]time.Time{}}
-	failure = cmp.Or(failure, r.pass(ctx, places))
-	var err error
+	// Every step runs even after a failure: a restore saves all that it can reach, and notes what it missed.
+	err := r.pass(ctx, places)
+	failure = cmp.Or(failure, err)
 	if r.removed, err = readRemovals(b); err == nil {
 		err = r.pass(ctx, places)
 	}
@@ -75,11 +76,13 @@ func Restore(ctx context.Context, b *book.Book, box *mail.Box) (Restored, error)
 			missing = append(missing, handle)
 		}
 	}
-	failure = cmp.Or(failure, setMissing(b, missing, "yes"), clearArrived(b), noteRefused(b, refused...))
+	notesErr := errors.Join(setMissing(b, missing, "yes"), clearArrived(b), noteRefused(b, refused...))
+	failure = cmp.Or(failure, notesErr)
 	for key, times := range r.stored {
 		r.Revived += len(slices.DeleteFunc(times, func(at time.Time) bool { return !r.removed.before(key, at) }))
 	}
-	return r.Restored, cmp.Or(failure, setFlag(b, restorePending, failure != nil))
+	flagErr := setFlag(b, restorePending, failure != nil)
+	return r.Restored, cmp.Or(failure, flagErr)
 }
 
 // pass reads each node, and fails if it missed a keeper.

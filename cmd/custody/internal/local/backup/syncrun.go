@@ -56,7 +56,10 @@ func (r *run) do(ctx context.Context) (err error) {
 		}
 		return err
 	}
-	if err := cmp.Or(clearArrived(r.Book), noteRefused(r.Book)); err != nil {
+	if err := clearArrived(r.Book); err != nil {
+		return err
+	}
+	if err := noteRefused(r.Book); err != nil {
 		return err
 	}
 	if r.readers, err = r.Store.Readers(ctx); err != nil {
@@ -163,7 +166,10 @@ func (r *run) pull(ctx context.Context) error {
 		if !vanished {
 			// By now the rows of objects that another computer replaced are placed in the new ones.
 			r.complete = true
-			return cmp.Or(r.updateEach(gone, (*book.Tx).DropObject), r.updateEach(damaged, (*book.Tx).EmptyObject))
+			if err := r.updateEach(gone, (*book.Tx).DropObject); err != nil {
+				return err
+			}
+			return r.updateEach(damaged, (*book.Tx).EmptyObject)
 		}
 	}
 }

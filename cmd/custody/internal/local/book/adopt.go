@@ -47,7 +47,10 @@ func (b *Book) Adopt(old *Book, t Translation) error {
 		a.add(from, to)
 	}
 	notes, err := a.notes(old)
-	if err := cmp.Or(err, a.noteArchive(b, old)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := a.noteArchive(b, old); err != nil {
 		return err
 	}
 	return old.WithCopy(func(file *os.File) error {

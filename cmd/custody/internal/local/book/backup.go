@@ -36,8 +36,10 @@ func (b *Book) WriteCopy(sealed io.Writer, to age.Recipient) error {
 		if err != nil {
 			return err
 		}
-		_, err = io.Copy(w, plain)
-		return cmp.Or(err, w.Close())
+		if _, err := io.Copy(w, plain); err != nil {
+			return err
+		}
+		return w.Close()
 	})
 }
 
@@ -74,7 +76,7 @@ func (b *Book) copyPages(path string) error {
 		}
 		const allPages = -1
 		_, err = backup.Step(allPages)
-		return cmp.Or(err, backup.Finish())
+		return errors.Join(err, backup.Finish())
 	})
 }
 

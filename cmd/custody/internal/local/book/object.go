@@ -96,10 +96,14 @@ func (b *Book) Pack(name string, readers []string, limit int) (content []byte, e
 		}
 		var packed bytes.Buffer
 		w, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
-		_, err := io.Copy(w, plain)
-		err = cmp.Or(err, w.Close())
+		if _, err := io.Copy(w, plain); err != nil {
+			return err
+		}
+		if err := w.Close(); err != nil {
+			return err
+		}
 		content = packed.Bytes()
-		return err
+		return nil
 	})
 	return content, err
 }
@@ -199,7 +203,7 @@ func prepareOther(path string, owner Owner) error {
 	if _, err = other.db.Exec(`PRAGMA synchronous = off`); err == nil {
 		err = other.Update(other.prepare)
 	}
-	return cmp.Or(err, other.Close())
+	return errors.Join(err, other.Close())
 }
 
 // ConfirmObject notes that the store has a packed object.

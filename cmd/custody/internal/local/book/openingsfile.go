@@ -2,7 +2,6 @@ package book
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,7 +23,9 @@ func AppendOpenings(path string, openings []Opening) error {
 		lines.WriteByte('\n')
 	}
 	for _, o := range openings {
-		err = cmp.Or(err, json.NewEncoder(&lines).Encode(o.text()))
+		if err = json.NewEncoder(&lines).Encode(o.text()); err != nil {
+			break
+		}
 	}
 	if err == nil {
 		_, err = lines.WriteTo(file)

@@ -183,7 +183,10 @@ func (b *Book) Summaries(items []ledger.ItemID, found func(ledger.ItemID, []byte
 	chosen := oneOf("item", items)
 	return b.each(`SELECT item, body FROM cache_summaries WHERE body NOTNULL AND `+chosen.where, []any{&id, &body}, func() error {
 		item, err := ledger.ParseItemID(id)
-		return cmp.Or(err, found(item, body))
+		if err != nil {
+			return err
+		}
+		return found(item, body)
 	}, chosen.args...)
 }
 

@@ -106,7 +106,10 @@ func (l Log) compareRefused(ctx context.Context, with Comparison, known map[sign
 	own, ok := known[l.Own]
 	unknown := refused.Reason == contract.ReasonNotFound || strings.Contains(refused.Message, "the ledger knows no ")
 	if len(known) == 0 && with.WasMember && unknown {
-		return cmp.Or(l.write(Change{Key: l.Own}, added), l.setLost(l.Own, true))
+		if err := l.write(Change{Key: l.Own}, added); err != nil {
+			return err
+		}
+		return l.setLost(l.Own, true)
 	}
 	if !ok || own.Revoked {
 		return nil

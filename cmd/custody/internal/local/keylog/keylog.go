@@ -77,7 +77,10 @@ func (l Log) write(c Change, ending string) error { return l.writeJSON(c.Key, en
 
 func (l Log) writeJSON(key sign.KeyID, ending string, value any) error {
 	content, err := json.Marshal(value)
-	if err := cmp.Or(err, os.MkdirAll(l.Dir, 0o700)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(l.Dir, 0o700); err != nil {
 		return err
 	}
 	return keyfile.Write(l.path(key, ending), content, 0o600)
@@ -153,12 +156,18 @@ func (l Log) Note(signed ledger.SignedEvent, receipt ledger.Receipt) (bool, erro
 	if first, ok := l.read(c.Key, ending); ok {
 		c.Known = first.Known
 	}
-	return true, cmp.Or(l.write(c, ending), l.setLost(c.Key, false))
+	if err := l.write(c, ending); err != nil {
+		return true, err
+	}
+	return true, l.setLost(c.Key, false)
 }
 
 // NoteAdmission stores the event, without signatures, that admitted the party with this computer's key.
 func (l Log) NoteAdmission(event ledger.SignedEvent) error {
-	return cmp.Or(l.write(Change{Key: l.Own, Event: &event}, added), l.setLost(l.Own, false))
+	if err := l.write(Change{Key: l.Own, Event: &event}, added); err != nil {
+		return err
+	}
+	return l.setLost(l.Own, false)
 }
 
 // knownAt returns the present time. A slow clock must not date a change before its entry.
@@ -184,5 +193,8 @@ func (l Log) LockedOut() bool {
 
 // ForgetAddition drops a lost addition that is not to be recorded again. A revocation is never forgotten.
 func (l Log) ForgetAddition(key sign.KeyID) error {
-	return cmp.Or(l.remove(key, added), l.remove(key, lost))
+	if err := l.remove(key, added); err != nil {
+		return err
+	}
+	return l.remove(key, lost)
 }

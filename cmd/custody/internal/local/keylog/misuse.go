@@ -82,11 +82,19 @@ func (l Log) review(ctx context.Context, node *client.Client, own *custodyv1.Get
 		}
 		intruder := Change{Key: act.Key, Revoked: true, Known: c.Known, Intruder: true}
 		live := slices.ContainsFunc(own.Party.Keys, func(k *custodyv1.KeyView) bool { return bytes.Equal(k.KeyId, act.Key[:]) })
-		err := cmp.Or(l.write(intruder, revoked), l.write(intruder, revived), l.setLost(act.Key, live))
-		if err == nil && !live {
-			err = l.review(ctx, node, own, intruder)
+		if err := l.write(intruder, revoked); err != nil {
+			return err
 		}
-		if err != nil {
+		if err := l.write(intruder, revived); err != nil {
+			return err
+		}
+		if err := l.setLost(act.Key, live); err != nil {
+			return err
+		}
+		if live {
+			continue
+		}
+		if err := l.review(ctx, node, own, intruder); err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,10 @@ func (l Log) vet(ctx context.Context, node *client.Client, own *custodyv1.PartyV
 				continue
 			}
 			known[key] = Change{Key: key, Revoked: true, Known: by.Known, Intruder: true}
-			if err := cmp.Or(l.write(known[key], revoked), l.setLost(key, true)); err != nil {
+			if err := l.write(known[key], revoked); err != nil {
+				return err
+			}
+			if err := l.setLost(key, true); err != nil {
 				return err
 			}
 		}

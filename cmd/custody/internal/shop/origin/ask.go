@@ -138,16 +138,18 @@ func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
 	if err != nil {
 		return err
 	}
-	return s.book.Update(func(tx *book.Tx) (err error) {
+	return s.book.Update(func(tx *book.Tx) error {
 		for _, q := range all {
 			q.stored.Asked = s.core.Now()
 			q.stored.Size = size
-			err = cmp.Or(err, book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored))
+			if err := book.SetJSONNote(tx, book.SupplierRequest, q.id, q.stored); err != nil {
+				return err
+			}
 			if q.email != "" {
 				EmailNote(q.Supplier, q.email).Write(tx, q.stored.Asked)
 			}
 		}
-		return err
+		return nil
 	})
 }
 

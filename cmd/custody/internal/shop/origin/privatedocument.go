@@ -1,7 +1,6 @@
 package origin
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -34,8 +33,8 @@ func (s *Documents) hideSupplier(ctx context.Context, p *dealer.Plan, d Document
 		claim.Level = custodyv1.Evidence_EVIDENCE_STATED
 	}
 	body.Issuer, body.Number = "", ""
-	return cmp.Or(
-		p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "issuer", d.Issuer),
-		p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER, "number", d.Number),
-	)
+	if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "issuer", d.Issuer); err != nil {
+		return err
+	}
+	return p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_NUMBER, "number", d.Number)
 }

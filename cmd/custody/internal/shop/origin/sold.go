@@ -314,7 +314,10 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 	gone := slices.DeleteFunc(materials, func(m *Material) bool { return !m.Gone })
 	all, gapsErr := s.Gaps(supplier)
 	email, emailErr := s.EmailOf(supplier)
-	if err := cmp.Or(gapsErr, emailErr, s.loadParts(ctx, gone)); err != nil {
+	if err := cmp.Or(gapsErr, emailErr); err != nil {
+		return nil, err
+	}
+	if err := s.loadParts(ctx, gone); err != nil {
 		return nil, err
 	}
 	g := append(all, &SupplierGaps{Supplier: supplier, Email: email})[0]

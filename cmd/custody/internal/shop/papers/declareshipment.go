@@ -50,7 +50,10 @@ func (s *Service) addShipment(
 	sh.ExportedFrom = cmp.Or(r.ExportedFrom, sh.ExportedFrom)
 	sh.Entry = r.Entry
 	sh.ImporterID = r.ImporterID
-	return cmp.Or(r.addMadeIn(own.Items, all), r.addCodes(own.Items, all))
+	if err := r.addMadeIn(own.Items, all); err != nil {
+		return err
+	}
+	return r.addCodes(own.Items, all)
 }
 
 // addInvoice adds the invoice's heading, and calls the goods as it does.

@@ -153,7 +153,10 @@ func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link item
 		link.piece = words.OneLine(link.line.Name)
 	}
 	link.business, err = s.book.Business()
-	return link, cmp.Or(err, s.core.AddRecord(link.line, link.record))
+	if err != nil {
+		return link, err
+	}
+	return link, s.core.AddRecord(link.line, link.record)
 }
 
 // checkOwned refuses goods that the business has a summary of, but has never owned.

@@ -155,7 +155,10 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 	}
 	x.changes = summary.Compare(r.goods, wanted)
 	x.describe()
-	if err := cmp.Or(s.prepare(ctx, x), s.whoIsTold(ctx, x)); err != nil {
+	if err := s.prepare(ctx, x); err != nil {
+		return nil, err
+	}
+	if err := s.whoIsTold(ctx, x); err != nil {
 		return nil, err
 	}
 	if steps := s.mildSteps(r, present, x.signed); steps != nil && (invalid != nil || !s.prefersAmendment(ctx, x, steps)) {
@@ -172,7 +175,10 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 		return nil, err
 	}
 	r.SetBody(&custodyv1.Amend{Item: r.Ref(), Goods: x.signed})
-	if err := cmp.Or(s.refileAnswers(x), s.core.Describe(lot.Unsold...)); err != nil {
+	if err := s.refileAnswers(x); err != nil {
+		return nil, err
+	}
+	if err := s.core.Describe(lot.Unsold...); err != nil {
 		return nil, err
 	}
 	x.warnOfDocuments(x.amendment().Keeps)

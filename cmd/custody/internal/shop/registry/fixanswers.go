@@ -28,6 +28,9 @@ func (s *Service) refileAnswers(x *itemFix) error {
 	}
 	filings, filingsErr := s.book.FiledAnswers()
 	splits, err := s.book.Splits()
+	if err := cmp.Or(filingsErr, err); err != nil {
+		return err
+	}
 	lot := []ledger.ItemID{x.Item}
 	for _, split := range splits.Of(x.Item) {
 		lot = append(lot, split.From)
@@ -48,14 +51,16 @@ func (s *Service) refileAnswers(x *itemFix) error {
 			again.Past = nil
 		}
 		step := x.Step(again, x.Item)
-		err = cmp.Or(err, step.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", f.Supplier))
+		if err := step.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", f.Supplier); err != nil {
+			return err
+		}
 		x.Then(step)
 		x.refiled[line] = true
 	}
 	if len(x.refiled) > 0 {
 		x.Note("The supplier's answer on its origin is filed again.")
 	}
-	return cmp.Or(filingsErr, err)
+	return nil
 }
 
 // stillGives reports whether a part has the origin that an answer reported.

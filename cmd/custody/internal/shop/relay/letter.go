@@ -151,7 +151,10 @@ func (s *Service) TakesMail(gaps []*origin.Material) bool {
 
 // Mail asks such a member. If it cannot be reached now, a later sync sends the request.
 func (s *Service) Mail(ctx context.Context, gaps []*origin.Material) error {
-	if err := cmp.Or(s.core.Mail.CheckWrite(), s.queueRequest(gaps)); err != nil {
+	if err := s.core.Mail.CheckWrite(); err != nil {
+		return err
+	}
+	if err := s.queueRequest(gaps); err != nil {
 		return err
 	}
 	s.post(ctx)
@@ -169,9 +172,15 @@ func (s *Service) askMembers() (asked bool, _ error) {
 		return false, nil
 	}
 	unasked, err := s.supplier.Unasked()
+	if err != nil {
+		return false, err
+	}
 	for _, gaps := range unasked {
 		if s.TakesMail(gaps) {
-			asked, err = true, cmp.Or(err, s.queueRequest(gaps))
+			// A failure with one supplier does not hold up the others.
+			queueErr := s.queueRequest(gaps)
+			err = cmp.Or(err, queueErr)
+			asked = true
 		}
 	}
 	return asked, err

@@ -99,7 +99,13 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 			err = addFile(z, inquiry.ReplyWorkbook, r.Workbook)
 		}
 	}
-	if err := cmp.Or(err, addFile(z, inquiry.ReplyNote, []byte(table.Letter())), z.Close()); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := addFile(z, inquiry.ReplyNote, []byte(table.Letter())); err != nil {
+		return nil, err
+	}
+	if err := z.Close(); err != nil {
 		return nil, err
 	}
 	r.Archive, r.FileName = archive.Bytes(), table.FileName()

@@ -221,7 +221,10 @@ func (s *Service) passAllOn(ctx context.Context) (map[string]*Customer, error) {
 		noted, isKnown := asking[id]
 		if !isKnown { // its name was erased
 			notes, err := s.deletions(id)
-			if err := cmp.Or(err, s.core.WriteNotes(notes...)); err != nil {
+			if err != nil {
+				return nil, err
+			}
+			if err := s.core.WriteNotes(notes...); err != nil {
 				return nil, err
 			}
 			continue
@@ -240,7 +243,9 @@ func (s *Service) passAllOn(ctx context.Context) (map[string]*Customer, error) {
 		return all, err
 	}
 	for c, lines := range ofMembers {
-		err = cmp.Or(err, s.queueStates(c, lines))
+		// A failure with one customer does not hold up the others.
+		queueErr := s.queueStates(c, lines)
+		err = cmp.Or(err, queueErr)
 	}
 	return all, err
 }

@@ -108,7 +108,10 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 		if l.Plan.Change().Label.Stock != "" {
 			numbered[stock]++
 		}
-		if err := cmp.Or(l.Plan.Obstacle, s.core.WarnFromCopy(ctx, l.Plan)); err != nil {
+		if err := l.Plan.Obstacle; err != nil {
+			return err
+		}
+		if err := s.core.WarnFromCopy(ctx, l.Plan); err != nil {
 			return err
 		}
 	}

@@ -178,7 +178,10 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*dealer.Plan, *Qu
 	others, othersErr := s.noteDeliveries(p, deliveries, l, sale)
 	lines, err := s.core.Lines(book.WithID(others...))
 	lines = slices.Insert(lines, 0, l)
-	if err := cmp.Or(othersErr, err, s.core.Describe(lines...)); err != nil {
+	if err := cmp.Or(othersErr, err); err != nil {
+		return nil, nil, err
+	}
+	if err := s.core.Describe(lines...); err != nil {
 		return nil, nil, err
 	}
 	l.MarkUnchecked()

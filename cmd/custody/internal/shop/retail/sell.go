@@ -275,7 +275,10 @@ func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn
 		s.core.Expect(ctx, p, ledger.NotReleaser, dealer.States...)
 	}
 	if !in.Exactly {
-		if err := cmp.Or(s.mentionRepair(ctx, p), s.weighReturn(ctx, p, in)); err != nil {
+		if err := s.mentionRepair(ctx, p); err != nil {
+			return nil, err
+		}
+		if err := s.weighReturn(ctx, p, in); err != nil {
 			return nil, err
 		}
 	}

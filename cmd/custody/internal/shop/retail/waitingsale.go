@@ -395,7 +395,13 @@ func (s *Service) PlanWaitingSale(
 		return waiting, paid, err
 	}
 	s.warnOfMember(line, sale)
-	if err := cmp.Or(s.addSale(line, sale), s.core.CheckCopy(ctx, line.Line), s.core.WarnFromCopy(ctx, line)); err != nil {
+	if err := s.addSale(line, sale); err != nil {
+		return waiting, paid, err
+	}
+	if err := s.core.CheckCopy(ctx, line.Line); err != nil {
+		return waiting, paid, err
+	}
+	if err := s.core.WarnFromCopy(ctx, line); err != nil {
 		return waiting, paid, err
 	}
 	waiting, paid = s.newWaitingSale(line, offer, sale.Country)

@@ -165,7 +165,10 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 			})
 		}
 	} else if available, err := s.core.OnVersion3(ctx); !available {
-		return cmp.Or(err, refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record."))
+		if err != nil {
+			return err
+		}
+		return refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record.")
 	} else {
 		body.LineLoss = &custodyv1.LineLoss{BillLine: metal.line, Micrograms: lost}
 	}

@@ -279,7 +279,11 @@ func (s *Service) syncShipments(ctx context.Context) error {
 	}
 	s.mailing.Lock()
 	defer s.mailing.Unlock()
-	if err := cmp.Or(s.fetchMail(ctx), s.FillAccepted(), s.KeepAgain(ctx)); err != nil && !book.IsFull(err) {
+	// The three steps are independent: letters that came earlier are used even if no new one can be fetched.
+	fetchErr := s.fetchMail(ctx)
+	fillErr := s.FillAccepted()
+	keepErr := s.KeepAgain(ctx)
+	if err := cmp.Or(fetchErr, fillErr, keepErr); err != nil && !book.IsFull(err) {
 		return err
 	}
 	s.Post(ctx)
@@ -327,7 +331,10 @@ func (s *Service) fetchMail(ctx context.Context) error {
 
 // afterMail reads again the goods whose description has come, and fills the book.
 func (s *Service) afterMail(ctx context.Context) error {
-	return cmp.Or(s.core.SyncLedger(ctx), s.FillAccepted())
+	if err := s.core.SyncLedger(ctx); err != nil {
+		return err
+	}
+	return s.FillAccepted()
 }
 
 var refusedMail = []fault.Code{

@@ -52,11 +52,16 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 	switch {
 	case len(r.Return)+len(r.Keep) == 0 && slices.ContainsFunc(sh.In(LineSold), func(l *ShipmentLine) bool { return l.SaleWaits }):
 		plans, err := s.waitingReleases(ctx, false)
+		if err != nil {
+			return nil, err
+		}
 		p := &ShipmentPlan{service: s, Shipment: sh}
 		for _, line := range plans {
-			err = cmp.Or(err, p.add(line))
+			if err := p.add(line); err != nil {
+				return nil, err
+			}
 		}
-		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 && err == nil {
+		if p.say("Record", "Recorded", telling.Count(len(plans), "sale")+" of memo goods"); len(plans) == 0 {
 			err = fault.New(fault.Invalid, "",
 				"the goods that you sold are not in your stock, or were sold twice; cancel the sale that does not hold")
 		}

@@ -122,13 +122,18 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 // reenter adds to p the return of lines that a non-member has.
 func (s *Service) reenter(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
 	plans, err := s.core.PlansFromCopy(ctx, itemsOf(lines))
+	if err != nil {
+		return err
+	}
 	for _, line := range plans {
 		line.Say("Take", "Took", "back into your stock")
 		line.SetBody(&custodyv1.Reenter{Item: line.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED})
 		s.core.WarnOfConcerns(line, line.Line)
-		err = cmp.Or(err, p.add(line))
+		if err := p.add(line); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 func outgoingHead(o book.Outgoing) *Shipment {

@@ -54,7 +54,13 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.retail.CheckNotSold(t.Item), s.warnIfMixed(p), s.offer(ctx, s.core.Namer(), p, o)); err != nil {
+	if err := s.retail.CheckNotSold(t.Item); err != nil {
+		return nil, err
+	}
+	if err := s.warnIfMixed(p); err != nil {
+		return nil, err
+	}
+	if err := s.offer(ctx, s.core.Namer(), p, o); err != nil {
 		return nil, err
 	}
 	if o.Mode != custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice

@@ -63,7 +63,9 @@ func (s *Service) queueRevisions() error {
 		shipments = words.AppendOnce(shipments, o.Shipment)
 	}
 	for _, id := range shipments {
-		err = cmp.Or(err, s.queueRevision(id))
+		// A failure with one shipment does not hold up the others.
+		queueErr := s.queueRevision(id)
+		err = cmp.Or(err, queueErr)
 	}
 	return err
 }

@@ -179,7 +179,10 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := cmp.Or(s.retail.CheckNotSold(items...), s.warnIfMixed(plans...)); err != nil {
+	if err := s.retail.CheckNotSold(items...); err != nil {
+		return nil, err
+	}
+	if err := s.warnIfMixed(plans...); err != nil {
 		return nil, err
 	}
 	for i, line := range plans {
@@ -196,7 +199,10 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 		sh.Lines = append(sh.Lines, l)
 	}
 	files, err := s.listContents(ctx, plans, r.Documents)
-	if err := cmp.Or(err, s.listDescriptions(ctx, plans)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := s.listDescriptions(ctx, plans); err != nil {
 		return nil, err
 	}
 	for i, l := range sh.Lines {

@@ -97,7 +97,10 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Si
 	if err != nil {
 		return err
 	}
-	return cmp.Or(s.warnOfVoided(i), warnOfListed(i, s.core.WatchOnline(ctx)))
+	if err := s.warnOfVoided(i); err != nil {
+		return err
+	}
+	return warnOfListed(i, s.core.WatchOnline(ctx))
 }
 
 // WarnOfListed gives the preview of a compared list the warnings that PlanImport would. It asks no node.

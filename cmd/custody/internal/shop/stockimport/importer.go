@@ -126,7 +126,10 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 	go func() {
 		defer close(stored)
 		for b := range signed {
-			if storeErr = cmp.Or(storeErr, r.store(b)); storeErr != nil {
+			if storeErr == nil {
+				storeErr = r.store(b)
+			}
+			if storeErr != nil {
 				stop()
 				continue
 			}
@@ -137,7 +140,10 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 		defer close(sent)
 		var sequence uint64
 		for b := range stored {
-			if sendErr = cmp.Or(sendErr, r.send(going, stream, b, &sequence)); sendErr != nil {
+			if sendErr == nil {
+				sendErr = r.send(going, stream, b, &sequence)
+			}
+			if sendErr != nil {
 				stop()
 			}
 			b.proving.Go(func() error {
@@ -149,7 +155,9 @@ func (i *Importer) Run(ctx context.Context, plan *Plan) (Result, error) {
 		sendErr = cmp.Or(stream.Close(), sendErr)
 	}()
 	for b := range sent {
-		if settleErr = cmp.Or(settleErr, r.settle(ctx, b, settleErr == nil)); settleErr != nil {
+		// A batch that was sent is settled even after a failure, so that the book knows what became of it.
+		err := r.settle(ctx, b, settleErr == nil)
+		if settleErr = cmp.Or(settleErr, err); settleErr != nil {
 			fail()
 			stop()
 		}

@@ -117,20 +117,27 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 		return nil
 	}
 	archived, err := b.ArchivedItems()
+	if err != nil {
+		return nil, err
+	}
 	for _, item := range archived {
 		item.Entry = 0
-		err = cmp.Or(err, add(item))
+		if err := add(item); err != nil {
+			return nil, err
+		}
 	}
 	for _, k := range x.items {
 		k.archived = true
 		k.reference = ""
 	}
-	err = cmp.Or(err, b.Items(add))
+	if err := b.Items(add); err != nil {
+		return nil, err
+	}
 	x.byStock = newLookup(x.items, func(k *known) string { return k.stockKey })
 	x.byReport = newLookup(x.items, func(k *known) string { return k.report })
 	x.byReference = newLookup(x.items, func(k *known) string { return k.reference })
 	x.byID = newLookup(x.items, func(k *known) string { return string(k.ID[:]) })
-	return x, cmp.Or(err, x.addLots(b))
+	return x, x.addLots(b)
 }
 
 // sinceRefresh returns what syncs have learned since the last import, such as sales.

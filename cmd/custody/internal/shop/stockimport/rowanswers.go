@@ -1,7 +1,6 @@
 package stockimport
 
 import (
-	"cmp"
 	"maps"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
@@ -70,7 +69,10 @@ func (i *Import) rememberRows() error {
 		rows[id] = stocklist.Confirmed
 	}
 	maps.DeleteFunc(rows, func(id, answer string) bool { return l.Saved.Rows[id] == answer })
-	return cmp.Or(err, i.book.SaveRowAnswers(rows))
+	if err != nil {
+		return err
+	}
+	return i.book.SaveRowAnswers(rows)
 }
 
 // generalAnswers returns the answers that are about no particular rows.

@@ -38,13 +38,15 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 		case isRefused && refused.Reason == ledger.ReferenceTaken:
 			r.result.Already++
 		case isRefused:
-			err = cmp.Or(err, r.refuse(out.Row, refused))
+			fatal := r.refuse(out.Row, refused)
+			err = cmp.Or(err, fatal)
 		default: // never sent
 			settled = append(settled, book.Item{ID: out.item, Recorded: book.Recorded{State: book.Void}})
 			err = cmp.Or(err, out.answer.Err)
 		}
 	}
-	return cmp.Or(err, r.Book.Update(func(t *book.Tx) error {
+	// The rows that are settled are noted even if others failed.
+	noteErr := r.Book.Update(func(t *book.Tx) error {
 		for _, item := range settled {
 			t.SetRecorded(item.ID, item.Recorded)
 		}
@@ -54,7 +56,8 @@ func (r *run) settle(ctx context.Context, b *batch, healthy bool) (err error) {
 			}
 		}
 		return nil
-	}))
+	})
+	return cmp.Or(err, noteErr)
 }
 
 func notePurchase(t *book.Tx, item ledger.ItemID, p stocklist.Purchase) {

@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -199,7 +198,10 @@ func (s *Service) recordApart(ctx context.Context, group []*update, kept map[*De
 		return refusal
 	}
 	u.lines[0].remark("A later owner has changed the piece, so it gets only the countries, stops and warnings. Tell its buyer the origin.")
-	if err := cmp.Or(u.retry(ctx), s.core.WriteNotes(u.refused)); err != nil {
+	if err := u.retry(ctx); err != nil {
+		return err
+	}
+	if err := s.core.WriteNotes(u.refused); err != nil {
 		return err
 	}
 	return s.record(ctx, group, kept)

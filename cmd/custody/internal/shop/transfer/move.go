@@ -89,7 +89,13 @@ func (m *Move) load(ctx context.Context) error {
 	if !m.from.IsSelfKept() || m.to.IsSelfKept() {
 		return fault.New(CannotCarry, "", "stock moves only from records that you kept alone to an association's; join one first")
 	}
-	if err := cmp.Or(m.checkTarget(), m.from.SyncCopy(ctx), m.to.SyncCopy(ctx)); err != nil {
+	if err := m.checkTarget(); err != nil {
+		return err
+	}
+	if err := m.from.SyncCopy(ctx); err != nil {
+		return err
+	}
+	if err := m.to.SyncCopy(ctx); err != nil {
 		return err
 	}
 	if err := cmp.Or(checkSettled(m.from), checkSettled(m.to)); err != nil {

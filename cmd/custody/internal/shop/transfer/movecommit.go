@@ -114,7 +114,10 @@ func (m *Move) move(ctx context.Context) error {
 		return err
 	}
 	checked, err := m.from.Book.Note(book.TextsChecked, "")
-	if err := cmp.Or(err, m.to.Book.SetNote(book.TextsChecked, "", checked)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := m.to.Book.SetNote(book.TextsChecked, "", checked); err != nil {
 		return err
 	}
 	if err := m.recordAll(ctx); err != nil {
@@ -124,7 +127,10 @@ func (m *Move) move(ctx context.Context) error {
 	if err := m.to.Book.Adopt(m.from.Book, t); err != nil {
 		return err
 	}
-	if err := cmp.Or(m.keepTags(t), m.to.SyncCopy(ctx)); err != nil {
+	if err := m.keepTags(t); err != nil {
+		return err
+	}
+	if err := m.to.SyncCopy(ctx); err != nil {
 		return err
 	}
 	return m.compare(ctx, t)

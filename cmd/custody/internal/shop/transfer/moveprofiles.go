@@ -102,7 +102,9 @@ func Run(ctx context.Context, a *account.Account, from, to *dealer.Service, appr
 	err = m.Commit(ctx)
 	from.BackUp(ctx) // a restored archive must know that its goods have moved
 	if home, homeErr := a.Home(); m.done && homeErr == nil {
-		err = cmp.Or(err, account.UseProfile(home, a.Profile.Name))
+		// The goods have moved, even if the comparison afterward failed.
+		useErr := account.UseProfile(home, a.Profile.Name)
+		err = cmp.Or(err, useErr)
 	}
 	return m.Report(), err
 }

@@ -108,7 +108,10 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	step := meter.Begin(ctx, "Comparing the declaration with your goods", len(matches))
 	defer step.End()
 	for _, m := range matches {
-		if err := cmp.Or(ctx.Err(), n.plan(ctx, m)); err != nil {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := n.plan(ctx, m); err != nil {
 			return err
 		}
 		step.Add(1)

@@ -116,7 +116,13 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 		return err
 	}
 	bought, err := r.matchPurchases(unknown)
-	if err := cmp.Or(err, r.planNews(ctx, append(matches, bought...)), r.planNotes()); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := r.planNews(ctx, append(matches, bought...)); err != nil {
+		return err
+	}
+	if err := r.planNotes(); err != nil {
 		return err
 	}
 	step := meter.Begin(ctx, "Comparing the declaration with your stock", len(unknown))

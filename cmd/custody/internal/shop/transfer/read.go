@@ -3,7 +3,6 @@ package transfer
 import (
 	"archive/zip"
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -189,7 +188,10 @@ func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
 	}
 	var archive bytes.Buffer
 	z := zip.NewWriter(&archive)
-	if err := cmp.Or(z.AddFS(unpacked), z.Close()); err != nil {
+	if err := z.AddFS(unpacked); err != nil {
+		return nil, fmt.Errorf("packing declaration %.8s: %w", p.Fingerprint, err)
+	}
+	if err := z.Close(); err != nil {
 		return nil, fmt.Errorf("packing declaration %.8s: %w", p.Fingerprint, err)
 	}
 	return verifyArchive(archive.Bytes())

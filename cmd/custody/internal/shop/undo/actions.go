@@ -60,9 +60,11 @@ func (s *Service) load(head book.Action) (*Action, error) {
 	mark, err := s.book.Note(book.Undone, head.ID)
 	a := &Action{Action: head, Undone: mark != "", steps: steps, logged: true}
 	begun, begunErr := s.book.Note(book.Undone, a.begunMark())
-	err = cmp.Or(stepsErr, err, begunErr, s.describe(a))
+	if err := cmp.Or(stepsErr, err, begunErr); err != nil {
+		return a, err
+	}
 	a.Partly = begun != "" && !a.Undone
-	return a, err
+	return a, s.describe(a)
 }
 
 func (a *Action) begunMark() string { return a.ID + " begun" }
@@ -182,7 +184,10 @@ func (s *Service) shipmentAction(name string) (*Action, error) {
 	for _, o := range lines {
 		a.steps = append(a.steps, book.Step{Verb: verb, Item: o.Item, Event: o.Event, Entry: o.Entry})
 	}
-	return a, cmp.Or(err, s.describe(a))
+	if err != nil {
+		return a, err
+	}
+	return a, s.describe(a)
 }
 
 func (s *Service) saleAction(event ledger.EventID) (*Action, error) {

@@ -38,12 +38,19 @@ func (s *Service) Answers() ([]*Action, error) {
 			}
 		}
 	}
-	err = cmp.Or(u.addFilings(), u.addObjections())
+	if err := u.addFilings(); err != nil {
+		return nil, err
+	}
+	if err := u.addObjections(); err != nil {
+		return nil, err
+	}
 	for _, a := range slices.Backward(u.found) {
-		err = cmp.Or(err, s.describe(a))
+		if err := s.describe(a); err != nil {
+			return nil, err
+		}
 		all = append(all, a)
 	}
-	return all, err
+	return all, nil
 }
 
 // unlogged derives the answers that the log lacks.

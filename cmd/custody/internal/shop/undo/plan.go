@@ -49,7 +49,10 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 		return nil, err
 	}
 	changed, err := s.book.ChangedSince(r.steps)
-	if err := cmp.Or(err, r.loadBook(ctx)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := r.loadBook(ctx); err != nil {
 		return nil, err
 	}
 	lines := make([]*Line, len(r.steps))

@@ -270,7 +270,10 @@ func (j *job) parseAdditions(ctx context.Context, texts []string) ([]*custodyv1.
 		if IsOpen(line) {
 			err = j.core.NeedRules(ctx, ledger.RulesVersion3, dealer.UnknownValuesText)
 		}
-		if err := cmp.Or(err, j.core.FitRules(ctx, line)); err != nil {
+		if err != nil {
+			return nil, fault.At("add", err)
+		}
+		if err := j.core.FitRules(ctx, line); err != nil {
 			return nil, fault.At("add", err)
 		}
 	}

@@ -1,7 +1,6 @@
 package workshop
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -84,7 +83,10 @@ func (s *Service) PlanReplacement(ctx context.Context, t dealer.Target, r Replac
 		remove = j.removeSet
 	}
 	all, err := remove(ctx, piece, old, r)
-	if err := cmp.Or(err, j.setIn(piece, pending)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := j.setIn(piece, pending); err != nil {
 		return nil, err
 	}
 	what := "the " + old.Name

@@ -62,7 +62,10 @@ func (s *Service) PlanSizing(ctx context.Context, t dealer.Target, r Sizing) (*d
 		return nil, err
 	}
 	lost, err := r.loss(was, in)
-	if err := cmp.Or(err, j.setIn(piece, in)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := j.setIn(piece, in); err != nil {
 		return nil, err
 	}
 	change := words.After("adding ", in.text)

@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bufio"
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -68,12 +67,17 @@ func keep(file string, bytesMax int64, write func(io.Writer) error) (_ *rendered
 	packer := s2.NewWriter(&f.packed, s2.WriterConcurrency(1))
 	if file != WorkbookFile {
 		text := &textDigest{hash: sha256.New()}
-		err = cmp.Or(write(io.MultiWriter(packer, text)), packer.Close())
+		if err := write(io.MultiWriter(packer, text)); err != nil {
+			return nil, err
+		}
 		f.digest = text.sum()
-		return f, err
+		return f, packer.Close()
 	}
 	var content bytes.Buffer
-	if err := cmp.Or(write(io.MultiWriter(packer, &content)), packer.Close()); err != nil {
+	if err := write(io.MultiWriter(packer, &content)); err != nil {
+		return nil, err
+	}
+	if err := packer.Close(); err != nil {
 		return nil, err
 	}
 	f.digest, err = workbookDigest(content.Bytes(), bytesMax)

@@ -120,7 +120,10 @@ func listItems(c *call, in *itemQuery) (list ItemList, err error) {
 		lines = lines[:in.Limit]
 		list.NextCursor = lines[in.Limit-1].ID.String()
 	}
-	if err := cmp.Or(err, c.shop.Describe(lines...)); err != nil {
+	if err != nil {
+		return list, err
+	}
+	if err := c.shop.Describe(lines...); err != nil {
 		return list, err
 	}
 	watch := c.shop.Watch()

@@ -111,7 +111,10 @@ func offerMembers(v *visit, f *site.Filled) error {
 		f.Dealers = append(f.Dealers, cmp.Or(m.Name, m.Party.String()))
 	}
 	slices.Sort(f.Dealers)
-	return cmp.Or(err, offerAssociations(v, f))
+	if err != nil {
+		return err
+	}
+	return offerAssociations(v, f)
 }
 
 // member finds a business among the association's members by its whole name, or else in the address book.

@@ -1,7 +1,6 @@
 package shop
 
 import (
-	"cmp"
 	"encoding/json"
 	"strings"
 
@@ -56,7 +55,10 @@ func (v *visit) sendParts() error {
 		rows = append(rows, row)
 	}
 	answer, err := json.Marshal(map[string]any{"rows": rows, "more": more})
-	return cmp.Or(err, v.Send("application/json", answer))
+	if err != nil {
+		return err
+	}
+	return v.Send("application/json", answer)
 }
 
 // pickable returns the first goods that fit a picker, and counts the others.

@@ -40,7 +40,10 @@ func fitSale(v *visit, f *filled) error {
 		at := slices.IndexFunc(f.Fields, func(field site.Field) bool { return field.Name == "pieces" })
 		f.Fields[at].Label = fmt.Sprintf("How many, of %d", max(m.GetCount(), retail.Pieces(shelf...)))
 	}
-	return cmp.Or(err, fitToSpool(v, f))
+	if err != nil {
+		return err
+	}
+	return fitToSpool(v, f)
 }
 
 // sell records a sale, or queues it if no node answers and nothing was sent.

@@ -199,7 +199,10 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 	t.Outgoing = r.NonMember != nil
 	if t.Values["list"] != "" {
 		typed, err := shipping.ReadLineList(t.Upload)
-		if err := cmp.Or(fault.At("list", err), t.Dealer.Sync(t.Ctx)); err != nil {
+		if err != nil {
+			return r, fault.At("list", err)
+		}
+		if err := t.Dealer.Sync(t.Ctx); err != nil {
 			return r, err
 		}
 		r.Lines, err = t.Dealer.Shipping.ResolveLines(t.Ctx, typed)

@@ -117,5 +117,8 @@ func (v *visit) showStockTakeResult() error {
 
 func (v *visit) sendShopScript() error {
 	script, err := assets.ReadFile("assets" + v.R.URL.Path)
-	return cmp.Or(err, v.Send("text/javascript", script))
+	if err != nil {
+		return err
+	}
+	return v.Send("text/javascript", script)
 }

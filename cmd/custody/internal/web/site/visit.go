@@ -74,7 +74,10 @@ func (v *Visit) Send(mediaType string, content []byte) error {
 // SendScript sends the shared script that the path names.
 func (v *Visit) SendScript() error {
 	script, err := assets.ReadFile("assets" + v.R.URL.Path)
-	return cmp.Or(err, v.Send("text/javascript", script))
+	if err != nil {
+		return err
+	}
+	return v.Send("text/javascript", script)
 }
 
 // Download answers with a file for the browser to save.

@@ -1,0 +1,37 @@
+package transfer
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+)
+
+func emptyBook(t *testing.T) *book.Book {
+	t.Helper()
+	b, err := book.Open(filepath.Join(t.TempDir(), "book"), book.Owner{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { b.Close() })
+	return b
+}
+
+func TestMoveKeepsNoteIfOldBookCannotBeRead(t *testing.T) {
+	from, to := emptyBook(t), emptyBook(t)
+	if err := to.SetNote(book.TextsChecked, "", "true"); err != nil {
+		t.Fatal(err)
+	}
+	if err := from.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	m := &Move{from: &dealer.Service{Book: from}, to: &dealer.Service{Book: to}}
+	if err := m.move(t.Context()); err == nil {
+		t.Fatal("the move read a closed book")
+	}
+	if checked, err := to.Note(book.TextsChecked, ""); checked != "true" || err != nil {
+		t.Errorf("the note in the new book is %q (error %v), want it unchanged", checked, err)
+	}
+}
