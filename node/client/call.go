@@ -20,8 +20,11 @@ type call struct {
 	promises map[*place]*custodyv1.Promise
 	unknown  bool // a write may have been recorded
 	reached  bool // some node answered
-	rounds   int
-	delay    time.Duration
+	// unsupported is the first refusal of a node that cannot serve the call, although another node might; see withAnyRelease.
+	unsupported *Refused
+	busy        bool // in the latest round, a node answered that it may serve the call later
+	rounds      int
+	delay       time.Duration
 }
 
 func (c *Client) newCall() *call {
@@ -37,6 +40,9 @@ func (c *Client) with(ctx context.Context, kind callKind, op func(context.Contex
 	for {
 		if finished, err := t.round(ctx, kind, op); finished {
 			return t, err
+		}
+		if t.unsupported != nil && !t.busy {
+			return t, t.unsupported
 		}
 		t.lookForMembers(ctx)
 		t.rounds++
@@ -55,6 +61,7 @@ func (t *call) round(ctx context.Context, kind callKind, op func(context.Context
 	begin := c.begin(ctx, kind)
 	s := c.search(kind, begin)
 	defer s.end()
+	t.busy = false
 	for {
 		f, err := s.next(ctx)
 		if err != nil {
@@ -76,9 +83,14 @@ func (t *call) round(ctx context.Context, kind callKind, op func(context.Context
 			s.repeat(f)
 			continue
 		}
+		if !ours && t.skips(f.node, a, err) {
+			s.failed(f, true)
+			continue
+		}
 		if ours || !a.retry {
 			return true, t.final(f.node, a, err, ours)
 		}
+		t.busy = t.busy || a.reached
 		t.note(f.node, a, (kind == recording || kind == entrusting) && sent)
 		if ended := context.Cause(ctx); ended != nil {
 			return true, t.ended(ended)

@@ -41,7 +41,7 @@ func (c *Client) Endorse(ctx context.Context, d signed.Declarant, goods []signed
 
 func (c *Client) endorseRun(ctx context.Context, run signed.Run) (statement bundle.Statement, err error) {
 	request, seen := &custodyv1.GetEndorsementRequest{Declaration: contract.DeclarationOf(run)}, c.FinalSeen()
-	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
 		return n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
 			response, err := custodyv1.NewSummaryServiceClient(n.checked).GetEndorsement(ctx, request)
 			if err != nil {

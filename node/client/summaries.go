@@ -8,8 +8,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/grpc/codes"
-
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -17,7 +15,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoSummaries means that the node, or too many of its peers, run a release that does not sign summaries.
+// ErrNoSummaries means that too many nodes run a release that does not sign summaries.
 // It says nothing about the goods. Such an error is also a *Refused.
 var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 
@@ -139,9 +137,9 @@ type ChangedSummaries struct {
 }
 
 // ListChangedSummaries returns the goods of a party, and those that it sold to non-members, whose summary may have
-// changed from an entry on by one that does not name them. It returns ErrNoSummaries for a node of an earlier release.
+// changed from an entry on by one that does not name them. It returns ErrNoSummaries if all nodes are of earlier releases.
 func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID, since uint64) (changed ChangedSummaries, err error) {
-	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
+	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
 		request := &custodyv1.ListChangedSummariesRequest{Party: party[:], Since: since}
 		response, err := custodyv1.NewSummaryServiceClient(n.checked).ListChangedSummaries(ctx, request)
 		changed = ChangedSummaries{All: response.GetAll(), Size: response.GetSize()}
@@ -156,47 +154,46 @@ func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID,
 	return changed, orNoSummaries(err)
 }
 
-// askSummaries makes one request: for items or, if there is a token, for the one item of that link.
+// askSummaries makes one request: for items or, if there is a token, for the one item of that link. It asks a node for
+// each version that the client accepts, the newest first, before it turns to the next node.
 func (c *Client) askSummaries(
 	ctx context.Context, token string, offers map[ledger.ItemID]uint64, items ...ledger.ItemID,
 ) (answer summarized, err error) {
-	for version := uint8(signed.VersionNewest); ; version-- {
-		answer, err = c.askVersion(ctx, version, token, offers, items)
-		if len(answer.found) > 0 && err == nil {
-			c.RequireSummaryVersion(version)
-		}
-		if !errors.Is(err, ErrNoSummaries) || version <= max(c.SummaryVersion(), signed.Version) {
-			return answer, err
-		}
-	}
-}
-
-func (c *Client) askVersion(
-	ctx context.Context, version uint8, token string, offers map[ledger.ItemID]uint64, items []ledger.ItemID,
-) (answer summarized, err error) {
-	refused := map[*node]bool{}
 	seen := c.FinalSeen()
-	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
-		return n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
-			answer = summarized{}
-			stated, err := requestSummaries(ctx, n, version, token, offers, items)
-			if a := classify(err); err != nil && a.code == codes.Unimplemented && version == c.SummaryVersion() && !refused[n] {
-				refused[n], a.retry = true, true // a quorum has signed it before, so another node may
-				return 0, &answerError{a}
+	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) (err error) {
+		for version := uint8(signed.VersionNewest); ; version-- {
+			answer, err = c.askVersion(ctx, n, seen, version, token, offers, items)
+			if err == nil && len(answer.found) > 0 {
+				c.RequireSummaryVersion(version)
 			}
-			if err != nil || len(stated) == 0 {
-				return seen, err
+			oldest := max(c.SummaryVersion(), signed.Version)
+			if !isUnsupported(err) || version <= oldest {
+				return err
 			}
-			note, policy, by, err := c.checkFinal(ctx, n, signed.PayloadType, stated[0], seen)
-			if err != nil {
-				return 0, err
-			}
-			answer.stated = Stated{Note: note, Policy: policy, By: by}
-			answer.found, err = c.checkSummaries(n, version, items, stated, note, policy)
-			return note.Size, err
-		})
+		}
 	})
 	return answer, orNoSummaries(err)
+}
+
+// askVersion returns one node's verified answer, which must not be older than the final size that was seen.
+func (c *Client) askVersion(
+	ctx context.Context, n *node, seen uint64, version uint8, token string, offers map[ledger.ItemID]uint64, items []ledger.ItemID,
+) (answer summarized, err error) {
+	err = n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
+		answer = summarized{}
+		stated, err := requestSummaries(ctx, n, version, token, offers, items)
+		if err != nil || len(stated) == 0 {
+			return seen, err
+		}
+		note, policy, by, err := c.checkFinal(ctx, n, signed.PayloadType, stated[0], seen)
+		if err != nil {
+			return 0, err
+		}
+		answer.stated = Stated{Note: note, Policy: policy, By: by}
+		answer.found, err = c.checkSummaries(n, version, items, stated, note, policy)
+		return note.Size, err
+	})
+	return answer, err
 }
 
 func orNoSummaries(err error) error {

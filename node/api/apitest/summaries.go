@@ -6,9 +6,15 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/store"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/access"
+	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
+
+// SummarySigner returns the signer that Serve would give a node, for a test to wrap. The nodes are positions in the genesis.
+func (w *World) SummarySigner(nodes ...int) api.SummarySigner {
+	return advisorySigner{StatementSigner{World: w, Nodes: nodes}, w.advisories()}
+}
 
 // Summaries implements api.SummarySigner.
 func (s advisorySigner) Summaries(ctx context.Context, request *custodyv1.GatherSummariesRequest) (*custodyv1.GatherSummariesResponse, error) {

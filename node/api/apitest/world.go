@@ -154,7 +154,9 @@ func (w *World) ServeOn(node int, backend api.Backend, listener net.Listener, ed
 	if signer, ok := config.StatementSigner.(StatementSigner); ok && !w.NoAdvisories {
 		config.Advisories = w.advisories()
 		config.AdvisorySigner = advisorySigner{signer, config.Advisories}
-		config.SummarySigner = advisorySigner{signer, config.Advisories}
+		if config.SummarySigner == nil {
+			config.SummarySigner = advisorySigner{signer, config.Advisories}
+		}
 	}
 	server, err := api.New(config, backend)
 	if err != nil {

@@ -1,0 +1,52 @@
+package client
+
+import (
+	"context"
+	"errors"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// withAnyRelease is with for a read that papers depend on, and that a node of an earlier release may lack. Such a
+// node's refusal does not end the call: the other nodes are asked, because a quorum may sign without that node.
+// If no node can serve the call, the error is the first refusal.
+func (c *Client) withAnyRelease(ctx context.Context, op func(context.Context, *node) error) (*call, error) {
+	return c.with(ctx, reading, func(ctx context.Context, n *node) error {
+		err := op(ctx, n)
+		if isUnsupported(err) {
+			return unsupportedError{err}
+		}
+		return err
+	})
+}
+
+// isUnsupported reports whether a node lacks a method, a version or a field of the request. The status code differs
+// between releases, so only the reason counts.
+func isUnsupported(err error) bool {
+	if err == nil {
+		return false
+	}
+	reason := classify(err).reason
+	return reason == ReasonMethodClosed || reason == ledger.UnknownField
+}
+
+// unsupportedError marks a refusal after which the next node is asked.
+type unsupportedError struct{ error }
+
+func (e unsupportedError) Unwrap() error { return e.error }
+
+// skips reports whether the call goes on to the next node although a node has refused it.
+func (t *call) skips(n *node, a answer, err error) bool {
+	if refusal, ok := errors.AsType[unsupportedError](err); ok {
+		if t.unsupported == nil {
+			t.unsupported = classify(refusal.error).refused(n.address)
+		}
+		return true
+	}
+	// An auditor or an operator is known to some nodes only. That another node does not admit the caller says less
+	// than the first refusal.
+	notAdmitted := a.code == codes.Unauthenticated || a.reason == ReasonReadsClosed
+	return t.unsupported != nil && notAdmitted
+}
