@@ -28,7 +28,7 @@ func Ancestors(l *Past, party ledger.PartyID, ids []ledger.ItemID) (map[ledger.I
 			needed = true // the work must not tell whether an item exists
 			continue
 		}
-		standings, err := direct(l, party, item)
+		standings, err := Direct(l, party, item)
 		if err != nil {
 			return nil, err
 		}

@@ -32,7 +32,7 @@ func Standings(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, err
 	if !ok {
 		return nil, nil
 	}
-	standings, err := direct(l, party, item)
+	standings, err := Direct(l, party, item)
 	if err != nil || len(standings) > 0 {
 		return standings, err
 	}
@@ -41,11 +41,6 @@ func Standings(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, err
 	}
 	standings, err = downstream(l, party, id)
 	return standings, cmp.Or(err, l.Err())
-}
-
-// Direct is Standings without those that a party has only through what was made of the item.
-func Direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error) {
-	return direct(l, party, item)
 }
 
 // Concerns reports whether a party is told unasked of advisories on an item: it owns or holds the item, is offered
@@ -61,13 +56,13 @@ func Owns(l Ledger, party ledger.PartyID, item rules.Item) bool {
 	return SoldBy(piece, party) || slices.Contains(present(l.Head().RecordedAt, party, piece), Standing{Relation: Owner})
 }
 
-// direct lists what a party is and was to an item itself, or to the piece that it is
-// set in, whose custody and title count. Of who sees everything now, the past is not
-// looked up.
-func direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error) {
+// Direct lists what a party is and was to an item itself, or to a piece while the item was set in it. It is Standings
+// without those that a party has only through what was made of the item. For a party that sees everything now, the past
+// is not looked up.
+func Direct(l *Past, party ledger.PartyID, item rules.Item) ([]Standing, error) {
 	piece := Outermost(l, item)
 	standings := present(l.Head().RecordedAt, party, piece)
-	if SoldBy(piece, party) { // nobody else can have advanced it since
+	if SoldBy(piece, party) { // the rules let nobody set other goods in the piece after that sale
 		last, _ := l.EventIndex(piece.Last)
 		until, err := sellerHistory(l, piece, last)
 		if err != nil {
@@ -78,15 +73,11 @@ func direct(l Ledger, party ledger.PartyID, item rules.Item) ([]Standing, error)
 	if slices.ContainsFunc(standings, func(s Standing) bool { return items[s.Relation].history == all }) {
 		return standings, nil
 	}
-	for {
-		past, err := former(l, party, item.ID)
-		if standings = append(standings, past...); err != nil || !item.Set() {
-			return standings, err
-		}
-		if item, _ = l.Item(item.Within); item.ID == (ledger.ItemID{}) {
-			return nil, nil // the ledger's own error says why
-		}
+	past, err := l.former(party, item)
+	if err != nil {
+		return nil, err
 	}
+	return append(standings, past...), nil
 }
 
 // SoldBy reports whether an item belongs to a non-member who bought it from a party.
@@ -131,18 +122,6 @@ func present(now uint64, party ledger.PartyID, item rules.Item) []Standing {
 	return standings
 }
 
-func former(l Ledger, party ledger.PartyID, item ledger.ItemID) ([]Standing, error) {
-	had, err := l.Had(party, item)
-	var standings []Standing
-	if had.Owned > 0 {
-		standings = append(standings, Standing{FormerOwner, had.Owned})
-	}
-	if had.Held > 0 {
-		standings = append(standings, Standing{FormerHolder, had.Held})
-	}
-	return standings, err
-}
-
 // downstream looks for items that were made of another one, over whatever steps, and
 // that the party owns or owned. Under confidential trade, only what it had before counts.
 func downstream(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, error) {
@@ -172,7 +151,7 @@ func downstream(l *Past, party ledger.PartyID, id ledger.ItemID) ([]Standing, er
 			if !ok {
 				return nil, nil
 			}
-			has, err := direct(l, party, item)
+			has, err := Direct(l, party, item)
 			if err != nil {
 				return nil, err
 			}

@@ -145,10 +145,27 @@ type clearance struct {
 	cleared map[uint64]bool
 }
 
+// errMadeAfterSale refuses a shop the proof of a stone that was taken off a customer's piece. That proof would include
+// the piece's history since the sale, and so tell where the customer has taken the piece.
+var errMadeAfterSale = &fault{
+	code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, field: "items",
+	message: "the item was made of goods that you had already sold, and its proof would show their later history; use the signed summary",
+}
+
+// checkOpen is check for open trade, where a reader sees everything upstream of the history that it sees.
+func (c *clearance) checkOpen(subjects []bundle.Subject) error {
+	for _, subject := range subjects {
+		if subject.Last > c.sights[subject.Item].History {
+			return errMadeAfterSale
+		}
+	}
+	return nil
+}
+
 // check follows the items' links as a bundle does. A second call reads only what is new.
 func (c *clearance) check(ctx context.Context, snapshot *store.Snapshot, subjects []bundle.Subject) error {
 	if !c.restricted(snapshot) {
-		return nil
+		return c.checkOpen(subjects)
 	}
 	if c.cleared == nil {
 		c.cleared = map[uint64]bool{}

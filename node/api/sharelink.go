@@ -35,7 +35,7 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink, version 
 		return nil, err
 	}
 	err = s.service.proveLinked(ctx, &w, size, &shared)
-	if f, _ := errors.AsType[*fault](err); err != nil && (f == nil || f != errConfidential && f.reason != ledger.TooLarge) {
+	if err != nil && !leavesSummary(err) {
 		return nil, err
 	}
 	if shared.Bundle != nil { // the page can do without a summary, and its headline then says what is missing
@@ -47,6 +47,15 @@ func (s *Server) AnswerLink(ctx context.Context, link ledger.ShareLink, version 
 		err = nil
 	}
 	return answer(&shared, err)
+}
+
+// leavesSummary reports whether a link still shows its summary after its bundle has failed with an error.
+func leavesSummary(err error) bool {
+	f, ok := errors.AsType[*fault](err)
+	if !ok {
+		return false
+	}
+	return f == errConfidential || f == errMadeAfterSale || f.reason == ledger.TooLarge
 }
 
 // proveLinked adds a link's bundle and its advisory lists.

@@ -120,7 +120,7 @@ func ownSight(c caller, snapshot *store.Snapshot, item rules.Item) (access.Sight
 	if c.kind == access.Reader {
 		return access.Decide(c.kind, access.Items), nil
 	}
-	standings, err := access.Direct(snapshot, c.party, item)
+	standings, err := access.Direct(c.cache.Past(snapshot), c.party, item)
 	return access.Decide(c.kind, access.Items, standings...), err
 }
 
