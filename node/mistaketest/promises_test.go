@@ -107,8 +107,8 @@ var promises = []promise{
 		Edit{"node/api/caller.go", "claim.Check(time.Now()); err != nil", "claim.Check(time.Now()); false"}},
 	{"a party does not read the log", "node/api.TestRivalsLearnNothing",
 		Edit{"node/access/table.go", "{Public, Self, Parties, Items, Mail},", "{Public, Self, Parties, Items, Mail, Log},"}},
-	{"a former owner sees no stone that was set later", "node/api.TestNobodySeesMore",
-		Edit{"node/access/former.go", "had.Owned = p.lostBy(item.ID,", "had.Owned = p.lostBy(Outermost(p, item).ID,"}},
+	{"a former holder sees no stone that was set later", "node/api.TestNobodySeesMore",
+		Edit{"node/access/former.go", "had.Held = p.lostBy(item.ID,", "had.Held = p.lostBy(Outermost(p, item).ID,"}},
 	{"a party sends only its own events", "node/api.TestSignedByCaller",
 		Edit{"node/api/append.go", "if !c.takesPartIn(event.Event) {", "if !c.takesPartIn(event.Event) && false {"}},
 }
