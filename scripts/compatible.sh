@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-releases=(652f64c 4e1d08d c7ac53a6 350d5ede)
+releases=(652f64c 4e1d08d c7ac53a6 350d5ede db0827aa)
 go=${GO:-go}
 apidiff=$PWD/${TOOLS:-bin/tools}/apidiff
 buf=(buf)
@@ -23,10 +23,10 @@ done
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# The web API is held against the commit that settled version 1, and against its last two changes.
+# The web API is held against the commit that settled version 1, the newest release, and its last two changes.
 settled=3edd44f9
 openapi=cmd/custody/internal/web/api/openapi.json
-for commit in $settled $(git log -2 --format=%h $settled..HEAD -- $openapi); do
+for commit in $settled "${releases[-1]}" $(git log -2 --format=%h $settled..HEAD -- $openapi); do
 	git show "$commit:$openapi" >"$work/openapi.json"
 	"$go" run github.com/oasdiff/oasdiff@v1.39.0 breaking --fail-on WARN "$work/openapi.json" $openapi
 done

@@ -41,6 +41,8 @@ func TestReleased(t *testing.T) {
 	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
 	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
 	t.Run("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
+	t.Run("db0827aa/members", func(t *testing.T) { releasedLateNews(t, "db0827aa") })
+	t.Run("db0827aa/alone", func(t *testing.T) { releasedReply(t, "db0827aa") })
 }
 
 // released is an unpacked archive, in which today's custody is run.
@@ -76,15 +78,23 @@ func (r *released) read(name string) string {
 	return string(b)
 }
 
+// command prepares a run of custody in the folder.
+func (r *released) command(arguments ...string) *exec.Cmd {
+	r.t.Helper()
+	command := exec.Command(programtest.Path(r.t, "custody"), arguments...)
+	command.Dir = r.dir
+	command.Env = append(os.Environ(), "CUSTODY_GENESIS=genesis.json", "CUSTODY_PASSPHRASE_FILE=passphrase", "CUSTODY_NODE="+r.node)
+	// Each run goes on from the same ledger in its own way. A home that remembered another run would see a fork.
+	command.Env = append(append(command.Env, "CUSTODY_HOME="+r.dir), r.env...)
+	return command
+}
+
 // exits runs custody in the folder and gives its exit code and all that it prints.
 func (r *released) exits(input string, arguments ...string) (code int, output, errors string) {
 	r.t.Helper()
 	var stdout, stderr strings.Builder
-	command := exec.Command(programtest.Path(r.t, "custody"), arguments...)
-	command.Dir, command.Stdin, command.Stdout, command.Stderr = r.dir, strings.NewReader(input), &stdout, &stderr
-	command.Env = append(os.Environ(), "CUSTODY_GENESIS=genesis.json", "CUSTODY_PASSPHRASE_FILE=passphrase", "CUSTODY_NODE="+r.node)
-	// Each run goes on from the same ledger in its own way. A home that remembered another run would see a fork.
-	command.Env = append(append(command.Env, "CUSTODY_HOME="+r.dir), r.env...)
+	command := r.command(arguments...)
+	command.Stdin, command.Stdout, command.Stderr = strings.NewReader(input), &stdout, &stderr
 	err := command.Run()
 	if command.ProcessState == nil {
 		r.t.Fatal(err)
