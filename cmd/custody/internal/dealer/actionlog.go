@@ -29,7 +29,9 @@ func (s *Service) BeginAction(ctx context.Context, kind book.ActionKind, title s
 		ctx, a = NewAction(ctx)
 	}
 	if a.Kind == "" {
-		*a = book.Action{ID: a.ID, Kind: kind, At: s.Now(), Title: words.OneLine(title)}
+		a.Kind = kind
+		a.At = s.Now()
+		a.Title = words.OneLine(title)
 	}
 	return ctx, a
 }
@@ -70,14 +72,49 @@ func (p *Plan) verb() (book.Verb, book.ActionKind) {
 	return "", ""
 }
 
-// actionKind returns the kind of the first event that makes an action.
+// actionKind returns the kind of the first event that makes an action. An answer that only follows another event, as
+// when a fix files it again, makes none: withdrawing that answer would not reverse what the person did.
 func (b *Batch) actionKind() book.ActionKind {
 	for _, p := range eventPlans(b.Plans) {
-		if _, kind := p.verb(); kind != "" {
+		_, kind := p.verb()
+		onlyFollows := kind == book.AnswerAction && !slices.Contains(b.Plans, p)
+		if kind != "" && !onlyFollows {
 			return kind
 		}
 	}
 	return ""
+}
+
+// joinAction makes a batch part of the context's action, or of a new one, and notes if undoing would leave some of it.
+func (s *Service) joinAction(ctx context.Context, b *Batch) context.Context {
+	ctx, action := s.BeginAction(ctx, b.actionKind(), "")
+	for _, p := range b.Plans {
+		if !p.isReversedBy(action.Kind) {
+			action.Incomplete = true
+		}
+	}
+	return ctx
+}
+
+// isReversedBy reports whether undoing an action of a kind deals with all events of a plan.
+func (p *Plan) isReversedBy(kind book.ActionKind) bool {
+	switch kind {
+	case "":
+		return false
+	case book.ImportAction, book.OrdersAction, book.AnswerAction:
+		// These log their own rows, and their preview names each one that stays.
+		return true
+	case book.BenchAction:
+		return p.work != nil
+	}
+	for _, event := range slices.Concat(p.before, []*Plan{p}, p.then) {
+		verb, itsKind := event.verb()
+		onlyDivides := verb == book.Parted || event.change.IsRest
+		if itsKind != kind && !onlyDivides {
+			return false
+		}
+	}
+	return true
 }
 
 // logSteps has a request add its events to the context's action once they are recorded. It takes each event's plan.

@@ -90,7 +90,7 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		}
 		return Outcome{}, err
 	}
-	ctx, _ = s.BeginAction(ctx, b.actionKind(), "")
+	ctx = s.joinAction(ctx, b)
 	switch {
 	case op.Cosign != nil && b.NeedsDraft():
 		return op.Cosign.draft(ctx, s, b)

@@ -31,6 +31,7 @@ func Undo(a *cli.App) *cobra.Command {
 		Short: "List your recent actions, or reverse one",
 		Long: `List recent imports, suppliers' answers, sales, order files, bulk edits, bench tasks
 and corrections in your book. Give the id of one to reverse it with new entries and restore your book.
+A correction that was signed is not listed; correct the value again instead.
 
 You see what will happen first. Each line that cannot be undone is named, with the
 reason; the others are done, and the exit code is 1. If an undo is interrupted, run

@@ -39,6 +39,9 @@ type Action struct {
 	Kind  ActionKind `json:"kind"`
 	At    time.Time  `json:"at,omitzero"`
 	Title string     `json:"title,omitzero"` // such as the name of a file
+	// Incomplete says that the person's step did more than undoing the action reverses. It is not stored: a list
+	// describes an action by what it has logged.
+	Incomplete bool `json:"-"`
 }
 
 // Verb says what a step did.

@@ -3,6 +3,7 @@ package transfer
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -58,7 +59,11 @@ func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) err
 	kept := map[*Declaration][]string{}
 	registering, filing := ctx, ctx
 	if p.Count(ToRegister) > 0 { // news is undone as an answer is
-		registering, _ = s.core.BeginAction(ctx, book.ImportAction, "a supplier's declaration")
+		var registration *book.Action
+		registering, registration = s.core.BeginAction(ctx, book.ImportAction, "a supplier's declaration")
+		if slices.ContainsFunc(p.updates, func(u *update) bool { return u.own != nil }) {
+			registration.Incomplete = true
+		}
 		filing, _ = dealer.NewAction(ctx)
 	}
 	filing, action := s.core.BeginAction(filing, book.AnswerAction, words.Join(", ", p.Supplier, words.After("invoice ", p.Invoice), "declared on "+p.declaration.ProofDay))

@@ -46,6 +46,13 @@ func (s *Service) logged(kind book.ActionKind, limit int) ([]*Action, error) {
 		if err != nil {
 			return nil, err
 		}
+		isCopy, err := s.isCopyOfAnswer(a)
+		if err != nil {
+			return nil, err
+		}
+		if isCopy {
+			continue
+		}
 		if a.Items > 0 || a.Kind == book.OrdersAction || slices.ContainsFunc(a.steps, isWorthShowing) {
 			all = append(all, a)
 		}
@@ -140,6 +147,10 @@ func (s *Service) Has(id string) bool {
 	}
 	return found
 }
+
+// Reverses reports whether undoing an action that was just carried out takes back the person's whole step.
+// Only then may a page offer "Undo this" beside the step's result.
+func (s *Service) Reverses(a *book.Action) bool { return !a.Incomplete && s.Has(a.ID) }
 
 // find returns the action with an id. The event id of any sale to a customer stands for that sale alone.
 func (s *Service) find(id string) (*Action, error) {

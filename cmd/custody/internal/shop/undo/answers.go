@@ -38,6 +38,14 @@ func (s *Service) Answers() ([]*Action, error) {
 			}
 		}
 	}
+	// The copy that a fix has filed is undone with its original, and is no answer of its own.
+	copies, err := s.book.Refiled(u.events)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range copies {
+		u.events[f.Event] = true
+	}
 	if err := u.addFilings(); err != nil {
 		return nil, err
 	}
@@ -51,6 +59,28 @@ func (s *Service) Answers() ([]*Action, error) {
 		all = append(all, a)
 	}
 	return all, nil
+}
+
+// isCopyOfAnswer reports whether an action only filed earlier answers again. Release db0827aa logged a signed fix
+// in this way, so that undoing the latest action lost the origin and kept the fix.
+func (s *Service) isCopyOfAnswer(a *Action) (bool, error) {
+	if a.Kind != book.AnswerAction || a.Title != "" || a.Undone {
+		return false, nil
+	}
+	filings, err := s.book.FiledAnswers()
+	if err != nil {
+		return false, err
+	}
+	own := map[ledger.EventID]bool{}
+	for _, step := range a.steps {
+		own[step.Event] = true
+	}
+	others := map[ledger.EventID]bool{}
+	for _, f := range filings {
+		others[f.Event] = !own[f.Event]
+	}
+	copies, err := s.book.Refiled(others)
+	return len(copies) > 0 && len(copies) == len(own), err
 }
 
 // unlogged derives the answers that the log lacks.

@@ -47,7 +47,7 @@ func (t *task) perform() error {
 	var action *book.Action
 	t.Ctx, action = dealer.NewAction(t.Ctx)
 	defer func() {
-		if t.Dealer.Undo.Has(action.ID) {
+		if t.Dealer.Undo.Reverses(action) {
 			t.Undoable = action.ID
 		}
 	}()

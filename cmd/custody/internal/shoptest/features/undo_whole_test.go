@@ -1,0 +1,60 @@
+package features
+
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+)
+
+// asOneStep carries out a batch as the page does, and returns the action that the page could offer to undo.
+func (b *bench) asOneStep(plan func() (*dealer.Batch, error)) *book.Action {
+	ctx, action := dealer.NewAction(b.t.Context())
+	Must(b.Execute(ctx, dealer.Operation{Plan: plan, Decide: dealer.AcceptAll}))
+	return action
+}
+
+func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	ring := b.buy("R", Castings, "form=piece", "gold 14k 4g")
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
+	answer := Must(b.Undo.Recent(1))[0].ID
+
+	action := b.asOneStep(func() (*dealer.Batch, error) {
+		return b.Registry.PlanFix(t.Context(), b.item("R"), set("1.material=gold 10k"))
+	})
+	WantEqual(t, "filings, with the copy", len(Must(b.Book.FiledAnswers())), 2)
+	WantEqual(t, "the fix can be undone", b.Undo.Has(action.ID), false)
+	WantEqual(t, "latest action", Must(b.Undo.Recent(1))[0].ID, answer)
+	WantEqual(t, "answers", len(Must(b.Undo.Answers())), 1)
+
+	// Undoing the answer itself still withdraws its copy.
+	b.undo(answer)
+	WantEqual(t, "origin", originsOf(b.summaryOf(ring.Item)), "[unknown]")
+}
+
+func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	ctx := t.Context()
+	isOffered := func(p *dealer.Plan, err error) bool {
+		return b.Undo.Reverses(b.asOneStep(func() (*dealer.Batch, error) { return dealer.One(p, err) }))
+	}
+	ring := b.enter("R", "form=piece", shank)
+	WantEqual(t, "bench work", isOffered(b.Workshop.PlanAddition(ctx, ring, b.pick("MEL=3"))), true)
+	WantEqual(t, "sale", isOffered(b.Retail.PlanSale(ctx, b.item("R"), Order)), true)
+	WantEqual(t, "assembly from lots", isOffered(b.run(1, "P", "G=4g", "MEL=21")), true)
+
+	// Undoing would take the new piece apart, but not send its parts out again.
+	mounting := b.enter("M", "form=piece", shank)
+	stone := b.enter("S", diamond+"mass=1ct")
+	setter := retail.Sale{Customer: "Example Setters", Country: "US"}
+	b.do(b.Retail.PlanOutwork(ctx, mounting, []ledger.ItemID{stone.Item}, setter))
+	asOnePiece := retail.TakingIn{With: []ledger.ItemID{stone.Item}}
+	WantEqual(t, "return as one piece", isOffered(b.Retail.PlanTakeBack(ctx, b.item("M"), asOnePiece)), false)
+	WantEqual(t, "what the list offers", Must(b.Undo.Recent(1))[0].Kind, book.AssemblyAction)
+}
