@@ -86,7 +86,7 @@ func (c Change) isPrivate() bool {
 		return true
 	}
 	return !c.Label.Empty() || !c.Taken.Empty() || c.Sealed != "" || len(c.Openings)+len(c.Notes)+len(c.Labels)+len(c.MayBeFrom) > 0 ||
-		c.Replaces != nil || c.Repeats != ledger.EventID{}
+		c.Replaces != nil || c.Repeats != ledger.EventID{} || c.NotedAt.Kind != ""
 }
 
 func (c Change) apply(tx *book.Tx, item ledger.ItemID, receipt ledger.Receipt, signedAt time.Time) {

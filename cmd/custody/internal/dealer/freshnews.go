@@ -169,6 +169,8 @@ func (s *Service) AddRecord(l *Line, r *proof.Summarized) error {
 	}
 	l.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
 		WithView(viewConcerns(l.Copy)).With(slices.Concat(flags, noted[l.ID])...)
+	repairs, repairsErr := setup.repairParts()
+	s.addRepairConcerns(l, repairs, noted)
 	l.setSummary(found)
-	return cmp.Or(flagErr, err)
+	return cmp.Or(flagErr, err, repairsErr)
 }

@@ -45,6 +45,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	}
 	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
 	lines, linesErr := s.Lines(book.In(book.Busy, book.Offered).Or(concerned))
+	lines, piecesErr := s.withRepairedPieces(lines)
 	markErr := s.hooks.MarkReserved(lines...)
 	handled, err := s.Book.Notes(handledNote)
 	for _, l := range lines {
@@ -64,7 +65,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 		return cmp.Or(slices.Index(sections, a.Kind)-slices.Index(sections, b.Kind), cmp.Compare(b.urgency(), a.urgency()),
 			a.Due.Compare(b.Due), cmp.Compare(a.Entry, b.Entry))
 	})
-	return notices, cmp.Or(linesErr, err, markErr)
+	return notices, cmp.Or(linesErr, piecesErr, err, markErr)
 }
 
 // urgency orders the sections that are about concerns.

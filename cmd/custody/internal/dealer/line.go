@@ -182,6 +182,8 @@ func (n Namer) addConcerns(l *Line) {
 	if n.private != nil {
 		noted, _ := n.private() // lists and plans report the error
 		l.Concerns = l.Concerns.With(noted[l.ID]...)
+		repairs, _ := n.repaired() // likewise
+		n.addRepairConcerns(l, repairs, noted)
 	}
 	if slices.ContainsFunc(l.Concerns, summary.Concern.Corrects) {
 		l.toTell = n.membersToTell(l)

@@ -24,6 +24,10 @@ func (n Namer) whereReleased(l *Line) string {
 	case o != nil && o.Purpose == book.ForScrap:
 		return "sent as scrap to " + cmp.Or(o.To, "a refiner")
 	}
+	repairs, _ := n.repaired() // the status holds without it
+	if p, found := repairs.byPart[l.ID]; found {
+		return "used in a repair of " + n.ItemName(p.Piece) + " for " + n.CustomerOf(p.Piece)
+	}
 	return "sold to " + n.CustomerOf(l.ID)
 }
 

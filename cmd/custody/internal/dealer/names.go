@@ -22,12 +22,13 @@ const ShortDigits = 6
 // Namer words one answer, with one reading of the address book and the clock.
 type Namer struct {
 	*Service
-	home    func() string                                      // the business's country
-	private func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
-	queued  func() (map[ledger.ItemID]Reservation, error)      // nil to leave those sales out
-	carried func() bool                                        // goods were moved to an association
-	Known   map[ledger.PartyID]string
-	At      time.Time
+	home     func() string                                      // the business's country
+	private  func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
+	queued   func() (map[ledger.ItemID]Reservation, error)      // nil to leave those sales out
+	repaired func() (repairParts, error)                        // what went from stock into customers' pieces
+	carried  func() bool                                        // goods were moved to an association
+	Known    map[ledger.PartyID]string
+	At       time.Time
 
 	locale format.Locale
 }
@@ -42,6 +43,7 @@ func (s *Service) Namer() Namer {
 	})
 	n.queued = sync.OnceValues(s.hooks.Reservations)
 	n.private = sync.OnceValues(s.NotedConcerns)
+	n.repaired = sync.OnceValues(s.readRepairParts)
 	if !s.ForPrograms {
 		n.locale = s.Locale()
 	}

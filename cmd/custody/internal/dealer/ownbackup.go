@@ -54,8 +54,15 @@ func BackupWarnings(status backup.Status) []Warning {
 // MissingSales returns the goods that the ledger shows as sold to a customer while
 // the book has no such sale. It reads the book's copy of the ledger.
 func (s *Service) MissingSales() ([]*Line, error) {
+	repairs, err := s.readRepairParts()
+	if err != nil {
+		return nil, err
+	}
 	rows, err := s.Book.Rows(book.GoneUnsold())
 	rows = slices.DeleteFunc(rows, func(row *book.Row) bool {
+		if _, isRepairPart := repairs.byPart[row.ID]; isRepairPart {
+			return true
+		}
 		outside := row.View.GetCustody().GetOutside()
 		return outside.GetReason() != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER || !s.IsMe(outside.GetReleasedBy()) || len(row.View.Within) > 0
 	})

@@ -86,6 +86,7 @@ type screeningSetup struct {
 	objections  map[PartPlace]string       // see book.SupplierSaid
 	screener    func() (*screen.Screener, error)
 	corrections func() (corrections, error)
+	repairParts func() (repairParts, error)
 	noted       func() (map[ledger.ItemID]summary.Concerns, error)
 }
 
@@ -142,6 +143,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
+	setup.repairParts = sync.OnceValues(s.readRepairParts)
 	setup.corrections = sync.OnceValues(s.findCorrections)
 	setup.noted = sync.OnceValues(setup.findNoted)
 	if err := setup.findObjections(); err != nil {

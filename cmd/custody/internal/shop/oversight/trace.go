@@ -100,6 +100,10 @@ func (s *Service) traced(
 		r.Where = "set in " + s.core.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
 		whole = own[wire.ItemID(t.Piece)]
 	}
+	if piece, found := s.core.RepairedWith(id); found && whole != nil && whole.State == dealer.Gone {
+		r.Where = whole.Status
+		whole, _ = s.core.Item(piece) // the trace holds without the name
+	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
 	}
@@ -160,7 +164,7 @@ func (s *Service) buyerOf(l *dealer.Line, waiting retail.WaitingSales) *Buyer {
 	for _, sale := range waiting.Of(l.ID) {
 		sales = append(sales, sale.Trade)
 	}
-	if l.State == dealer.Gone {
+	if l.State == dealer.Gone || l.Repair {
 		recorded, _ := s.core.TradesOf(l.ID, book.Sales) // the trace holds without the name
 		sales = append(sales, recorded...)
 	}

@@ -67,7 +67,7 @@ func (j *job) gather(ctx context.Context, with Supplies, basis custodyv1.MassBas
 }
 
 // setIn adds supplies to a piece. The rules join only goods of one owner, so stock that goes into a customer's piece
-// is released to the customer, and becomes a line of the bill.
+// is released to the customer, and becomes a line of the bill. The book notes which piece that stock went into.
 func (j *job) setIn(piece *goods, in gathered) error {
 	body := &custodyv1.Transform{Additions: in.lines}
 	removed, err := j.removedLines(piece)
@@ -77,6 +77,7 @@ func (j *job) setIn(piece *goods, in gathered) error {
 	for i := range in.lines {
 		j.work.Lines = append(j.work.Lines, removed.Stable(uint32(len(piece.Bill)+i+1)))
 	}
+	var repair book.RepairWork
 	for _, g := range in.parts {
 		switch {
 		case g.line.State == piece.line.State:
@@ -90,15 +91,24 @@ func (j *job) setIn(piece *goods, in gathered) error {
 		if err != nil {
 			return err
 		}
+		firstLine := removed.Stable(uint32(len(piece.Bill) + len(body.Additions) + 1))
 		body.Additions = append(body.Additions, lines...)
 		j.work.Final = book.GivenAway
 		country := j.plan.Line.View.GetTitle().GetManagingOwner().GetOutside().GetCountry()
-		j.record(&custodyv1.Release{Item: g.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: country})
+		release := j.record(&custodyv1.Release{Item: g.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: country})
+		if repair == "" {
+			repair = book.NewRepairWork()
+		}
+		release.Change().NotedAt = repair.PartSlot(firstLine, len(lines))
 		j.notes = append(j.notes, cmp.Or(g.line.Label, "The new part")+
 			" leaves your stock for the customer. Its origin stays on its own record; the piece lists it without one.")
 	}
-	if len(body.Inputs)+len(body.Additions) > 0 {
-		j.rework(piece, body)
+	if len(body.Inputs)+len(body.Additions) == 0 {
+		return nil
+	}
+	rework := j.rework(piece, body)
+	if repair != "" {
+		rework.Change().NotedAt = repair.PieceSlot()
 	}
 	return nil
 }

@@ -1,0 +1,112 @@
+package dealer
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// repairParts ties the goods that went from stock into customers' pieces to those pieces. The ledger lists such a part
+// on the piece without its record, so only the book can carry the part's stops and warnings over.
+type repairParts struct {
+	byPart  map[ledger.ItemID]book.RepairPart
+	inPiece map[ledger.ItemID][]ledger.ItemID // the parts that a piece still has
+}
+
+// repairParts reads the book once for each of its states. The result is shared.
+func (s *Service) repairParts() (repairParts, error) {
+	setup, err := s.screeningSetup()
+	if err != nil {
+		return repairParts{}, err
+	}
+	return setup.repairParts()
+}
+
+func (s *Service) readRepairParts() (repairParts, error) {
+	all, err := s.Book.RepairParts()
+	if err != nil {
+		return repairParts{}, err
+	}
+	r := repairParts{byPart: map[ledger.ItemID]book.RepairPart{}, inPiece: map[ledger.ItemID][]ledger.ItemID{}}
+	for _, p := range all {
+		r.byPart[p.Part] = p
+		if !p.Removed {
+			r.inPiece[p.Piece] = append(r.inPiece[p.Piece], p.Part)
+		}
+	}
+	return r, nil
+}
+
+// RepairedWith returns the customer's piece that an item went into during a repair.
+func (s *Service) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found bool) {
+	repairs, _ := s.repairParts() // lists and plans report the error
+	p, found := repairs.byPart[item]
+	return p.Piece, found
+}
+
+// addRepairConcerns gives a piece the stops and warnings of the parts that repairs have set in it, as of the last sync.
+func (s *Service) addRepairConcerns(l *Line, repairs repairParts, noted map[ledger.ItemID]summary.Concerns) {
+	parts := repairs.inPiece[l.ID]
+	if len(parts) == 0 {
+		return
+	}
+	rows, err := s.Book.Rows(book.WithID(parts...).At(book.Gone))
+	if err != nil {
+		l.MarkUnchecked()
+		return
+	}
+	for _, row := range rows {
+		material := proof.MatterOf(row.ID, row.View.GetMatter())
+		material.Species = row.View.GetMatter().GetSpecies()
+		for _, c := range s.concernsOf(row).With(noted[row.ID]...) {
+			// A corrected weight or karat is about the part's own record, and gives no figure of the piece.
+			if !c.Unsettled() || !IsChecked(c) || c.Corrects() {
+				continue
+			}
+			c.Part = 0
+			c.Material = summary.MaterialOf(material)
+			l.Concerns = l.Concerns.With(c)
+		}
+	}
+}
+
+// piecesOf returns the pieces that still have one of some parts.
+func (r repairParts) piecesOf(parts []*Line) (pieces []ledger.ItemID) {
+	for _, l := range parts {
+		if p, found := r.byPart[l.ID]; found && !p.Removed {
+			pieces = append(pieces, p.Piece)
+		}
+	}
+	return pieces
+}
+
+// withRepairedPieces puts each piece in the place of the parts that repairs have set in it, since the piece is what its
+// owner knows. A part stays if its piece was taken apart or has left the business.
+func (s *Service) withRepairedPieces(lines []*Line) ([]*Line, error) {
+	repairs, err := s.repairParts()
+	if err != nil {
+		return lines, err
+	}
+	ids := repairs.piecesOf(lines)
+	if len(ids) == 0 {
+		return lines, nil
+	}
+	pieces, err := s.Lines(book.WithID(ids...))
+	if err != nil {
+		return lines, err
+	}
+	for _, piece := range pieces {
+		if piece.left {
+			continue
+		}
+		lines = slices.DeleteFunc(lines, func(l *Line) bool {
+			isPart := l.State == Gone && slices.Contains(repairs.inPiece[piece.ID], l.ID)
+			return isPart || l.ID == piece.ID
+		})
+		lines = append(lines, piece)
+	}
+	return lines, nil
+}

@@ -1,0 +1,70 @@
+package features
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// repairWithStone sells the ring R, and sets a stone of the parcel LOT in it during a repair.
+func repairWithStone(t *testing.T) (b *bench, parcel ledger.ItemID) {
+	b = newBench(t, ledgertest.OnVersion4)
+	parcel = b.buy("LOT", Castings, unknownLot).Item
+	b.enter("R", "form=piece", shank)
+	b.do(b.Retail.PlanSale(t.Context(), b.item("R"), Order))
+	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{}))
+	b.do(b.Workshop.PlanAddition(t.Context(), b.item("R"), b.pick("LOT=1")))
+	return b, parcel
+}
+
+func (b *bench) customersToCall() []dealer.Notice {
+	return slices.DeleteFunc(Must(b.Fresh().Inbox()), func(n dealer.Notice) bool { return n.Kind != dealer.ToCall })
+}
+
+func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
+	b, parcel := repairWithStone(t)
+	ring := b.item("R").Item
+	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{HandBack: true}))
+	WantEqual(t, "sales without a customer", len(Must(b.Fresh().MissingSales())), 0)
+	WantEqual(t, "calls before the news", len(b.customersToCall()), 0)
+
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+	calls := b.customersToCall()
+	if len(calls) != 1 || calls[0].ID != ring || !strings.Contains(calls[0].Text, Order.Customer) {
+		t.Errorf("customers to call: %+v", calls)
+	}
+	WantEqual(t, "warning in a list", b.line("R").Concerns.Has(summary.CountryListed), true)
+	looked, _, err := b.Look(t.Context(), b.line("R").View)
+	Must(0, err)
+	WantEqual(t, "warning on the ring's page", looked.Concerns.Has(summary.CountryListed), true)
+
+	var buyers []string
+	for _, found := range Must(b.Oversight.Trace(t.Context(), client.TraceFrom{Item: parcel})) {
+		if found.Buyer != nil {
+			buyers = append(buyers, found.Buyer.Name)
+		}
+	}
+	WantEqual(t, "buyers in a trace", strings.Join(buyers, ","), Order.Customer)
+}
+
+func TestWarningLeavesARepairedPieceWithItsStone(t *testing.T) {
+	b, _ := repairWithStone(t)
+	b.do(b.replace("R", workshop.Lost))
+	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{HandBack: true}))
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+
+	calls := b.customersToCall()
+	if len(calls) != 1 || calls[0].ID == b.item("R").Item || !strings.Contains(calls[0].Text, Order.Customer) {
+		t.Errorf("customers to call: %+v", calls)
+	}
+	WantEqual(t, "warning on the ring", b.line("R").Concerns.Has(summary.CountryListed), false)
+}
