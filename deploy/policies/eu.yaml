@@ -7,8 +7,8 @@ about: >
   Import restrictions on stones, pearls and metals. No import ban on Iranian gems, Venezuelan gold or Marange rough
   is known to this file.
 not_covered: >-
-  most sanctioned businesses, occupied Ukraine, transit through Russia, due diligence on conflict minerals,
-  Kimberley certificates, protected species and duties
+  most sanctioned businesses, occupied Ukraine, transit through Russia, Russian base metals,
+  due diligence on conflict minerals, Kimberley certificates, protected species and duties
 
 evidence: stated
 recycled: stated
@@ -194,10 +194,86 @@ rules:
   silence: permitted
   verdict: undetermined
 
+- id: eu-grown-gems
+  because: >-
+    loose laboratory-grown gems of Russia or sent from there, unless you can show that they are of another origin
+    and were not sent from Russia
+  source: Regulation (EU) 833/2014, Annex XXI, code 7104, text of 2022-12-04
+  unconfirmed: the wording of the ban in Article 3i, and the day on which it began, were not read
+  from: 2022-10-07
+  materials: [gem]
+  natures: [laboratory-grown]
+  set: loose
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+
+- id: eu-silver
+  because: >-
+    unwrought or semi-manufactured silver of Russia or sent from there, unless you can show that it is of another origin
+    and was not sent from Russia
+  source: >-
+    Regulation (EU) 833/2014, Annex XXI, code 7106, text of 2022-12-04;
+    the names are from Reuters on the LBMA's suspensions of 2018 and 2022-03-07
+  unconfirmed: the wording of the ban in Article 3i, and the day on which it began, were not read
+  from: 2022-04-09
+  metals: [silver]
+  set: loose
+  not_hs: ["711311", "711411"]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  producers: [Krastsvetmet, Gulidov Krasnoyarsk Non-Ferrous Metals Plant, Krasnoyarsk, Novosibirsk Refinery, Uralelectromed,
+    Prioksky, Prioksky Plant of Non-Ferrous Metals, Shyolkovsky, Shyolkovsky Factory of Secondary Precious Metals,
+    Moscow Special Alloys, Moscow Special Alloys Processing Plant, Ekaterinburg, Ekaterinburg Non-Ferrous Metals Processing Plant]
+  unknown: permitted
+
+- id: eu-scrap-and-articles
+  because: scrap of precious metal, and its articles other than jewelry and wares, of Russian origin or sent from Russia
+  source: Regulation (EU) 833/2014, Annex XXI, codes 7112 and 7115, text of 2022-12-04
+  unconfirmed: the wording of the ban in Article 3i, and the day on which it began, were not read
+  from: 2022-10-07
+  metals: [gold, silver, platinum, palladium, rhodium, iridium, ruthenium]
+  hs: ["711230", "711291", "711292", "711299", "711510", "711590"]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+
 - id: eu-russian-metals
-  because: other precious metals of Russia may be banned; ask your broker
-  unconfirmed: the lists of further banned Russian goods were not read
+  because: other precious metals and silver jewelry of Russia may be banned; ask your broker
+  unconfirmed: what was added to Annex XXI of Regulation (EU) 833/2014 after 2022-12-04
   metals: [silver, platinum, palladium, rhodium, iridium, ruthenium]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  party_countries: [RU]
+  producers: [Krastsvetmet, Gulidov Krasnoyarsk Non-Ferrous Metals Plant, Krasnoyarsk, Novosibirsk Refinery, Uralelectromed,
+    Prioksky, Prioksky Plant of Non-Ferrous Metals, Shyolkovsky, Shyolkovsky Factory of Secondary Precious Metals,
+    Moscow Special Alloys, Moscow Special Alloys Processing Plant, Ekaterinburg, Ekaterinburg Non-Ferrous Metals Processing Plant]
+  unknown: permitted
+  verdict: undetermined
+
+- id: eu-russian-gems
+  because: gems and pearls of Russia may be banned, above all laboratory-grown ones; ask your broker
+  unconfirmed: what was added to Annex XXI of Regulation (EU) 833/2014 after 2022-12-04
+  materials: [gem, pearl]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+  verdict: undetermined
+
+- id: eu-russian-imitations
+  because: imitation and composite diamonds of Russia may be banned as synthetic stones; ask your broker
+  unconfirmed: what was added to Annex XXI of Regulation (EU) 833/2014 after 2022-12-04
+  materials: [diamond]
+  natures: [imitation, composite]
   mined_in: [RU]
   processed_in: [RU]
   customs_origin: [RU]

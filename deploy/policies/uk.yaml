@@ -7,7 +7,7 @@ about: >
   Import restrictions on stones, pearls and metals. No import ban on Iranian gems, Venezuelan gold or Marange rough
   is known to this file.
 not_covered: >-
-  most sanctioned businesses, occupied Ukraine, Kimberley certificates, protected species and duties
+  most sanctioned businesses, occupied Ukraine, Russian base metals, Kimberley certificates, protected species and duties
 
 evidence: stated
 recycled: stated
@@ -247,10 +247,58 @@ rules:
   unknown: permitted
   verdict: undetermined
 
+- id: uk-silver
+  because: >-
+    unwrought or semi-manufactured silver of Russia or sent from there, unless you can show that it is of another origin
+    and was not sent from Russia
+  source: >-
+    Russia (Sanctions) (EU Exit) Regulations 2019, Chapter 4G and Schedule 3D, code 7106, text of 2022;
+    the names are from Reuters on the LBMA's suspensions of 2018 and 2022-03-07
+  unconfirmed: whether these are all Russian refineries
+  from: 2022-06-23
+  metals: [silver]
+  set: loose
+  not_hs: ["711311", "711411"]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  producers: [Krastsvetmet, Gulidov Krasnoyarsk Non-Ferrous Metals Plant, Krasnoyarsk, Novosibirsk Refinery, Uralelectromed,
+    Prioksky, Prioksky Plant of Non-Ferrous Metals, Shyolkovsky, Shyolkovsky Factory of Secondary Precious Metals,
+    Moscow Special Alloys, Moscow Special Alloys Processing Plant, Ekaterinburg, Ekaterinburg Non-Ferrous Metals Processing Plant]
+  unknown: permitted
+
 - id: uk-russian-metals
-  because: other precious metals of Russia may be banned; ask your broker
-  unconfirmed: the lists of further banned Russian goods were not read
+  because: other precious metals and silver jewelry of Russia may be banned; ask your broker
+  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
   metals: [silver, platinum, palladium, rhodium, iridium, ruthenium]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  party_countries: [RU]
+  producers: [Krastsvetmet, Gulidov Krasnoyarsk Non-Ferrous Metals Plant, Krasnoyarsk, Novosibirsk Refinery, Uralelectromed,
+    Prioksky, Prioksky Plant of Non-Ferrous Metals, Shyolkovsky, Shyolkovsky Factory of Secondary Precious Metals,
+    Moscow Special Alloys, Moscow Special Alloys Processing Plant, Ekaterinburg, Ekaterinburg Non-Ferrous Metals Processing Plant]
+  unknown: permitted
+  verdict: undetermined
+
+- id: uk-russian-gems
+  because: gems and pearls of Russia may be banned, above all laboratory-grown ones; ask your broker
+  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
+  materials: [gem, pearl]
+  mined_in: [RU]
+  processed_in: [RU]
+  customs_origin: [RU]
+  exported_from: [RU]
+  unknown: permitted
+  verdict: undetermined
+
+- id: uk-russian-imitations
+  because: imitation and composite diamonds of Russia may be banned as synthetic stones; ask your broker
+  unconfirmed: Schedule 3DA and the other lists of banned Russian goods that followed Schedule 3D were not read
+  materials: [diamond]
+  natures: [imitation, composite]
   mined_in: [RU]
   processed_in: [RU]
   customs_origin: [RU]

@@ -255,6 +255,46 @@ rules:
   unknown: permitted
   verdict: undetermined
 
+- id: us-eniminas
+  because: Nicaragua's state mining company is sanctioned
+  source: OFAC's designation of 2022-06-17, as reported by Willkie and the Associated Press
+  from: 2022-06-17
+  metals: [gold, silver]
+  producers: [ENIMINAS, Empresa Nicaraguense de Minas]
+  unknown: permitted
+
+- id: us-nicaragua-producers
+  because: the producer is sanctioned
+  source: US Treasury press release jy2339, 2024-05-15
+  from: 2024-05-15
+  metals: [gold, silver]
+  producers: [COMINTSA, Capital Mining Investment Nicaragua]
+  unknown: permitted
+
+# Businesses in other countries have these names too.
+- id: us-nicaragua-common-names
+  because: the producer is sanctioned
+  source: US Treasury press release jy2339, 2024-05-15
+  from: 2024-05-15
+  metals: [gold, silver]
+  only_from: [NI]
+  producers: [Compania Minera Internacional, Capital Mining]
+  unknown: permitted
+
+- id: us-nicaragua
+  because: >-
+    Nicaragua's mining authority and several gold companies are sanctioned; ask whether any of them had a share in the gold
+  source: Executive Order 14088 and OFAC's designations of 2022-10-24, as reported by Steptoe and on Mondaq
+  unconfirmed: whether further companies were sanctioned, or imports were banned, after 2024-05-15
+  from: 2022-06-17
+  metals: [gold]
+  mined_in: [NI]
+  processed_in: [NI]
+  customs_origin: [NI]
+  exported_from: [NI]
+  unknown: permitted
+  verdict: undetermined
+
 - id: us-myanmar-state
   because: Myanmar's state gem enterprise is sanctioned
   source: Executive Order 14014; US Treasury press release, 2021-04-08

@@ -48,6 +48,8 @@ func madeUpGoods(t testing.TB, text string) (goods *summary.Summary, word Declar
 				p.Documents = []summary.Document{{Kind: custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT}}
 			case key == "set":
 				p.Screening.Set = true
+			case key == "imitation":
+				p.Matter.Nature = custodyv1.Nature_NATURE_IMITATION
 			case key == "majority":
 				o.StateOwnership = custodyv1.StateOwnership_STATE_OWNERSHIP_MAJORITY
 			case key == "small":
@@ -123,6 +125,42 @@ func TestJurisdictions(t *testing.T) {
 		honestRing + ", made=TH":     "CCC",
 		"diamond, mined=BW, sent=RU": "UFF",
 		"diamond, mined=BW, sent=BW": "CCC",
+
+		// Chapter 71 in the lists of further Russian goods.
+		"gem, grown=RU":                            "CFU",
+		"gem, grown=RU, sent=RU":                   "CFU",
+		"gem, grown=CN, sent=RU":                   "CFU",
+		"gem, grown=RU, set":                       "CUU",
+		"gem, grown=CN":                            "CCC",
+		"gem, lab-grown":                           "CCC",
+		"gem, mined=RU":                            "CUU",
+		"pearl, farmed=JP, sent=RU":                "CUU",
+		"diamond, imitation, sent=RU":              "CUU",
+		"diamond, imitation, sent=CN":              "CCC",
+		"silver":                                   "CCC",
+		"silver, mined=MX":                         "CCC",
+		"silver, mined=RU":                         "CFF",
+		"silver, recycled, sent=RU":                "CFF",
+		"silver, recycled, held=RU":                "CUU",
+		"silver, mined=RU, set":                    "CUU",
+		"silver, mined=RU, hs=711311":              "CUU",
+		"silver, recycled, refiner=Krastsvetmet":   "CFF",
+		"silver, set, refiner=Krastsvetmet":        "CUU",
+		"platinum, recycled, refiner=Krastsvetmet": "CUU",
+		"platinum, recycled, sent=RU":              "CUU",
+		"platinum, recycled, sent=RU, hs=711292":   "CFU",
+		"platinum, set, sent=RU, hs=711590":        "CFU",
+		"gold, recycled, sent=RU, hs=711291":       "UFU",
+		"gold, recycled, sent=CH, hs=711291":       "CCC",
+
+		"gold, mined=NI":                                        "UCC",
+		"gold, recycled, sent=NI":                               "UCC",
+		"gold, mined=NI, by=ENIMINAS":                           "FCC",
+		"gold, mined=NI, by=Empresa Nicaragüense de Minas":      "FCC",
+		"gold, recycled, refiner=COMINTSA":                      "FCC",
+		"gold, mined=NI, by=Capital Mining":                     "FCC",
+		"gold, mined=NI, by=Compañía Minera Internacional S.A.": "FCC",
+		"gold, mined=MX, by=Compania Minera Internacional":      "CCC",
 
 		"gold, mined=SD, sent=SD": "CUC",
 		"gold, recycled, sent=SD": "CUC",
