@@ -92,7 +92,6 @@ func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
 
 // PlanRegistration plans a registration.
 func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *dealer.Plan, err error) {
-	// The ledger itself refuses a stock number that was registered before.
 	if err := s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Picture: r.Picture}); err != nil {
 		return nil, err
 	}
@@ -151,6 +150,11 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	*p.Change() = dealer.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods), Invoice: r.Purchase.File}
 	if err := s.restock(ctx, p, r); err != nil {
 		return nil, err
+	}
+	if isDelivery := p.Change().Restocks != (ledger.ItemID{}); !isDelivery {
+		if err := s.checkStockNumber(ctx, r.Stock); err != nil {
+			return nil, err
+		}
 	}
 	if r.Discreet {
 		p.Exposed = exposed(public)
