@@ -2,6 +2,7 @@ package declaration
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger"
@@ -52,7 +53,24 @@ func (item *Item) warnings() (list []Cause) {
 
 // Details returns the concerns of the item, the warnings from the declarant's word, and then its corrections.
 func (item *Item) Details() []Cause {
-	return slices.Concat(causesOf(item.Concerns), item.ownWarnings, item.corrections)
+	return slices.Concat(causesOf(withoutMirrored(item.Concerns)), item.ownWarnings, item.corrections)
+}
+
+// withoutMirrored leaves out each concern that repeats an earlier disagreement of two documents with the sides exchanged.
+// A summary has both directions if the documents were filed on a lot, and also on the rest of that lot after a sale.
+func withoutMirrored(concerns []telling.Concern) (kept []telling.Concern) {
+	for _, c := range concerns {
+		mirrored := c.Concern
+		mirrored.Found, mirrored.Was = c.Was, c.Found
+		isMirror := func(earlier telling.Concern) bool {
+			mirrored.Cause, mirrored.Via = earlier.Cause, earlier.Via // Each direction has a document of its own.
+			return reflect.DeepEqual(earlier.Concern, mirrored)
+		}
+		if c.Code != summary.DocumentsDiffer || !slices.ContainsFunc(kept, isMirror) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
 }
 
 func causesOf(concerns []telling.Concern) (list []Cause) {

@@ -185,7 +185,7 @@ func newItem(id ledger.ItemID, s *summary.Summary) (*Item, error) {
 		HSCode: s.HSCode, Concerns: telling.Concerns(s.Concerns.Public()), Treatments: telling.Treatments(s),
 		Route: s.Route(), endsAtSale: s.EndsAtSale, lateNews: s.LateNews, allLateNews: !s.LacksLateNews(),
 	}
-	item.worded = telling.Concerns(telling.ConcernsOf(s))
+	item.worded = withoutMirrored(telling.Concerns(telling.ConcernsOf(s)))
 	item.route = telling.Route(item.Route)
 	item.addMaterials(s)
 	return item, nil

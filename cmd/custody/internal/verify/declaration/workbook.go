@@ -129,7 +129,7 @@ func (d *Declaration) materialsTable() sheet.Table {
 func (d *Declaration) materialRows(yield func([]string) bool) {
 	for _, item := range d.Items {
 		var adverse []string
-		for _, c := range item.Concerns {
+		for _, c := range withoutMirrored(item.Concerns) {
 			if c.Rank >= summary.Warning {
 				adverse = append(adverse, c.Ranked())
 			}
