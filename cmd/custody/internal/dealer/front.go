@@ -30,6 +30,7 @@ type Goods interface {
 	Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []Duplicate, error)
 	Scanned(text string) (*Line, error)
 	ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error)
+	WhileLotsRest(ctx context.Context, read func() error) error
 	ResolveTarget(ctx context.Context, terminal int, text string, prefer ...State) (t Target, err error)
 	Describe(lines ...*Line) error
 	Described(lines []*Line) ([]*Line, error)

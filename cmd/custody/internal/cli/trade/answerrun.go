@@ -19,9 +19,13 @@ const rowsShown = 10
 // answerRun shows, confirms and records a supplier's answer, however it came.
 type answerRun struct {
 	check, yes, skipErrors, rows bool
+	print                        func(cli.Result) error // nil for App.Print
 }
 
 func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answer, error)) error {
+	if run.print == nil {
+		run.print = a.Print
+	}
 	if s, err := a.Shop(); err == nil && run.check {
 		s.DryRun = true
 	}
@@ -51,7 +55,7 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 	}
 	if err != nil || run.check || a.DryRun {
 		// The report says why an answer is refused.
-		printErr := a.Print(r)
+		printErr := run.print(r)
 		return cmp.Or(err, printErr)
 	}
 	if a.Output == "text" {
@@ -71,7 +75,7 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 		return err
 	}
 	r.Checked = false
-	if err := a.Print(r); err != nil || a.Output != "text" {
+	if err := run.print(r); err != nil || a.Output != "text" {
 		return err
 	}
 	writeDue(a.Context(), a.Out, s)

@@ -53,7 +53,7 @@ Stock numbers, prices, names and suppliers stay in your private book ('custody b
 A list with a bad line is refused as a whole, unless you say --on-bad-line skip.
 
 A supplier's answer or reply goes in the same way, as does a customer's request: the file
-or the saved e-mail. So does a declaration from another ledger: its folder or its proof.zip.
+or the saved e-mail or mailbox. So does a declaration from another ledger: its folder or its proof.zip.
 It is filed on the goods that you have from that invoice, and otherwise is a purchase.
 
 Headers are recognised as the trade writes them. For others, --column takes:
@@ -68,7 +68,7 @@ Headers are recognised as the trade writes them. For others, --column takes:
 			if a.ToLeader && len(a.Nodes) == 1 && !flags.check {
 				fmt.Fprintln(a.Err, "warning: --to-leader has no choice, because --node or CUSTODY_NODE names one node; name them all, or none")
 			}
-			i := &listImport{app: a, flags: flags, asks: a.Interactive() && a.Output == "text" && !flags.yes}
+			i := &listImport{app: a, flags: flags, print: a.Print, asks: a.Interactive() && a.Output == "text" && !flags.yes}
 			if flags.confirm || flags.review != "" || flags.check && !i.asks { // a check shows the rows as they would be confirmed
 				answers[stocklist.KeyConfirm] = "all"
 			}
@@ -97,6 +97,7 @@ type listImport struct {
 	flags  *importFlags
 	asks   bool // a person is there to answer
 	report importReport
+	print  func(cli.Result) error // prints the result of an answer, reply or request, or collects it
 }
 
 func (i *listImport) run(ctx context.Context, path string, answers stocklist.Answers) error {
@@ -107,13 +108,8 @@ func (i *listImport) run(ctx context.Context, path string, answers stocklist.Ans
 	if err != nil {
 		return err
 	}
-	if d, err := transfer.ReadDeclaration(book.File{Name: path, Data: content}); d != nil || err != nil {
-		return i.takeDeclaration(d, err)
-	}
-	if returned, err := origin.ReadReturned(book.File{Name: path, Data: content}); err != nil {
-		return err
-	} else if returned != nil {
-		return i.takeAnswer(returned)
+	if contents := transfer.ReadContents(book.File{Name: path, Data: content}); len(contents.Enclosures) > 0 {
+		return i.takeContents(contents)
 	}
 	if err := i.flags.bought.read(); err != nil {
 		return err
@@ -166,7 +162,7 @@ func (i *listImport) takeAnswer(returned *origin.Returned) error {
 			return i.openRequest(s, returned)
 		}
 	}
-	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows}
+	run := answerRun{check: f.check, yes: f.yes, skipErrors: f.onBadLine == "skip", rows: f.rows, print: i.print}
 	return run.perform(i.app, func(s *shop.Service) (*origin.Answer, error) {
 		return s.Supplier.PlanReturned(i.app.Context(), returned)
 	})

@@ -64,7 +64,7 @@ func (i *listImport) takeDeclaration(d *transfer.Declaration, err error) error {
 		}
 		return err
 	}
-	err = a.Print(r)
+	err = i.print(r)
 	i.show(func(w io.Writer) { writeDue(a.Context(), w, s) })
 	return err
 }

@@ -62,7 +62,7 @@ A customer's request goes to 'custody import' first. Members of your ledger need
 					return err
 				}
 				c, err := s.Relay.Customer(cmd.Context(), name)
-				return showRequest(a, s, c, err)
+				return showRequest(a.Print, s, c, err)
 			}
 			return writeReply(a, s, name, to, folder)
 		}),
@@ -179,15 +179,18 @@ func (i *listImport) openRequest(s *shop.Service, r *origin.Returned) error {
 	if err == nil {
 		s.Relay.Exchange(a.Context())
 	}
-	return showRequest(a, s, c, err)
+	return showRequest(i.print, s, c, err)
 }
 
-func showRequest(a *cli.App, s *shop.Service, c *relay.Customer, err error) error {
+func showRequest(show func(cli.Result) error, s *shop.Service, c *relay.Customer, err error) error {
 	if err != nil {
 		return err
 	}
 	unasked, err := s.Supplier.Unasked()
-	return a.Show(requestResult{c, append([]string{}, slices.Sorted(maps.Keys(unasked))...), s.DryRun}, err)
+	if err != nil {
+		return err
+	}
+	return show(requestResult{c, append([]string{}, slices.Sorted(maps.Keys(unasked))...), s.DryRun})
 }
 
 type requestResult struct {

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/net/html/charset"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
 
@@ -40,7 +41,7 @@ func readWorkbook(content []byte) (sheets []*Sheet, err error) {
 	if err := checkLimit(bytes.Count(content, []byte("PK\x01\x02")), partsMax, "sheets and pictures"); err != nil {
 		return nil, err
 	}
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	archive, err := wholezip.Open(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return nil, err
 	}

@@ -40,9 +40,18 @@ func ReadReturned(f book.File) (*Returned, error) {
 		return nil, nil
 	case err != nil:
 		return nil, fault.New(fault.Invalid, "", "%s: %w", name, err)
-	case slices.ContainsFunc(table.Rows, func(a inquiry.Answered) bool { return a.State != "" }):
+	}
+	return NewReturned(table, f)
+}
+
+// NewReturned is like ReadReturned for a table that has been read already. The book keeps f as its evidence.
+func NewReturned(table inquiry.Table, f book.File) (*Returned, error) {
+	if err := book.CheckFile(f); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(table.Rows, func(a inquiry.Answered) bool { return a.State != "" }) {
 		return nil, fault.New(LacksDeclaration, "", "%s is the workbook of a reply, and has no stops or warnings; "+
-			"import the whole e-mail, or the .zip file that came with it", name)
+			"import the whole e-mail, or the .zip file that came with it", book.BaseNamed(f).Name)
 	}
 	return &Returned{table, f, table.Filled()}, nil
 }

@@ -200,12 +200,10 @@ func (s *Service) declare(ctx context.Context, r *Reply, z *zip.Writer, n int, s
 	return nil
 }
 
+// addFile deflates every file, even one that is packed already. Package zip writes a member's size after its content,
+// so a reader that streams the archive could not find the end of a stored member.
 func addFile(z *zip.Writer, name string, content []byte) error {
-	header := &zip.FileHeader{Name: name, Method: zip.Deflate}
-	if bytes.HasPrefix(content, []byte("PK")) { // it is packed already
-		header.Method = zip.Store
-	}
-	w, err := z.CreateHeader(header)
+	w, err := z.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate})
 	if err == nil {
 		_, err = w.Write(content)
 	}

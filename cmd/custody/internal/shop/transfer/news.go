@@ -415,7 +415,9 @@ func (n *newsPlanner) remarkOnConflicts(l *Line, own []ownPart, news []*custodyv
 		}
 		for _, c := range summary.Preview(d, own[at].Part).Concerns {
 			if c.Code == summary.OriginFound || c.Code == summary.DocumentsDiffer && !withdraws {
-				l.remark("For the " + own[at].name + ", " + telling.Clause(c) + ". Once this is filed, every buyer sees that warning.")
+				conflict := "For the " + own[at].name + ", " + telling.Clause(c) + ". Once this is filed, every buyer sees that warning."
+				l.remark(conflict)
+				l.Conflicts = words.AppendOnce(l.Conflicts, conflict)
 			}
 		}
 	}

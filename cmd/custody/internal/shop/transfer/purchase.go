@@ -77,6 +77,8 @@ type Line struct {
 	Code     fault.Code        `json:"code,omitempty"` // why it is refused
 	Concerns []telling.Concern `json:"concerns"`
 	Remarks  []string          `json:"remarks,omitempty"`
+	// Conflicts are those of the remarks which say that the news contradicts the record or an earlier document.
+	Conflicts []string `json:"-"`
 
 	identity        string
 	from            *Declaration

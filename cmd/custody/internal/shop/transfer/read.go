@@ -13,9 +13,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -51,27 +51,38 @@ func (d *Declaration) file() book.File {
 
 const keptPrefix = "declaration-"
 
-// ReadDeclaration returns the declaration in an archive or a zipped folder, or the reply in one of those or in an e-mail.
-// It returns nil if the file is something else.
+var errLacksProof = fault.New(NoDeclaration, "", "this is a declaration without its proof; import its %s instead", declaration.ArchiveFile)
+
+// ReadDeclaration returns the declaration or reply in an archive or a zipped folder. It returns nil if the file is
+// something else. ReadContents also reads e-mails.
 func ReadDeclaration(f book.File) (*Declaration, error) {
 	start := f.Data[:min(len(f.Data), 100)]
-	z, err := zip.NewReader(bytes.NewReader(f.Data), int64(len(f.Data)))
+	startsAsZIP := bytes.HasPrefix(start, []byte("PK"))
+	z, err := wholezip.Open(bytes.NewReader(f.Data), int64(len(f.Data)))
+	var proofs []string
+	if err == nil {
+		proofs = find(z, declaration.ArchiveFile, manifestFile)
+	}
 	switch {
-	case err == nil && len(find(z, declaration.ArchiveFile, manifestFile)) > 0:
-		if find(z, declaration.ArchiveFile, manifestFile)[0] == manifestFile {
-			return verifyArchive(f.Data)
-		}
+	case proofs != nil && !startsAsZIP: // Only the last archive in such a file can be found, and there may be more.
+		return nil, fault.New(NoDeclaration, "", "%s is a wrapper with a declaration inside, such as Outlook's .msg or winmail.dat; "+
+			"save its attachments, and import each", book.BaseNamed(f).Name)
+	case proofs != nil && proofs[0] == manifestFile:
+		return verifyArchive(f.Data)
+	case proofs != nil:
 		return ReadDeclarationFolder(z)
-	case bytes.HasPrefix(start, []byte("PK")) && bytes.Contains(start, []byte(manifestFile)):
+	case startsAsZIP && bytes.Contains(start, []byte(manifestFile)):
 		return verifyArchive(f.Data) // it says what is damaged
+	case errors.Is(err, wholezip.ErrCutShort):
+		return nil, cutShort(book.BaseNamed(f).Name, err)
 	case bytes.Contains(start, []byte(`"custody-declaration/`)), book.BaseNamed(f).Name == declaration.DocumentFile, err == nil && isWorkbook(z):
-		return nil, fault.New(NoDeclaration, "", "this is a declaration without its proof; import its %s instead", declaration.ArchiveFile)
+		return nil, errLacksProof
 	}
 	if name := proof.LedgerNameOf(f.Data); name != "" {
 		return nil, fault.New(NoDeclaration, "", "this is a proof file of %s, and no declaration; ask the supplier for a declaration of the invoice",
 			selfkept.Describe(name))
 	}
-	return readAttachedReply(parse.Attachments(f.Data)...)
+	return nil, nil
 }
 
 const manifestFile = "manifest.json"
@@ -200,6 +211,10 @@ func verifyUnpacked(files fs.FS, folder string) (*Declaration, error) {
 func (d *Declaration) visit(item *provenance.Item, _ *summary.Summary) {
 	holds := func(s rules.Share) bool { return s.Owner.Equal(item.Custody) }
 	d.lent[item.ID] = !item.Set() && !slices.ContainsFunc(item.Title, holds)
+}
+
+func cutShort(name string, cause error) error {
+	return fault.New(CutShort, "", "%s cannot be read: %w; save it again, or ask the sender for it", name, cause)
 }
 
 func altered(cause error) error {

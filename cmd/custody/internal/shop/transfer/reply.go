@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"archive/zip"
 	"bytes"
 	"errors"
 	"fmt"
@@ -9,6 +8,7 @@ import (
 	"path"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 )
@@ -61,18 +61,6 @@ func readReply(files fs.FS) (reply *Declaration, _ error) {
 	return reply, nil
 }
 
-// readAttachedReply returns the first reply among some files, or nil.
-func readAttachedReply(attachments ...[]byte) (*Declaration, error) {
-	for _, content := range attachments {
-		if z, err := zip.NewReader(bytes.NewReader(content), int64(len(content))); err == nil {
-			if d, err := readReply(z); d != nil || err != nil {
-				return d, err
-			}
-		}
-	}
-	return nil, nil
-}
-
 // readReplyFolder also reads the folder that the supplier's program wrote, which has the archive.
 func readReplyFolder(files fs.FS) (*Declaration, error) {
 	archives, _ := fs.Glob(files, inquiry.ReplyPrefix+"*.zip") // the pattern is valid
@@ -83,5 +71,9 @@ func readReplyFolder(files fs.FS) (*Declaration, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readAttachedReply(content)
+	archive, err := wholezip.Open(bytes.NewReader(content), int64(len(content)))
+	if err != nil {
+		return nil, cutShort(archives[0], err)
+	}
+	return readReply(archive)
 }

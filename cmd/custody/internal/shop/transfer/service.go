@@ -23,6 +23,10 @@ const (
 	InStock       fault.Code = "number-in-stock"
 	OtherSigner   fault.Code = "other-signer"
 	Undecided     fault.Code = "invoice-has-other-goods"
+
+	CutShort       fault.Code = "file-cut-short"
+	NotImported    fault.Code = "attachment-not-imported"
+	NotAllImported fault.Code = "not-all-imported"
 )
 
 // Service imports declarations.

@@ -117,7 +117,8 @@ func (b *bench) reply(customer string) []byte {
 }
 
 func (b *bench) planReply(reply []byte) *transfer.Purchase {
-	return Must(b.Received.Plan(b.t.Context(), Must(transfer.ReadDeclaration(book.File{Name: "reply.eml", Data: reply})), origin.Bought{}))
+	e := transfer.ReadContents(book.File{Name: "reply.eml", Data: reply}).Enclosures[0]
+	return Must(b.Received.Plan(b.t.Context(), Must(e.Declaration, e.Err), origin.Bought{}))
 }
 
 func (b *bench) takeReply(reply []byte) *transfer.Purchase {

@@ -65,7 +65,8 @@ func (c *computer) relayQuestion() {
 		at := pick(c.world, c.computers)
 		take := func() {
 			at.open().request(func() {
-				p := must(at.Received.Plan(at.ctx, must(transfer.ReadDeclaration(book.File{Data: replies[i%2]})), origin.Bought{}))
+				e := transfer.ReadContents(book.File{Data: replies[i%2]}).Enclosures[0]
+				p := must(at.Received.Plan(at.ctx, must(e.Declaration, e.Err), origin.Bought{}))
 				at.log("reply %d: %s", i%2+1, p.Lines[0].Outcome)
 				noError(at.Received.Commit(at.ctx, p, false))
 			})

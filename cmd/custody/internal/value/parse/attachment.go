@@ -2,55 +2,158 @@ package parse
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
 	"io"
 	"mime"
 	"mime/multipart"
 	"net/mail"
 	"net/textproto"
 	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
 
-// Attachments returns the decoded parts of a saved e-mail and of messages forwarded in it, except images and web
-// pages. It returns nil if content is no MIME message.
-func Attachments(content []byte) [][]byte {
-	var a attachments
-	a.addMessage(bytes.TrimPrefix(content, []byte("\ufeff")), 0)
-	return a.files
+// mailPartsMax limits the parts of all messages in a file.
+const mailPartsMax = 10_000
+
+// Mail is what a saved e-mail or a mailbox (mbox) file contains.
+type Mail struct {
+	// Parts are those of all messages and of the messages forwarded in them, except images and web pages.
+	Parts []MailPart
+	// Damage is the first reason why Parts is incomplete, or nil.
+	Damage error
+
+	partsCount int
 }
 
-type attachments struct {
-	files [][]byte
-	parts int
+// MailPart is a decoded attachment, or the text of a message.
+type MailPart struct {
+	Name    string // of the file; empty if the message gives none
+	Content []byte
+	Message *Message // the innermost one that has the part
 }
 
-func (a *attachments) addMessage(content []byte, depth int) (isMessage bool) {
-	message, err := mail.ReadMessage(bytes.NewReader(content[len(envelope.Find(content)):]))
-	if err != nil || message.Header.Get("Content-Type") == "" {
+// Message is one e-mail.
+type Message struct {
+	Content []byte
+	Sent    time.Time // zero if it has no date
+}
+
+// ReadMail returns nil if content is neither a MIME message nor a mailbox of such messages.
+func ReadMail(content []byte) *Mail {
+	var m Mail
+	if !m.addMailbox(bytes.TrimPrefix(content, []byte("\ufeff")), 0) {
+		return nil
+	}
+	return &m
+}
+
+// Attachments returns the content of the parts that ReadMail finds, or nil. It does not report damage.
+func Attachments(content []byte) (files [][]byte) {
+	if m := ReadMail(content); m != nil {
+		for _, part := range m.Parts {
+			files = append(files, part.Content)
+		}
+	}
+	return files
+}
+
+// nextMessage matches the line that starts a further message of a mailbox, and the start of that message's header.
+// Not every mail program escapes other lines that start with "From ".
+var nextMessage = lazyregexp.New(`\nFrom [^\n]*\n[!-9;-~]+:`)
+
+// addMailbox adds one message, or all those of a mailbox. It reports whether any is a MIME message.
+func (m *Mail) addMailbox(content []byte, depth int) (isMail bool) {
+	for bytes.HasPrefix(content, []byte("From ")) {
+		separator := nextMessage.Find(content)
+		if separator == nil {
+			break
+		}
+		end := bytes.Index(content, separator) + 1
+		if m.addMessage(content[:end], depth) {
+			isMail = true
+		}
+		content = content[end:]
+	}
+	return m.addMessage(content, depth) || isMail
+}
+
+func (m *Mail) addMessage(content []byte, depth int) (isMessage bool) {
+	parsed, err := mail.ReadMessage(bytes.NewReader(content[len(envelope.Find(content)):]))
+	if err != nil {
+		if bytes.HasPrefix(content, []byte("From ")) && bytes.Contains(content, []byte("\nContent-Type:")) {
+			m.noteDamage(errors.New("the header of a message is damaged"))
+		}
 		return false
 	}
-	a.addPart(textproto.MIMEHeader(message.Header), message.Body, depth+1)
+	if parsed.Header.Get("Content-Type") == "" {
+		return false
+	}
+	sent, _ := parsed.Header.Date() // A draft has no date.
+	m.addPart(&Message{content, sent}, textproto.MIMEHeader(parsed.Header), parsed.Body, depth+1)
 	return true
 }
 
-func (a *attachments) addPart(header textproto.MIMEHeader, body io.Reader, depth int) {
-	a.parts++
+func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Reader, depth int) {
+	if m.partsCount++; m.partsCount > mailPartsMax || depth > depthMax {
+		m.noteDamage(fmt.Errorf("it has more than %d parts, or more than %d levels of them", mailPartsMax, depthMax))
+		return
+	}
 	mediaType, parameters, _ := mime.ParseMediaType(header.Get("Content-Type"))
-	if depth > depthMax || strings.HasPrefix(mediaType, "image/") || mediaType == "text/html" {
+	if strings.HasPrefix(mediaType, "image/") || mediaType == "text/html" {
 		return
 	}
 	body = decoded(header, body)
-	if !strings.HasPrefix(mediaType, "multipart/") {
-		// Half a table could end in half a country's name.
-		if content, err := io.ReadAll(body); err == nil && !a.addMessage(content, depth) {
-			a.files = append(a.files, content)
-		}
+	if strings.HasPrefix(mediaType, "multipart/") {
+		m.addMultipart(message, body, parameters["boundary"], depth)
 		return
 	}
-	for parts := multipart.NewReader(body, parameters["boundary"]); a.parts < partsMax; {
+	name := fileName(header, parameters)
+	content, err := io.ReadAll(body)
+	if err != nil { // Half a table could end in half a country's name.
+		m.noteDamage(fmt.Errorf("%.80q is cut short or damaged", cmp.Or(name, mediaType)))
+		return
+	}
+	if !m.addMailbox(content, depth) {
+		m.Parts = append(m.Parts, MailPart{name, content, message})
+	}
+}
+
+func (m *Mail) addMultipart(message *Message, body io.Reader, boundary string, depth int) {
+	// Package multipart reports a normal end if the message is cut in the header of a part.
+	content, err := io.ReadAll(body)
+	if err != nil || !bytes.Contains(content, []byte("--"+boundary+"--")) {
+		m.noteDamage(errors.New("a message is cut short"))
+	}
+	parts := multipart.NewReader(bytes.NewReader(content), boundary)
+	for m.partsCount <= mailPartsMax {
 		part, err := parts.NextRawPart()
-		if err != nil {
+		if errors.Is(err, io.EOF) {
 			return
 		}
-		a.addPart(part.Header, part, depth+1)
+		if err != nil {
+			m.noteDamage(errors.New("a message is damaged"))
+			return
+		}
+		m.addPart(message, part.Header, part, depth+1)
 	}
+}
+
+func (m *Mail) noteDamage(err error) {
+	if m.Damage == nil {
+		m.Damage = err
+	}
+}
+
+// fileName returns the name of an attachment, given its header and the parameters of its Content-Type.
+func fileName(header textproto.MIMEHeader, typeParameters map[string]string) string {
+	_, disposition, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
+	name := cmp.Or(disposition["filename"], typeParameters["name"])
+	if plain, err := new(mime.WordDecoder).DecodeHeader(name); err == nil {
+		return plain
+	}
+	return name
 }

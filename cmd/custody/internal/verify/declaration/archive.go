@@ -16,6 +16,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/wholezip"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 )
 
@@ -81,7 +82,7 @@ func openFolder(folder fs.FS) (*archive, error) {
 
 func openZIP(r io.ReaderAt, size int64) (*zip.Reader, error) {
 	limited := &limitedReaderAt{r, directoryBytesMax}
-	z, err := zip.NewReader(limited, size)
+	z, err := wholezip.Open(limited, size)
 	if err != nil {
 		return nil, fmt.Errorf("it is not a whole ZIP archive: %w", err)
 	}

@@ -51,7 +51,7 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 		return r, invalid("items", errors.New("choose the goods in one way: items, all, shipment or sale"))
 	}
 	if len(in.Items) > 0 && p.err == nil {
-		request.Items, p.err = c.items(in.Items)
+		request.Items, p.err = c.currentItems(in.Items)
 	}
 	namesOthers := in.Shipment != "" || in.Sale != "" || in.NameSuppliers || slices.ContainsFunc(request.Items, c.isGone)
 	if namesOthers {

@@ -57,8 +57,10 @@ type call struct {
 	lane  *lane
 	http  *http.Request
 
-	key    dealer.RequestKey // these two are of a write
-	accept []string
+	// These fields are of a write.
+	key     dealer.RequestKey
+	accept  []string
+	lookups []lookup
 }
 
 type callKey struct{}
@@ -93,6 +95,9 @@ func (s *server) guard(r route) func(huma.Context, func(huma.Context)) {
 			if err == nil {
 				err = c.need(scope, "this operation")
 			}
+		}
+		if err == nil {
+			err = checkURL(request.URL)
 		}
 		if limit := laneLimits[r.lane].bodyBytes; err == nil && request.ContentLength > limit {
 			err = newProblem(http.StatusRequestEntityTooLarge, TooLarge, fmt.Sprintf("the body has %d bytes, and may have %d", request.ContentLength, limit))

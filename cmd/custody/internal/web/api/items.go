@@ -156,7 +156,11 @@ func (c *call) item(name string, prefer ...dealer.State) (ledger.ItemID, error) 
 		return id, nil
 	}
 	id, err := c.shop.ResolveItem(c.ctx, "stock:"+name, prefer...)
-	if code := fault.CodeOf(err); err == nil || code != "" && code != dealer.SeveralDeliveries {
+	if err == nil {
+		c.lookups = append(c.lookups, lookup{name, prefer, id})
+		return id, nil
+	}
+	if code := fault.CodeOf(err); code != "" && code != dealer.SeveralDeliveries {
 		return id, err
 	}
 	lines, _ := c.shop.Matching(dealer.Query{Text: name, Past: true}) // err says that the book fails

@@ -74,7 +74,7 @@ func listGaps(c *call, in *Page) (list GapList, err error) {
 // AnswerRequest records a supplier's answer: typed in, or as the file that it sent back.
 type AnswerRequest struct {
 	Envelope
-	File        *Attachment `json:"file,omitempty" doc:"Without material: a filled-in request, a reply, a declaration, or an e-mail with one. With material: the letter that says so."`
+	File        *Attachment `json:"file,omitempty" doc:"Without material: a filled-in request, a reply, a declaration, or an e-mail or mailbox with any number of them. With material: the letter that says so."`
 	SkipBadRows bool        `json:"skip_bad_rows,omitempty"`
 	Supplier    string      `json:"supplier,omitempty" maxLength:"200"`
 	Invoice     string      `json:"invoice,omitempty" maxLength:"200" doc:"It is only about this invoice."`
@@ -108,50 +108,47 @@ type Withheld struct {
 }
 
 func recordAnswer(c *call, in AnswerRequest) (r AnswerResult, err error) {
+	items, err := c.currentItems(in.Items)
+	if err != nil {
+		return r, err
+	}
 	if err := c.shop.Sync(c.ctx); err != nil {
 		return r, err
 	}
 	t := origin.TypedAnswer{
-		Supplier: in.Supplier, Material: in.Material, Invoice: in.Invoice, ByPhone: in.ByPhone,
+		Items: items, Supplier: in.Supplier, Material: in.Material, Invoice: in.Invoice, ByPhone: in.ByPhone,
 		Reply: inquiry.Reply{Source: in.Source, Countries: in.Countries, GrownIn: in.GrownIn, Producer: in.Producer, Refiner: in.Refiner, RefinerID: in.RefinerID},
 	}
 	if in.File != nil {
 		t.File = in.File.file()
 	}
-	var answer *origin.Answer
-	switch {
-	case in.Material != "":
-		if t.Items, err = c.items(in.Items); err == nil {
-			answer, err = c.shop.Supplier.PlanTypedAnswer(c.ctx, t)
+	if in.Material == "" {
+		if in.File == nil || t.Reply != (inquiry.Reply{}) || len(in.Items) > 0 {
+			return r, invalid("material", errors.New("name the material, or send only the supplier's file"))
 		}
-		if err == nil {
-			err = exactly(origin.UnknownSupplier, "supplier", in.Supplier, answer.Supplier)
-		}
-	case in.File == nil || t.Reply != inquiry.Reply{} || len(in.Items) > 0:
-		err = invalid("material", errors.New("name the material, or send only the supplier's file"))
-	default:
-		if d, err := transfer.ReadDeclaration(t.File); err != nil {
-			return r, err
-		} else if d != nil {
-			return takeDeclaration(c, d, in)
-		}
-		var returned *origin.Returned
-		if returned, err = readReturned(t.File); err == nil {
-			answer, err = c.shop.Supplier.PlanReturned(c.ctx, returned)
-		}
+		return takeAnswerFile(c, in)
 	}
+	answer, err := c.shop.Supplier.PlanTypedAnswer(c.ctx, t)
 	if err != nil {
 		return r, err
 	}
+	if err := exactly(origin.UnknownSupplier, "supplier", in.Supplier, answer.Supplier); err != nil {
+		return r, err
+	}
+	return takeAnswer(c, answer, in)
+}
+
+// takeAnswer records a planned answer, unless it has a warning that the caller has not accepted.
+func takeAnswer(c *call, answer *origin.Answer, in AnswerRequest) (_ AnswerResult, err error) {
 	var doubts []dealer.Warning
 	if doubt := answer.CuttingDoubt(); doubt != "" {
 		doubts = append(doubts, dealer.Warning{Code: CuttingCountry, Message: doubt})
 	}
+	for _, g := range answer.WarningGroups() {
+		doubts = append(doubts, dealer.Warning{Code: g.Code, Message: telling.Capital(g.String()) + "."})
+	}
 	if err = c.decide(doubts); err == nil {
 		err = c.shop.Supplier.CommitAnswer(c.ctx, answer, in.SkipBadRows)
-	}
-	for _, g := range answer.WarningGroups() { // bad news is never held up
-		doubts = append(doubts, dealer.Warning{Code: g.Code, Routine: true, Message: telling.Capital(g.String()) + "."})
 	}
 	if text := answer.LotReach(); text != "" {
 		doubts = append(doubts, dealer.Warning{Code: registry.OwnersTold, Routine: true, Message: text})
@@ -163,12 +160,23 @@ func recordAnswer(c *call, in AnswerRequest) (r AnswerResult, err error) {
 	}, err
 }
 
-func readReturned(f book.File) (*origin.Returned, error) {
-	returned, err := origin.ReadReturned(f)
-	if returned == nil && err == nil {
-		err = invalid("file", errors.New("this is no request for origins, and no answer to one"))
+var errNoRequest = errors.New("this is no request for origins, and no answer to one")
+
+// readRequest returns the one request in a customer's file.
+func readRequest(f book.File) (*origin.Returned, error) {
+	enclosures := transfer.ReadContents(f).Enclosures
+	for _, e := range enclosures {
+		if e.Err != nil {
+			return nil, e.Err
+		}
 	}
-	return returned, err
+	if len(enclosures) == 0 || enclosures[0].Returned == nil {
+		return nil, invalid("file", errNoRequest)
+	}
+	if len(enclosures) > 1 {
+		return nil, invalid("file", errors.New("the file has several requests; send each workbook by itself"))
+	}
+	return enclosures[0].Returned, nil
 }
 
 func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r AnswerResult, err error) {
@@ -178,11 +186,16 @@ func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r Answ
 	}
 	var concerns []telling.Concern
 	for _, l := range p.Lines {
-		if l.Outcome == transfer.ToRegister { // news on goods that the business has is never held up
+		if l.Outcome == transfer.ToRegister { // A stop or warning on goods that the business has is never held up.
 			concerns = append(concerns, l.Concerns...)
 		}
 	}
 	doubts := concernWarnings(concerns)
+	for _, l := range p.Lines {
+		for _, conflict := range l.Conflicts {
+			doubts = append(doubts, dealer.Warning{Code: origin.ContraryFinding, Message: l.Numbers() + ": " + conflict})
+		}
+	}
 	if p.OtherSigner && p.IsReply {
 		doubts = append(doubts, dealer.Warning{Code: transfer.OtherSigner, Message: "The supplier's earlier declarations came from another ledger or signer."})
 	}
@@ -286,7 +299,7 @@ type Opened struct {
 }
 
 func openRequest(c *call, in OpenRequest) (r Opened, err error) {
-	returned, err := readReturned(in.File.file())
+	returned, err := readRequest(in.File.file())
 	if err != nil {
 		return r, err
 	}

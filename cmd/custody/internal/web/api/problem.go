@@ -50,6 +50,7 @@ type Problem struct {
 	Warnings []Warning     `json:"warnings,omitempty" doc:"With the code not-accepted."`
 	Items    []string      `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
 	Import   *ImportResult `json:"import,omitempty" doc:"What a refused list lacks."`
+	Others   *AnswerResult `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
 }
 
 func newProblem(status int, code fault.Code, detail string) *Problem {

@@ -110,7 +110,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	ctx, cancel := context.WithTimeout(c.server.ctx, workTimeout)
 	defer cancel()
 	c.ctx = ctx
-	err = run()
+	err = c.followLots(run)
 	c.account.KeepPromises(err)
 	if !c.shop.DryRun && !errors.Is(err, client.ErrUnreachable) { // so that the next request sees it
 		ctx, cancel := context.WithTimeout(ctx, syncTimeout)
@@ -126,7 +126,14 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 // execute records the plans of a request, or returns the result of its first run.
 func (c *call) execute(plan func() (*dealer.Batch, error)) (Result, error) {
 	var decided *dealer.Batch
-	done, err := c.shop.Execute(c.ctx, dealer.Operation{Key: c.key, Plan: plan, TakesPart: true, Decide: func(b *dealer.Batch) error {
+	planAfterSync := func() (*dealer.Batch, error) {
+		// A command may have taken a part of a lot while this request waited, and the rest of the lot has a new id.
+		if err := c.shop.SyncLedger(c.ctx); err != nil {
+			return nil, err
+		}
+		return plan()
+	}
+	done, err := c.shop.Execute(c.ctx, dealer.Operation{Key: c.key, Plan: planAfterSync, TakesPart: true, Decide: func(b *dealer.Batch) error {
 		decided = b
 		return c.decide(b.Warnings)
 	}})

@@ -23,24 +23,56 @@ type answerReview struct {
 	Remarks  site.Excerpt[string]
 }
 
-// takeOriginFile imports a declaration, a reply, an answer or a customer's request. It reports whether the file is any of them.
+// takeOriginFile imports the declarations, replies, answers and customers' requests in a file. It reports whether the file has any.
 func (t *task) takeOriginFile(field string) (bool, error) {
-	if d, err := transfer.ReadDeclaration(t.file(field)); err != nil {
-		return true, fault.At(field, err)
-	} else if d != nil {
-		return true, t.takeDeclaration(d, field)
+	contents := transfer.ReadContents(t.file(field))
+	t.Notices = append(t.Notices, contents.Notices()...)
+	switch len(contents.Enclosures) {
+	case 0:
+		return false, nil
+	case 1:
+		return true, t.takeEnclosure(contents.Enclosures[0], field)
 	}
-	returned, err := origin.ReadReturned(t.file(field))
-	if returned == nil {
-		return err != nil, fault.At(field, err)
+	return true, t.takeSeveral(contents, field)
+}
+
+// takeSeveral asks about each enclosure in turn, and goes on after one that fails or is declined.
+func (t *task) takeSeveral(contents transfer.Contents, field string) error {
+	whole := t.Ctx
+	defer func() { t.Ctx = whole }()
+	var failed []string
+	for n, e := range contents.Enclosures {
+		title := contents.Title(n)
+		t.Ctx, _ = dealer.NewAction(whole) // Each answer is undone by itself.
+		t.Text, t.Mails = "", nil          // The replies that were offered so far would lack this answer.
+		if err := t.takeEnclosure(e, field); err != nil {
+			failed = append(failed, title)
+			t.Text = site.Sentence(err.Error())
+		}
+		t.Notices = append(t.Notices, telling.Capital(title)+": "+t.Text)
 	}
-	if isCustomers, err := t.Dealer.Supplier.IsCustomers(returned); err != nil {
-		return true, err
+	if failed != nil {
+		t.Text = ""
+		return contents.Incomplete(failed)
+	}
+	t.Text = "Imported " + telling.Count(len(contents.Enclosures), "answer") + "."
+	return nil
+}
+
+func (t *task) takeEnclosure(e transfer.Enclosure, field string) error {
+	if e.Err != nil {
+		return fault.At(field, e.Err)
+	}
+	if e.Declaration != nil {
+		return t.takeDeclaration(e.Declaration, field)
+	}
+	if isCustomers, err := t.Dealer.Supplier.IsCustomers(e.Returned); err != nil {
+		return err
 	} else if isCustomers {
-		return true, t.openRequest(returned, field)
+		return t.openRequest(e.Returned, field)
 	}
-	return true, t.takeAnswer(func() (*origin.Answer, error) {
-		answer, err := t.Dealer.Supplier.PlanReturned(t.Ctx, returned)
+	return t.takeAnswer(func() (*origin.Answer, error) {
+		answer, err := t.Dealer.Supplier.PlanReturned(t.Ctx, e.Returned)
 		return answer, fault.At(field, err)
 	})
 }

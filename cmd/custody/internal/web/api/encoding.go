@@ -1,0 +1,77 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+)
+
+// strictJSON refuses text that is not Unicode. Package json would replace each bad character with U+FFFD, so that
+// two different stock numbers could become the same one.
+var strictJSON = huma.Format{
+	Marshal: huma.DefaultJSONFormat.Marshal,
+	Unmarshal: func(body []byte, value any) error {
+		if err := checkUnicode(body); err != nil {
+			return err
+		}
+		return json.Unmarshal(body, value)
+	},
+}
+
+// escapeBytes is the length of an escape such as \u00e9.
+const escapeBytes = 6
+
+// checkUnicode returns an error if JSON text is not UTF-8, or has an escape for half of a surrogate pair.
+func checkUnicode(body []byte) error {
+	if !utf8.Valid(body) {
+		return errors.New("the text is not UTF-8; encode it as UTF-8, whatever charset the request names")
+	}
+	for rest := body; ; {
+		backslash := bytes.IndexByte(rest, '\\')
+		if backslash < 0 {
+			return nil
+		}
+		rest = rest[backslash:]
+		first := escapedRune(rest)
+		switch {
+		case !utf16.IsSurrogate(first):
+			rest = rest[min(2, len(rest)):] // The second byte may be a backslash, which starts no escape.
+		case utf16.DecodeRune(first, escapedRune(rest[escapeBytes:])) == unicode.ReplacementChar:
+			return fmt.Errorf("%s at byte %d is half of a surrogate pair; send whole characters", rest[:escapeBytes], len(body)-len(rest))
+		default:
+			rest = rest[2*escapeBytes:]
+		}
+	}
+}
+
+// escapedRune returns the value of the \u escape that text starts with, or 0 if it starts with something else.
+func escapedRune(text []byte) rune {
+	if len(text) < escapeBytes || !bytes.HasPrefix(text, []byte(`\u`)) {
+		return 0
+	}
+	value, err := strconv.ParseUint(string(text[2:escapeBytes]), 16, 16)
+	if err != nil {
+		return 0
+	}
+	return rune(value)
+}
+
+// checkURL returns a problem unless the path and the query are UTF-8 once they are unescaped.
+func checkURL(u *url.URL) error {
+	query, err := url.QueryUnescape(u.RawQuery)
+	if err != nil || !utf8.ValidString(u.Path) || !utf8.ValidString(query) {
+		return newProblem(http.StatusBadRequest, fault.Invalid, "the path or query is not percent-encoded UTF-8; write Ö as %C3%96, for example")
+	}
+	return nil
+}
