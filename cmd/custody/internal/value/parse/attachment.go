@@ -125,8 +125,12 @@ func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Re
 func (m *Mail) addMultipart(message *Message, body io.Reader, boundary string, depth int) {
 	// Package multipart reports a normal end if the message is cut in the header of a part.
 	content, err := io.ReadAll(body)
-	if err != nil || !bytes.Contains(content, []byte("--"+boundary+"--")) {
+	_, epilogue, isClosed := bytes.Cut(content, []byte("--"+boundary+"--"))
+	if err != nil || !isClosed {
 		m.noteDamage(errors.New("a message is cut short"))
+	}
+	if bytes.Contains(bytes.ToLower(epilogue), []byte("\ncontent-type:")) {
+		m.noteDamage(errors.New("another message follows, without a mailbox's separator"))
 	}
 	parts := multipart.NewReader(bytes.NewReader(content), boundary)
 	for m.partsCount <= mailPartsMax {

@@ -28,6 +28,7 @@ func TestReadMail(t *testing.T) {
 		"attached mailbox": {"Content-Type: application/mbox\n\n" + madeUpMailbox, []string{"a", "b"}, false},
 		"cut in a file":    {strings.TrimSuffix(madeUpMailbox, "\n--b--\n"), []string{"a"}, true},
 		"cut after a file": {strings.TrimSuffix(madeUpMailbox, "--\n") + "\n", []string{"a", "b"}, true},
+		"joined messages":  {withFile("a") + withFile("b"), []string{"a"}, true},
 		"bad base64":       {"Content-Type: text/csv; name=a\nContent-Transfer-Encoding: base64\n\nY*==", nil, true},
 		"too deep":         {strings.Repeat("Content-Type: message/rfc822\n\n", depthMax) + withFile("a"), nil, true},
 		"at the limit":     {strings.Repeat(mailboxLine+"Content-Type: text/plain\n\n", mailPartsMax), nil, false},
