@@ -124,6 +124,9 @@ func (g originGroup) fullName(amongMany bool) string {
 		if weighed {
 			inAll = "(" + weight + " in all)"
 		}
+	case weighed && count == "" && IsStone(m.Material):
+		amount = ""
+		inAll = "(" + weight + " " + TotalWeight + ")"
 	case !weighed && count == "1" && amongMany:
 		amount = "single"
 	}

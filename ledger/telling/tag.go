@@ -1,6 +1,7 @@
 package telling
 
 import (
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -30,6 +31,28 @@ func (t Tag) Weight(micrograms uint64, m custodyv1.Material, count uint32) strin
 	return write(micrograms, m)
 }
 
+// IsUncounted reports whether matter is stones that nobody counted. There may be one stone or many.
+func IsUncounted(m rules.Matter) bool {
+	return IsStone(m.Material) && m.Form == custodyv1.Form_FORM_BULK
+}
+
+// WeightOf writes the known weight of a part, so that no reader takes the weight of several stones for that of one.
+// The weight of uncounted stones always says that it is a total. That of counted stones says so on a paper.
+func (t Tag) WeightOf(m rules.Matter) string {
+	const several = 2
+	isCounted := IsStone(m.Material) && m.Count > 1
+	switch {
+	case isCounted && t.Total, IsUncounted(m) && t.Total && t.Terse: // a price tag has room only for "ctw"
+		return t.Weight(m.Mass, m.Material, several)
+	case isCounted && t.Scale, IsUncounted(m):
+		return t.Weight(m.Mass, m.Material, 1) + " " + TotalWeight
+	}
+	return t.Weight(m.Mass, m.Material, 1)
+}
+
+// TotalWeight follows the weight of several stones.
+const TotalWeight = "total weight"
+
 // PartName names a part. As in the trade, a stone is natural unless the name says otherwise.
 func (t Tag) PartName(part summary.Part) string {
 	m, d := part.Matter, part.Description
@@ -38,7 +61,7 @@ func (t Tag) PartName(part summary.Part) string {
 	}
 	var weight string
 	if m.Mass > 0 {
-		weight = t.Weight(m.Mass, m.Material, m.Count)
+		weight = t.WeightOf(m)
 	} else if !t.Terse {
 		weight = "(" + WeightUnknown + ")"
 	}

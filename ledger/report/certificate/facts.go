@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -32,7 +33,7 @@ func FactsIn(s *summary.Summary, tag telling.Tag) (facts look.Facts) {
 	facts.Add("Treatment", telling.Capital(telling.Treatments(s)))
 	facts.Add("Metal", metals(s, tag))
 	if s.Matter.Form == custodyv1.Form_FORM_PIECE || len(stones) == 0 {
-		facts.Add("Total weight", weightFact(tag, s.Matter.Mass, 0, 1))
+		facts.Add("Total weight", weightFact(tag, rules.Matter{Mass: s.Matter.Mass}))
 	}
 	if s.Matter.Incomplete {
 		facts.Add("Further parts", "It may have parts that are not listed")
@@ -53,7 +54,10 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 	}
 	facts.Add("Stone", telling.Capital(name)+telling.NatureMark(stone))
 	facts.Add("Shape", telling.Capital(d.GetShape()))
-	facts.Add("Weight", weightFact(telling.Tag{Total: true, Scale: true}, m.Mass, m.Material, m.Count))
+	if telling.IsUncounted(m) {
+		facts.Add("Number of stones", "Not recorded")
+	}
+	facts.Add("Weight", weightFact(telling.Tag{Total: true, Scale: true}, m))
 	facts.Add("Color", telling.Capital(d.GetColour()))
 	facts.Add("Clarity", d.GetClarity())
 	facts.Add("Grade", telling.Grade(d))
@@ -63,11 +67,11 @@ func stoneFacts(stone summary.Part) (facts look.Facts) {
 }
 
 // weightFact returns the value for a label that already says "weight".
-func weightFact(tag telling.Tag, micrograms uint64, material custodyv1.Material, count uint32) string {
-	if micrograms == 0 {
+func weightFact(tag telling.Tag, m rules.Matter) string {
+	if m.Mass == 0 {
 		return "Unknown"
 	}
-	return tag.Weight(micrograms, material, count)
+	return tag.WeightOf(m)
 }
 
 // numbers lists those of the item and of its parts.

@@ -68,6 +68,9 @@ func (s *Service) SyncLedger(ctx context.Context) error {
 	if err := s.LossCheck.findLosses(ctx); err != nil {
 		return err
 	}
+	if err := s.describeTotalWeights(); err != nil && !book.IsFull(err) {
+		return err
+	}
 	saved, err := s.Book.Synced()
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import { wordOfPaper } from './standing.js';
 import { papersOfPart, treatmentsOf, undisclosedTreatments } from './treatments.js';
 import { concernView, confirmedAt, statusOf } from './verdict.js';
 import { capital, country, day, isStone, listed, nameOf, numbersOf, originLines, outsiderName, phrase, qualified } from './words.js';
-import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weight } from './words.js';
+import { changesOf, concernText, documentName, gradingLines, shownPaper, sourcesOf, stepOf, stonesOf, weightTogether, weight } from './words.js';
 import { lossOf, partLabel, routeText, treatmentWords, whoSays, withArticle, word } from './words.js';
 
 const drawnMax = 40;
@@ -224,7 +224,7 @@ function aboutRecord(item, { state, since, file }) {
     el('p', 'Your device checked the entries themselves.', since && ' No signed summary was available, so later corrections to its lot are not shown.'),
     el('details', el('summary', 'For customs, insurers and auditors'), facts({
       'Tariff': goods.hs_code && `HS ${goods.hs_code.slice(0, 4)}.${goods.hs_code.slice(4)}`,
-      'Weight': capital(weight(goods)),
+      'Weight': capital(goods.mass ? weightTogether([goods]) : weight(goods)),
       'Numbers': numbersOf(goods).join(', '),
       'Made in': goods.processed_in && country(goods.processed_in),
       'Customs origin': goods.customs_origin && country(goods.customs_origin),

@@ -1,5 +1,5 @@
 // What the page shows of verified summaries. Concerns and their ranks are the summary's own.
-import { hex, sum, unique } from './bytes.js';
+import { hex, unique } from './bytes.js';
 import { drawing, el, facts, fold } from './dom.js';
 import { fingerprintOf } from './link.js';
 import { ownersCard, roleOf } from './owners.js';
@@ -10,7 +10,7 @@ import { keyedHash } from './summary.js';
 import { materialsOf, qualifiedConcern, summaryCorrections, summaryRoute, summaryTreatments } from './summarywords.js';
 import { concernView, endedWords, headingOf } from './verdict.js';
 import { capital, concernText, country, day, documentTitle, gradingLines, listed, nameOf, qualified } from './words.js';
-import { numbersOf, partLabel, phrase, stonesOf, weight, withArticle, word } from './words.js';
+import { numbersOf, partLabel, phrase, stonesOf, weightTogether, weight, withArticle, word } from './words.js';
 /** @import { Concern, Document, Members, Summary } from './summarytypes.js' */
 /** @import { Material } from './summarywords.js' */
 
@@ -134,7 +134,7 @@ function originHeading(materials) {
 
 /** @type {(material: Material) => unknown} */
 function materialRow({ name, parts, place, partial, disputed, word, who, asides, alsoNamed, namedLate, sorted }) {
-  const mass = parts.every(part => part.mass) && weight({ ...parts[0], mass: sum(parts.map(part => part.mass)) });
+  const mass = parts.every(part => part.mass) && weightTogether(parts);
   const claim = phrase(disputed && 'disputed: the record says', partial && 'some', place) + (partial ? '; the rest is unknown' : '');
   const sign = drawing(`icon-${!disputed && bases[word.basis ?? 0] || 'unknown'}`, 'says');
   const [title, ...details] = name.split(/ (?=\()/);

@@ -176,6 +176,16 @@ function stoneCount(parts) {
   return counts.includes(0) ? '' : phrase(parts.some(part => part.count_basis === 'estimated') && 'about', sum(counts));
 }
 
+/**
+ * The weight of some weighed parts together. It says "total weight" unless they are metal or one stone, as telling.Tag.WeightOf does.
+ * @param {any[]} parts
+ * @returns {string}
+ */
+export function weightTogether(parts) {
+  const [first] = parts, isSeveral = parts.length > 1 || first.count > 1 || first.form === 'bulk';
+  return phrase(weight({ ...first, mass: sum(parts.map(part => part.mass)) }), isStone(first) && isSeveral && 'total weight');
+}
+
 /** Names the stones after the first, by number if they are of its kind. */
 function otherStones([first, ...rest]) {
   const count = stoneCount(rest), isAlike = part => sameMaterial(part, first) && part.nature === first.nature;
@@ -196,7 +206,7 @@ export function nameOf(goods, own) {
     return [kind, metal && alloyName(metal), stones[0] && nameOf(stones[0]), stones[1] && `and ${otherStones(stones)}`].filter(Boolean).join(', ');
   }
   if (goods.unlisted) return noun(goods);
-  const mass = goods.mass ? weight(goods) : `(${weight(goods)})`;
+  const mass = goods.mass ? weightTogether([goods]) : `(${weight(goods)})`;
   if (goods.material === 'metal') return phrase(alloyName(goods), mass);
   const { shape, colour, clarity, grade } = goods.description;
   const cut = goods.stage === 'rough' ? 'rough' : { emerald: 'emerald-cut', rose: 'rose-cut', other: '' }[shape] ?? shape;
@@ -277,8 +287,10 @@ function groupName(parts, alike) {
   const findsNature = ({ code, paper, advisory }) => code === 'contrary_finding' && (advisory ? advisory.finding === 'nature' : findsOtherNature(paper));
   const isDisputed = part => part.nature_disputed ?? part.origin.some(source => source.history().warnings.some(findsNature));
   const disputed = first.nature === 'natural' && parts.some(isDisputed), count = isPlural(parts) && stoneCount(parts);
-  const amount = count || mass || stoneCount(parts) === '1' && alike.some(isPlural) && 'single';
-  return phrase(amount, nature, name, count && mass && `(${mass} in all)`, number && `(${number})`, disputed && '(nature disputed)');
+  const isUncounted = isStone(first) && !stoneCount(parts);
+  const amount = count || !isUncounted && mass || stoneCount(parts) === '1' && alike.some(isPlural) && 'single';
+  const total = mass && (count ? `(${mass} in all)` : isUncounted && `(${mass} total weight)`);
+  return phrase(amount, nature, name, total, number && `(${number})`, disputed && '(nature disputed)');
 }
 
 /** One line for each group of stones and each metal, and one for all that is unknown. */

@@ -101,6 +101,9 @@ func WithReference(reference ledger.Reference) Selection {
 	return Selection{where: `reference = ?`, args: []any{reference[:]}}
 }
 
+// Everything selects all items, also those that are gone.
+func Everything() Selection { return Selection{where: `true`} }
+
 // SinceRefresh selects the items whose copy is newer than what Refresh has stored.
 func SinceRefresh() Selection { return Selection{where: `v.entry > items.entry`} }
 
@@ -255,6 +258,11 @@ func (t *Tx) SetCopy(v Copy, size uint64) {
 	t.exec(`INSERT OR REPLACE INTO views SELECT ?1, ?2, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
 		WHERE NOT EXISTS (SELECT 1 FROM views WHERE item = ?1 AND size > ?2)`,
 		v.ID.String(), size, v.Entry, string(v.Place), v.Contested, v.Stone, v.Report, v.Keywords, v.Micrograms, v.Goods.Reference, view, goods)
+}
+
+// SetDescription replaces the Stone of an item's row.
+func (t *Tx) SetDescription(item ledger.ItemID, description string) {
+	t.exec(`UPDATE views SET stone = ?2 WHERE item = ?1 AND stone != ?2`, item.String(), description)
 }
 
 // AddPartner puts a party into the address book, without a name.

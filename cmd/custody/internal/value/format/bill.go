@@ -25,7 +25,7 @@ var GoodsFacts = []Fact{
 		}
 		return vocabulary.Decimal(g.Mass.GetMicrograms(), custodyv1.Unit_UNIT_GRAM)
 	}},
-	{"bill", false, Bill},
+	{"bill", false, func(g *registration) string { return forSpreadsheets.bill(g, telling.WeightUnknown) }},
 	{"serial", false, func(g *registration) string {
 		id := firstID(g, custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL)
 		return words.Join(":", id.GetIssuer(), id.GetNumber())
@@ -121,6 +121,12 @@ func (s style) billLine(l *custodyv1.BillLine, unweighed string) string {
 	isStone := telling.IsStone(l.Material)
 	if isStone && (l.Count > 0 || l.Form == custodyv1.Form_FORM_SINGLE) {
 		count = strconv.Itoa(int(max(l.Count, 1)))
+	}
+	switch isTotal := weight != "" && telling.IsUncounted(telling.MatterOf(l)); {
+	case isTotal && s == forPeople:
+		weight += " " + telling.TotalWeight
+	case isTotal && s == forSpreadsheets:
+		weight = parse.FormatCarats(l.Mass.Micrograms) + " ctw"
 	}
 	stage := strings.TrimPrefix(words.Of(l.Stage), "polished")
 	parts := []string{words.Join(" ", count, stage, words.InFull(l.Nature), name, weight)}

@@ -38,7 +38,12 @@ var Facts = []Fact{
 		}
 		return caratCell(g.Mass.GetMicrograms())
 	}},
-	{"pieces", true, func(g *registration) string { return strconv.Itoa(int(max(g.Count, 1))) }},
+	{"pieces", true, func(g *registration) string {
+		if telling.IsUncounted(telling.MatterOf(g)) {
+			return ""
+		}
+		return strconv.Itoa(int(max(g.Count, 1)))
+	}},
 	{"shape", false, func(g *registration) string { return g.Description.GetShape() }},
 	{"colour", false, func(g *registration) string { return g.Description.GetColour() }},
 	{"clarity", false, func(g *registration) string { return g.Description.GetClarity() }},

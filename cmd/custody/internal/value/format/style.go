@@ -17,9 +17,10 @@ import (
 type style int
 
 const (
-	exact       style = iota
-	forPrograms       // exact, with the short form lab-grown that programs match
-	forPeople         // grams as on a price tag, and fineness to a tenth where whole thousandths would say pure
+	exact           style = iota
+	forPrograms           // exact, with the short form lab-grown that programs match
+	forSpreadsheets       // exact, with "ctw" for the weight of uncounted stones
+	forPeople             // grams as on a price tag, and fineness to a tenth where whole thousandths would say pure
 )
 
 // Phrase is a description of goods or their origin in every style. JSON has the one for programs.
