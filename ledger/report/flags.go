@@ -51,6 +51,7 @@ var flagCodes = map[summary.Code]string{
 	summary.DisputeUpheld:     FlagUpheld,
 	summary.OriginFound:       FlagContrary,
 	summary.DocumentsDiffer:   FlagContrary,
+	summary.AnswerUnrecorded:  FlagContrary,
 	summary.DocumentDenied:    FlagDenied,
 	summary.DeniedByOther:     FlagDenied,
 	summary.IssuerRevoked:     FlagIssuerRevoked,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -76,6 +77,7 @@ type Screener struct {
 	partners  Partners
 	parties   []ledger.PartyID // see WithParties
 	declared  Declared         // see WithDeclared
+	answers   summary.Concerns // see WithAnswers
 	memo      *memo            // see ForMany
 	mentioned *sync.Map        // by name; see Mentions
 	// partnerListed reports whether a list may name one of partners.Parties.

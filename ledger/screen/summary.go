@@ -52,6 +52,17 @@ func (s *Screener) WithDeclared(d Declared) *Screener {
 	return &with
 }
 
+// WithAnswers returns a screener that also counts the suppliers' contrary answers among the concerns of one item,
+// as [summary.Summary.WithAnswers] adds them.
+func (s *Screener) WithAnswers(concerns summary.Concerns) *Screener {
+	if !concerns.Has(summary.AnswerUnrecorded) {
+		return s
+	}
+	with := *s
+	with.answers = concerns
+	return &with
+}
+
 func withTariff(goods *summary.Summary, code string) *summary.Summary {
 	with := *goods
 	with.Parts = slices.Clone(goods.Parts)
@@ -63,6 +74,7 @@ func withTariff(goods *summary.Summary, code string) *summary.Summary {
 
 // goods screens a summary. record has the entries of each part, or is nil.
 func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range, record []entries, suppliers []string) Result {
+	goods = goods.WithAnswers(s.answers)
 	result := Result{
 		Item: item, AsOf: when, Concerns: goods.Concerns, Notices: telling.Sentences(goods.Concerns.Notes()),
 		Route: goods.Route(), Treatments: telling.Treatments(goods), LacksLateNews: goods.LacksLateNews(),

@@ -92,9 +92,12 @@ const (
 const (
 	SupplierListed   Code = "supplier-listed"   // Detail: the name
 	ScreeningFlagged Code = "screening-flagged" // Detail: the rules
-	AnswerUnrecorded Code = "answer-unrecorded" // Found
 	CountryListed    Code = "country-listed"    // Found.Countries
 )
+
+// AnswerUnrecorded is the warning that a supplier's answer contradicts the record, and is not on the ledger. Only a
+// dealer's book can raise it, but it is not private: that dealer's papers give it. Its Ground is OtherOrigin or OtherNature.
+const AnswerUnrecorded Code = "answer-unrecorded"
 
 // Private warnings that a dealer's book raises against the record itself, each with one of Changes. The dealer's papers
 // give them as its own word. No check page meets them, so they are not among Codes.
@@ -121,7 +124,8 @@ const (
 
 var (
 	stops    = []Code{Stolen, Lost, Held, Recalled, StolenNumber, DocumentForged, DocumentDenied, DisputeUpheld, OtherStop}
-	private  = []Code{SupplierListed, ScreeningFlagged, AnswerUnrecorded, CountryListed}
+	private  = []Code{SupplierListed, ScreeningFlagged, CountryListed}
+	ofBook   = []Code{SupplierListed, ScreeningFlagged, AnswerUnrecorded, CountryListed}
 	warnings = []Code{
 		DisputeOpen, NatureFound, OriginFound, TreatmentFound, DocumentsDiffer, FindingWithdrawn, DocumentWithdrawn,
 		DocumentReused, DeniedByOther, IssuerRevoked, NumberContested, OriginCorrected, Downgraded, Upgraded, LotAmended,
@@ -131,7 +135,7 @@ var (
 		AnswerWithdrawn, FindingCleared, ClaimedFirst, DocumentExpired, InTransit, IdentityStated, CutLoss, NoKnownOutput,
 		CustomsOrigin, Amended, SaleVoided, Sorted,
 	}
-	codes = slices.Concat(stops, private, warnings, notes)
+	codes = slices.Concat(stops, ofBook, warnings, notes)
 )
 
 // Codes returns the codes, the most serious first.

@@ -139,9 +139,12 @@ var wordings = map[summary.Code]wording{
 	summary.SupplierListed:   {label: "listed supplier", text: "its supplier[ {detail}] matches a name on a sanctions list"},
 	summary.ScreeningFlagged: {label: "flagged in screening", text: "your screening flags it[ ({detail})]"},
 	summary.CountryListed:    {label: "listed country", text: "its record now names {found}, which the import rules of the US, the EU or the UK list for it"},
-	summary.AnswerUnrecorded: {label: "answer not recorded", text: "a supplier's answer[ ({found})] contradicts the record, and is not recorded"},
-	summary.OriginMisread:    {label: "origin misread", text: "the recorded origin was misread from your list[: {correction}]"},
-	summary.CorrectedInBook:  {label: "corrected in your book", text: "your book corrects the record[: {correction}]"},
+	summary.AnswerUnrecorded: {"supplier disagrees", "a supplier's answer contradicts the record", map[string]string{
+		summary.OtherOrigin: "a supplier gives a different origin than the record: {found}",
+		summary.OtherNature: "a supplier says that it is {found}, and the record does not",
+	}},
+	summary.OriginMisread:   {label: "origin misread", text: "the recorded origin was misread from your list[: {correction}]"},
+	summary.CorrectedInBook: {label: "corrected in your book", text: "your book corrects the record[: {correction}]"},
 
 	summary.DisputeOpen: {"disputed", "its {ground} is disputed: it cannot be sold or altered until a ruling", map[string]string{
 		"": "disputed: it cannot be sold or altered until a ruling",

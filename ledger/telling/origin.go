@@ -86,11 +86,14 @@ func (g originGroup) contraryFindings() (clauses, found []string) {
 		return slices.ContainsFunc(g.origins, func(o summary.Origin) bool { return slices.Contains(o.Earlier.Countries, country) })
 	}
 	for _, c := range g.concerns.Adverse() {
-		if c.Code != summary.OriginFound && c.Code != summary.DocumentsDiffer || !slices.ContainsFunc(c.Found.Countries, isOther) {
+		isOnOrigin := c.Code == summary.OriginFound || c.Code == summary.DocumentsDiffer || c.IsContraryAnswer()
+		if !isOnOrigin || !slices.ContainsFunc(c.Found.Countries, isOther) {
 			continue // it is about another part, or finds something else
 		}
 		says := " says " + Finding(summary.Finding{Countries: c.Found.Countries})
 		switch {
+		case c.IsContraryAnswer():
+			clauses = addOnce(clauses, "a supplier"+says)
 		case c.Document == "":
 			clauses = addOnce(clauses, "a document that is not shown here"+says)
 		case len(c.Issuers) > 0:

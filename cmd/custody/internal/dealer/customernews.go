@@ -24,6 +24,10 @@ const (
 	customerNewsNote  book.Kind = "customer news"  // today, if that differs
 )
 
+// customerKnowsAnswersNote has the same subject as those notes. It stands for the suppliers' contrary answers that the
+// last reply reported, since no summary has them.
+const customerKnowsAnswersNote book.Kind = "customer knows answers"
+
 // gist stands for what a buyer cares about in a summary.
 type gist struct{ origins, concerns string }
 
@@ -92,6 +96,64 @@ func (s *Service) findCustomerNews(stored *book.Summary, row *book.Row, now *sum
 // CustomerNews returns the sold goods whose origin, stops or warnings their buyer has not been told. The value says
 // whether it is bad news. It asks no node.
 func (s *Service) CustomerNews() (map[ledger.ItemID]bool, error) {
+	all, err := s.newsInSummaries()
+	if err != nil {
+		return nil, err
+	}
+	untold, err := s.untoldAnswers()
+	if len(untold) > 0 && all == nil {
+		all = map[ledger.ItemID]bool{}
+	}
+	for _, item := range untold {
+		all[item] = true
+	}
+	return all, err
+}
+
+// untoldAnswers returns the goods, sold to a business outside the ledger or to a customer that has asked, on which the
+// book has a contrary answer that no reply has reported.
+func (s *Service) untoldAnswers() (items []ledger.ItemID, _ error) {
+	answers, err := s.ContraryAnswers()
+	if err != nil || len(answers) == 0 {
+		return nil, err
+	}
+	rows, err := s.Book.RowsByID(slices.Collect(maps.Keys(answers)))
+	if err != nil {
+		return nil, err
+	}
+	followed, err := s.Book.Notes(customerKnowsNote)
+	if err != nil {
+		return nil, err
+	}
+	told, err := s.Book.Notes(customerKnowsAnswersNote)
+	if err != nil {
+		return nil, err
+	}
+	for id, row := range rows {
+		note := ToldAnswersNote(row, answers[id])
+		if s.IsCustomers(row.View) && followed[note.Subject] != "" && told[note.Subject] != note.Value {
+			items = append(items, id)
+		}
+	}
+	return items, nil
+}
+
+// ToldAnswersNote returns the note that the buyer of sold goods knows of some contrary answers.
+func ToldAnswersNote(row *book.Row, answers summary.Concerns) book.Note {
+	note := book.Note{Kind: customerKnowsAnswersNote, Subject: saleSubject(row)}
+	var said []string
+	for _, answer := range answers {
+		said = append(said, book.JSONText(answer.Found))
+	}
+	if said != nil {
+		slices.Sort(said)
+		note.Value = digest(slices.Compact(said))
+	}
+	return note
+}
+
+// newsInSummaries is CustomerNews for what the ledger knows.
+func (s *Service) newsInSummaries() (map[ledger.ItemID]bool, error) {
 	news, err := s.Book.Notes(customerNewsNote)
 	maps.DeleteFunc(news, func(_, value string) bool { return value == "" })
 	if len(news) == 0 {
@@ -116,7 +178,9 @@ func (s *Service) CustomerNews() (map[ledger.ItemID]bool, error) {
 }
 
 // CustomerNewsMark changes whenever CustomerNews may.
-func (s *Service) CustomerNewsMark() (string, error) { return s.Book.MarkOfNotes(customerNewsNote) }
+func (s *Service) CustomerNewsMark() (string, error) {
+	return s.Book.MarkOfNotes(customerNewsNote, customerKnowsAnswersNote, book.SupplierSaid, book.ContraryAnswers)
+}
 
 // ToldNote returns the note that the buyer of sold goods knows a summary of them.
 func ToldNote(row *book.Row, s *summary.Summary) book.Note {

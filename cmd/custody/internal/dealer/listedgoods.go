@@ -120,7 +120,7 @@ func (s *Service) WarnOfListed(p *Plan, lines ...*Line) {
 	w := s.Watch()
 	for _, l := range lines {
 		if l.Summary != nil && !slices.ContainsFunc(l.Concerns, IsFlag) && !(w.chosen && l.State == Waiting) {
-			w.Warn(p, l, w.Goods(l.Summary.Summary))
+			w.Warn(p, l, w.Goods(l.Summary.WithAnswers(l.Concerns)))
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // PartDetail is a summary.Part for programs. A concern's part counts these from 1.
@@ -22,6 +23,7 @@ type PartDetail struct {
 	Micrograms     uint64         `json:"micrograms,omitempty"`
 	MassBasis      string         `json:"mass_basis,omitempty"`
 	Pieces         uint32         `json:"pieces,omitempty"`
+	Uncounted      bool           `json:"uncounted,omitempty"` // stones of unknown number; Micrograms is their total
 	CountBasis     string         `json:"count_basis,omitempty"`
 	Treatments     []string       `json:"treatments,omitempty"`
 	Origins        []OriginDetail `json:"origins"`
@@ -54,7 +56,7 @@ func (s *ItemSummary) PartDetails() []PartDetail {
 			Material: words.Of(m.Material), Metal: words.Of(provenance.MainMetal(m)), Species: m.Species,
 			Nature: words.Of(m.Nature), NatureDisputed: p.NatureDisputed, Treatments: p.Treatments(),
 			Micrograms: m.Mass, MassBasis: words.Of(m.Basis), Pieces: m.Count, CountBasis: words.Of(m.CountBasis),
-			Origins: make([]OriginDetail, len(p.Origins)),
+			Uncounted: telling.IsUncounted(m), Origins: make([]OriginDetail, len(p.Origins)),
 		}
 		for j, o := range p.Origins {
 			parts[i].Origins[j] = newOriginDetail(o, s.Current)
@@ -83,10 +85,11 @@ func newOriginDetail(o summary.Origin, checked bool) OriginDetail {
 	return r
 }
 
-// CorrectedSummary returns the summary of a described line, with the corrections that the book keeps.
+// CorrectedSummary returns the summary of a described line, with the corrections and the contrary answers that the
+// book keeps.
 func (l *Line) CorrectedSummary() *ItemSummary {
 	s := *l.Summary
-	s.Summary = new(*s.Summary)
+	s.Summary = new(*s.WithAnswers(l.Concerns))
 	for _, part := range slices.Backward(ApplyCorrections(s.Summary, l.Concerns.Filter(summary.Concern.Corrects))) {
 		s.Places = slices.Concat(s.Places[:part], s.Places[part+1:])
 	}

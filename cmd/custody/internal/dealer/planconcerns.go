@@ -129,7 +129,11 @@ func (s *Service) WarnOfConcerns(p *Plan, lines ...*Line) {
 				continue // true of all memo goods on an open ledger whose nodes sign no summaries
 			}
 			tell := ""
-			if _, isOffer := p.body.(*custodyv1.Offer); isOffer && c.Corrects() {
+			_, isOffer := p.body.(*custodyv1.Offer)
+			if isOffer && c.IsContraryAnswer() {
+				tell = " The receiver sees only the record, until you file that answer as a finding."
+			}
+			if isOffer && c.Corrects() {
 				if tell = " The receiver sees only the record: tell them."; IsFigure(c.Changes[0]) {
 					tell = " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
 				}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"runtime/debug"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -81,9 +80,10 @@ type screeningSetup struct {
 	hasRules    bool
 	asOf        uint64
 	me          rules.Party
-	suppliers   map[ledger.ItemID][]string // the listed ones, by the item bought
-	members     map[ledger.PartyID]string  // the listed ones in the address book
-	objections  map[PartPlace]string       // see book.SupplierSaid
+	suppliers   map[ledger.ItemID][]string     // the listed ones, by the item bought
+	members     map[ledger.PartyID]string      // the listed ones in the address book
+	objections  map[PartPlace]summary.Concerns // see readObjections
+	answers     func() (map[ledger.ItemID]summary.Concerns, error)
 	screener    func() (*screen.Screener, error)
 	corrections func() (corrections, error)
 	repairParts func() (repairParts, error)
@@ -146,7 +146,8 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 	setup.repairParts = sync.OnceValues(s.readRepairParts)
 	setup.corrections = sync.OnceValues(s.findCorrections)
 	setup.noted = sync.OnceValues(setup.findNoted)
-	if err := setup.findObjections(); err != nil {
+	setup.answers = sync.OnceValues(setup.findAnswers)
+	if setup.objections, err = readObjections(s.Book); err != nil {
 		return nil, err
 	}
 	s.setup.Store(setup)
@@ -202,36 +203,24 @@ func (p *screeningSetup) findListed(edition string) error {
 	return err
 }
 
-func (p *screeningSetup) findObjections() error {
-	notes, err := p.service.Book.Notes(book.SupplierSaid)
-	p.objections = map[PartPlace]string{}
-	for subject, said := range notes {
-		id, lineText, _ := strings.Cut(subject, " ")
-		line, _ := strconv.ParseUint(lineText, 10, 32)
-		if item, err := ledger.ParseItemID(id); err == nil && (said == book.SaidGrown || said == book.SaidContrary) {
-			p.objections[PartPlace{item, uint32(line)}] = said
-		}
-	}
-	return err
-}
-
-// findNoted follows listed suppliers, objections and corrections to the goods that they concern today.
+// findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
 func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
-	sources := slices.Collect(maps.Keys(p.suppliers))
-	for place := range p.objections {
-		sources = append(sources, place.Item)
-	}
 	corrected, err := p.corrections()
-	if len(sources) == 0 || err != nil {
+	if err != nil || len(p.suppliers)+len(p.objections) == 0 {
 		return corrected.concerns, err
 	}
-	heirs, err := p.service.HeirsOf(sources)
+	answers, err := p.answers()
+	if err != nil {
+		return nil, err
+	}
+	heirs, err := p.service.HeirsOf(slices.Collect(maps.Keys(p.suppliers)))
 	if err != nil {
 		return nil, err
 	}
 	all := map[ledger.ItemID]summary.Concerns{}
-	for item, list := range corrected.concerns {
-		all[item] = slices.Clone(list)
+	maps.Copy(all, corrected.concerns)
+	for item, list := range answers {
+		all[item] = summary.List(slices.Concat(all[item], list)...)
 	}
 	for source, names := range p.suppliers {
 		for _, item := range heirs[source] {
@@ -240,59 +229,7 @@ func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error)
 			}
 		}
 	}
-	numbers, err := p.service.Book.LineNumbers()
-	if err != nil {
-		return nil, err
-	}
-	for place, said := range p.objections {
-		summaries, err := p.service.Summaries(heirs[place.Item]...)
-		if err != nil {
-			return nil, err
-		}
-		for item, found := range summaries {
-			all[item] = summary.List(append(all[item], unrecordedAnswers(found, numbers, heirs[place.Item], place.Line, said)...)...)
-		}
-	}
 	return all, nil
-}
-
-// unrecordedAnswers returns the concerns of an objection to a line of some items, unless the record has come to agree.
-// The line has its stable number.
-func unrecordedAnswers(
-	found *ItemSummary, numbers book.LineNumbers, items []ledger.ItemID, line uint32, said string,
-) (list summary.Concerns) {
-	c := summary.Concern{Code: summary.AnswerUnrecorded}
-	if said == book.SaidGrown {
-		c.Found.Nature = "lab-grown"
-	}
-	placed := false
-	var heirs, ruledOut int // parts of the items, and those that are known to be of another line
-	for i, part := range found.Parts {
-		at := found.Places[i]
-		if !slices.Contains(items, at.Item) {
-			continue
-		}
-		heirs++
-		removed := numbers.Removed(at.Item)
-		was := numbers.MadeOf(at.Item)
-		if removed.Stable(at.Line) != line && (was == 0 || was != line) {
-			if line != 0 && (was != 0 || slices.Contains(removed, line)) {
-				ruledOut++
-			}
-			continue
-		}
-		if placed = true; len(found.Parts) > 1 {
-			c.Part = i + 1
-			c.Material = summary.MaterialOf(part.Matter)
-		}
-		if said != book.SaidGrown || part.Matter.Nature != custodyv1.Nature_NATURE_LAB_GROWN {
-			list = append(list, c)
-		}
-	}
-	if !placed && (heirs == 0 || ruledOut < heirs) {
-		return summary.Concerns{c}
-	}
-	return list
 }
 
 // HeirsOf returns, for each source, itself and all that was split off it, made of it or set with it.

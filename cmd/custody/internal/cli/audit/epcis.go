@@ -99,6 +99,15 @@ func runEPCIS(a *cli.App, cmd *cobra.Command, args []string, flags epcisFlags) e
 			a.AddNews(cmd.Context(), p)
 			a.WarnOfHistory()
 		}
+		if a.BookPath() != "" {
+			s, err := a.Shop()
+			if err == nil {
+				err = p.AddAnswers(s.Papers)
+			}
+			if err != nil {
+				a.Warn(fmt.Errorf("going on without the suppliers' answers that only your book has: %w", err))
+			}
+		}
 		document, size = epcis.OfSummarized(g, p.Summaries(), g.Subjects...), g.Size
 	}
 	if flags.out == "" {

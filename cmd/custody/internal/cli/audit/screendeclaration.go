@@ -58,11 +58,14 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 		return cli.Usage(cmd, "--moves needs the entries, and this declaration has summaries: ask the declarant's association for a bundle")
 	}
 	declared := map[string]screen.Declared{}
+	answers := map[string]summary.Concerns{}
 	for _, item := range p.Items {
 		declared[item.ID] = item.Declared()
+		answers[item.ID] = item.Answers()
 	}
 	for _, s := range p.Summaries() {
-		results[s.Item.String()] = with.WithDeclared(declared[s.Item.String()]).Summary(s.Item, s.WithBody().Body, s.At, f.asOf)
+		id := s.Item.String()
+		results[id] = with.WithDeclared(declared[id]).WithAnswers(answers[id]).Summary(s.Item, s.WithBody().Body, s.At, f.asOf)
 	}
 	var items []screening.ScreenedItem
 	for _, item := range p.Items {
@@ -71,6 +74,7 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 			return fmt.Errorf("%s has no record of item %s", files.archive, item.ID)
 		}
 		if p.Bundles() > 0 {
+			result = withAnswers(with, item, result)
 			result.Include(laterNews(item))
 		}
 		item.ApplyCorrections(&result)
@@ -81,6 +85,21 @@ func (f *screenFlags) screenDeclaration(a *cli.App, cmd *cobra.Command, files *d
 	return a.Print(screenedDeclaration{
 		screening.Summarize(with, items, nil), p.Fingerprint, p.ProofDay, p.Signed, p.Declarant.Moved, p.Corrections(), f.moves,
 	})
+}
+
+// withAnswers screens an item again if the declarant reports that a supplier contradicts its record. The entries of a
+// bundle are screened before the declarant's word is read.
+func withAnswers(with *screening.Screener, item *declaration.Item, byEntries screen.Result) screen.Result {
+	if item.Answers() == nil {
+		return byEntries
+	}
+	_, goods := item.Goods()
+	result := with.WithAnswers(item.Answers()).Summary(item.ItemID(), goods, byEntries.AdvisedUntil, byEntries.AsOf.High)
+	if result.Verdict < byEntries.Verdict {
+		byEntries.Include(item.Answers())
+		return byEntries
+	}
+	return result
 }
 
 // laterNews returns the concerns of the signed summary beside an item's bundle.

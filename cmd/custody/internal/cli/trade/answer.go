@@ -18,7 +18,7 @@ func Answer(a *cli.App) *cobra.Command {
 	var t origin.TypedAnswer
 	var run answerRun
 	var path string
-	var use, end bool
+	var use, end, finding bool
 	cmd := &cobra.Command{
 		Use:   "answer SUPPLIER [ITEM...]",
 		Short: "Type in the origin that a supplier gave by letter, e-mail or telephone",
@@ -31,7 +31,11 @@ Countries, producer, refiner and earlier owners are public. The supplier's name 
 file stay in your private book. --grown-in and --owners need rules version 4.
 
 With --standing, the answer is also proposed for later purchases. It is recorded for
-them only when you say --use-standing.`,
+them only when you say --use-standing.
+
+An answer that contradicts your record is kept in your book. Your papers then give both
+origins, and the goods get no link or QR code. --file-finding puts such answers on the
+ledger for good, where every later owner sees them.`,
 		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
   custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
   custody answer "Example Castings" --use-standing`,
@@ -42,6 +46,14 @@ them only when you say --use-standing.`,
 			switch {
 			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && (run.check || a.DryRun):
 				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
+			case finding && (typed || use || end):
+				return cli.Usage(cmd, "--file-finding takes only the supplier and items; record the answer first")
+			case finding:
+				items, err := itemsNamed(a, args[1:])
+				if err != nil {
+					return err
+				}
+				return run.fileFindings(a, args[0], items)
 			case end:
 				ended, err := s.Supplier.EndStanding(args[0], t.Material)
 				return a.Show(cli.Said{Done: fmt.Sprintf("Deleted %s. What is recorded stays.", telling.Count(len(ended), "standing answer"))}, err)
@@ -73,6 +85,7 @@ them only when you say --use-standing.`,
 	f.BoolVar(&t.Standing, "standing", false, "the supplier says that this holds for later deliveries too")
 	f.BoolVar(&use, "use-standing", false, "record the supplier's standing answers for its later deliveries")
 	f.BoolVar(&end, "end-standing", false, "delete the supplier's standing answers")
+	f.BoolVar(&finding, "file-finding", false, "file the supplier's answers that contradict your record as findings")
 	f.BoolVar(&run.check, "check", false, "only show what would change; nothing is signed or sent")
 	f.BoolVarP(&run.yes, "yes", "y", false, "do not ask")
 	a.DryRunFlag(cmd)

@@ -64,6 +64,9 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 	}
 	if a.Interactive() && !run.yes && len(answer.Changes) > 0 {
 		question := fmt.Sprintf("Countries, producers and refiners stay on the ledger for good. Record %s?", telling.Count(len(answer.Changes), "origin"))
+		if answer.AsFindings {
+			question = fmt.Sprintf("%s File %s?", origin.FindingNote, telling.Count(len(answer.Changes), "finding"))
+		}
 		if err := a.Confirm(question); err != nil {
 			return err
 		}
@@ -78,8 +81,21 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 	if err := run.print(r); err != nil || a.Output != "text" {
 		return err
 	}
+	mayAsk := a.Interactive() && !run.yes
+	if answer.Contrary > 0 && !answer.AsFindings && mayAsk {
+		if a.Confirm("File what contradicts the record as a finding now? If the supplier may have slipped, say no and ask it first.") == nil {
+			return run.fileFindings(a, answer.Supplier, nil)
+		}
+	}
 	writeDue(a.Context(), a.Out, s)
 	return nil
+}
+
+// fileFindings files the supplier's answers that contradict the record. Without items, it files all of them.
+func (run answerRun) fileFindings(a *cli.App, supplier string, items []ledger.ItemID) error {
+	return run.perform(a, func(s *shop.Service) (*origin.Answer, error) {
+		return s.Supplier.PlanFindings(a.Context(), supplier, items...)
+	})
 }
 
 type answerResult struct {
@@ -164,7 +180,8 @@ func (r *answerResult) advice(g origin.AnswerGroup) string {
 	case g.Code == origin.SaysOwnName:
 		return "To publish it all the same: " + attest + ", with --producer or --refiner"
 	case g.Code == origin.SaysContrary:
-		return "Ask the supplier which is right. To file this beside the record, for every later owner to see: " + attest
+		return "Ask the supplier which is right. Until then your papers give both origins, and the goods get no link or QR code.\n" +
+			"  To file the answer as a finding, for every later owner to see: custody answer " + words.Quote(r.Supplier) + " --file-finding"
 	case g.Code == origin.SaysMore:
 		return "The rest of the answer counts, and your book keeps its file."
 	case g.Code == origin.SaysTooFew:

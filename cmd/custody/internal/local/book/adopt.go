@@ -100,7 +100,7 @@ func (a adoption) wants(n Note, ofTrade bool) bool {
 	switch {
 	case slices.Contains(notAdopted, n.Kind),
 		restated && slices.Contains([]Kind{splitFrom, madeFrom, Rest, linesRemoved, madeOfLine}, n.Kind),
-		linesMoved && n.Kind == SupplierSaid:
+		linesMoved && (n.Kind == SupplierSaid || n.Kind == ContraryAnswers):
 		return false
 	case n.Kind == ReceivedItem: // its subject has a supplier's ids
 		return true

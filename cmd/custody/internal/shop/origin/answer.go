@@ -37,6 +37,8 @@ const (
 	SaysMore     fault.Code = "says-more"     // than the ledger can record
 )
 
+const notComparedText = "the latest documents on these goods could not be read"
+
 var errStockChanged = fault.New(dealer.StockChanged, "",
 	"your stock has changed since this answer was compared with it, so nothing was signed")
 
@@ -60,6 +62,10 @@ type Answer struct {
 	Open      int `json:"still_open"`         // the supplier's gaps after the changes
 	Recorded  int `json:"recorded"`           // by CommitAnswer
 	Sold      int `json:"reaches_sold_items"` // that others own, and that the changes count for
+	// Contrary counts the withheld statements that the book keeps against the record. PlanFindings can file them.
+	Contrary int `json:"kept_against_record,omitzero"`
+	// AsFindings marks the result of PlanFindings.
+	AsFindings bool `json:"as_findings,omitzero"`
 	// GoneItems has the stock numbers behind Gone, as they were in the request.
 	GoneItems []string `json:"no_longer_yours_items"`
 
@@ -68,8 +74,11 @@ type Answer struct {
 	screened   int  // further sold items, of the same lots, that get only the countries and names
 	old        bool // the book has it already, so it is no reply to the last request
 	said       map[dealer.PartPlace]string
+	kept       keptAnswers               // the book's contrary answers
+	keep       keptAnswers               // the lists of those that this answer changes
 	closed     map[dealer.PartPlace]bool // the gaps that the changes close
 	divided    map[dealer.PartPlace]bool // see findDivided
+	excepted   map[dealer.PartPlace]bool // the divided lots of which this answer itself excepts a part
 }
 
 // Statement is what an answer says of one material.
@@ -113,6 +122,12 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	a.Changes, a.Withheld = []*Statement{}, []Withheld{}
 	a.Unchanged, a.Unknown, a.Gone, a.Open = 0, 0, 0, 0
 	a.GoneItems = []string{}
+	a.Contrary = 0
+	a.keep = keptAnswers{}
+	var err error
+	if a.kept, err = s.keptAnswers(); err != nil {
+		return err
+	}
 	gone := map[ledger.ItemID]bool{}
 	a.said, a.closed = map[dealer.PartPlace]string{}, map[dealer.PartPlace]bool{}
 	byID := make(map[dealer.PartPlace]*Material, len(materials))
@@ -130,7 +145,9 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	if err := s.loadParts(ctx, named); err != nil {
 		return err
 	}
-	a.findDivided(materials)
+	if !a.AsFindings {
+		a.findDivided(materials, byID)
+	}
 	for _, st := range a.statements {
 		m := byID[st.id]
 		if m == nil || m.Name != st.name || !equalNames(m.Supplier, a.Supplier) {
@@ -141,7 +158,11 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 			}
 			continue
 		}
-		a.weigh(*st, m, s.recordsPast())
+		if a.AsFindings {
+			a.weighFinding(*st, m)
+		} else {
+			a.weigh(*st, m, s.recordsPast())
+		}
 	}
 	for _, m := range materials {
 		inLot := func(split book.Split) bool { return a.closed[dealer.PartPlace{Item: split.From, Line: m.stableLine}] }
@@ -149,16 +170,18 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 			a.Open++
 		}
 	}
-	a.findCutting()
-	err := s.findSilenced(ctx, a)
+	if !a.AsFindings { // the person has decided
+		a.findCutting()
+	}
+	err = s.findSilenced(ctx, a)
 	a.countSold()
 	return err
 }
 
 func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
-	if st.origin.IsGrown() && m.nature != custodyv1.Nature_NATURE_LAB_GROWN {
-		a.said[st.id] = book.SaidGrown
+	if m.deniesGrowth(st.origin) {
+		a.keepContrary(&st, m)
 		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.nature), "nature unknown"))
 		return
 	}
@@ -188,13 +211,18 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	obstacle, why := a.obstacleToGone(&st, m)
 	// A later owner's answer may cover only some of the goods.
 	fills := effect.Reports || m.Gone && m.gap && st.origin.Kind != 0 && len(effect.Omits) == 0 && !differs
+	// What cannot be recorded must still reach the business's papers if it is bad news.
+	keepBadNews := func() {
+		isListed := !effect.Repeats && ListedText(unnamedCountries(st.origin, *m.part), *m.part) != ""
+		if differs || isListed {
+			a.keepContrary(&st, m)
+		}
+	}
 	switch {
 	case effect.Repeats && (contrary || differs):
 		a.Unchanged++
 	case contrary:
-		if m.Said != book.SaidGrown { // which weighs more
-			a.said[st.id] = book.SaidContrary
-		}
+		a.keepContrary(&st, m)
 		withhold(SaysContrary, DescribeEffect(effect))
 		return
 	case provenance.Cultivated(st.origin.Kind) && !onVersion4:
@@ -203,10 +231,13 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	case st.origin.IsZero() && m.gap && !addsOwners:
 		a.Unknown++
 	case !m.current:
-		withhold(NotCompared, "the latest documents on these goods could not be read")
+		withhold(NotCompared, notComparedText)
 		return
 	case differs || fills || addsOwners && len(effect.Omits) == 0:
 		if obstacle != "" {
+			if !a.excepted[st.id] {
+				keepBadNews()
+			}
 			withhold(obstacle, why)
 			return
 		}
@@ -220,20 +251,36 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		}
 		a.closed[m.id()] = m.gap && st.origin.Kind != 0 && fills
 	case len(effect.Omits) > 0:
+		keepBadNews()
 		withhold(SaysTooFew, DescribeEffect(effect))
 		return
 	default:
 		a.Unchanged++
 	}
-	if (contrary || differs) && m.Said == book.SaidContrary { // the ledger has the contradiction
-		a.said[st.id] = ""
+	if contrary || differs { // the ledger has the contradiction
+		a.dropContrary(&st, m)
 	}
-	if st.origin.Kind == 0 && m.gap && !isObjection(m.Said) {
+	if st.origin.Kind == 0 && m.gap && !book.IsObjection(m.Said) {
 		a.said[st.id] = book.SaidUnknown
 	}
 	if ownName {
 		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out")
 	}
+}
+
+// deniesGrowth reports whether a supplier calls the material laboratory-grown, and the record does not.
+func (m *Material) deniesGrowth(said inquiry.Origin) bool {
+	return said.IsGrown() && m.nature != custodyv1.Nature_NATURE_LAB_GROWN
+}
+
+// unnamedCountries returns the countries of an answer that the record of a part has never named.
+func unnamedCountries(said inquiry.Origin, part summary.Part) []string {
+	countries := slices.Clone(said.Countries)
+	for _, o := range part.Origins {
+		named := slices.Concat(strings.Fields(o.Countries), o.Earlier.Countries)
+		countries = slices.DeleteFunc(countries, func(country string) bool { return slices.Contains(named, country) })
+	}
+	return countries
 }
 
 // Names reports whether a text names a business.
@@ -434,6 +481,7 @@ func (s *Suppliers) replyNotes(a *Answer) (notes []book.Note) {
 	for id, said := range a.said {
 		add(book.SupplierSaid, id.String(), said)
 	}
+	notes = append(notes, a.contraryNotes()...)
 	if a.old {
 		return notes
 	}

@@ -124,8 +124,14 @@ func (a *Answer) LotReach() string {
 	return "What it names can also count in the screening of " + telling.Count(a.screened, "item") + " that you sold of the same lot."
 }
 
+// FindingNote says what it means to file a contrary answer as a finding.
+const FindingNote = "A finding stays with the goods for good. Every later owner sees it, and so does whoever has a link."
+
 // Outcome says what CommitAnswer did.
 func (a *Answer) Outcome() string {
+	if a.AsFindings && a.Recorded > 0 {
+		return fmt.Sprintf("Filed %s. The supplier's name and its answer stay in your private book.", telling.Count(a.Recorded, "finding"))
+	}
 	if a.Recorded == 0 {
 		return "Nothing new to record, so nothing was signed. The answer is in your private book."
 	}

@@ -50,16 +50,18 @@ type Objection struct {
 	Items   []string `json:"items"` // by their labels
 }
 
-func isObjection(said string) bool { return said == book.SaidGrown || said == book.SaidContrary }
-
 // Objections returns those to some items, by material and kind.
 func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	all := []Objection{}
 	said, err := s.book.Notes(book.SupplierSaid)
-	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), isObjection) { // the usual case needs no look at the goods
+	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), book.IsObjection) { // the usual case needs no look at the goods
 		return all, err
 	}
-	materials, err := s.materialsOf(ids...)
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return nil, err
+	}
+	materials, err := s.materialsOf(slices.DeleteFunc(slices.Clone(ids), func(id ledger.ItemID) bool { return answers[id] == nil })...)
 	var groups answerGroups
 	for _, m := range materials {
 		switch m.Said {

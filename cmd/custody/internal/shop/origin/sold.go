@@ -153,27 +153,43 @@ func (a *Answer) obstacleToGone(st *Statement, m *Material) (fault.Code, string)
 	return "", ""
 }
 
-// findDivided marks the gone materials that have an own part of their lot with another origin, which the answer leaves.
-func (a *Answer) findDivided(materials []*Material) {
+// findDivided marks the lots for which an answer cannot hold as a whole, because a part that the business still owns
+// has an origin of its own. The sold goods of such a lot get no origin.
+func (a *Answer) findDivided(materials []*Material, byID map[dealer.PartPlace]*Material) {
 	said := map[dealer.PartPlace]inquiry.Origin{}
 	for _, st := range a.statements {
 		said[st.id] = st.origin
 	}
 	a.divided = map[dealer.PartPlace]bool{}
+	a.excepted = map[dealer.PartPlace]bool{}
 	for _, m := range materials {
 		for _, split := range m.splits {
 			lot := dealer.PartPlace{Item: split.From, Line: m.stableLine}
-			whole, stated := said[lot]
-			if own, has := said[m.id()]; !stated || m.Gone || m.part == nil {
-				continue
-			} else if has {
-				a.divided[lot] = a.divided[lot] || own.Kind != 0 && own.String() != whole.String()
+			ofLot, isLotAnswered := said[lot]
+			if !isLotAnswered || m.Gone || m.part == nil {
 				continue
 			}
-			whole, _ = withoutName(whole, a.Supplier)
-			a.divided[lot] = a.divided[lot] || len(summary.Preview((&Statement{Material: m, origin: whole}).body(), *m.part).Concerns) > 0
+			if ofPart, isPartAnswered := said[m.id()]; isPartAnswered {
+				if ofPart.Kind != 0 && ofPart.String() != ofLot.String() {
+					a.divided[lot] = true
+					a.excepted[lot] = true
+				}
+				continue
+			}
+			// An origin that the part shares with its lot came from an earlier answer on the lot, which this one corrects.
+			if whole := byID[lot]; whole != nil && whole.part != nil && haveSameSources(*m.part, *whole.part) {
+				continue
+			}
+			ofLot, _ = withoutName(ofLot, a.Supplier)
+			if effect := summary.Preview((&Statement{Material: m, origin: ofLot}).body(), *m.part); len(effect.Concerns) > 0 {
+				a.divided[lot] = true
+			}
 		}
 	}
+}
+
+func haveSameSources(a, b summary.Part) bool {
+	return slices.EqualFunc(a.Origins, b.Origins, func(x, y summary.Origin) bool { return x.Source == y.Source })
 }
 
 // findSilenced remarks on the lots whose buyers no longer get the business's documents.
@@ -275,6 +291,9 @@ func (s *Suppliers) recordGone(ctx context.Context, a *Answer, changes []*Statem
 	}
 	st := changes[0]
 	a.Withheld = append(a.Withheld, Withheld{st.Material, Refused, refusedText})
+	if a.AsFindings || len(st.Raises) > 0 { // the papers must still give it
+		a.keepContrary(st, st.Material)
+	}
 	return s.core.WriteNotes(book.Note{Kind: refusedNote, Subject: st.id.String(), Value: st.Origin})
 }
 

@@ -95,7 +95,7 @@ func (s *Suppliers) stateNotes(supplier string, states map[dealer.PartPlace]inqu
 		if before[subject] != string(state) {
 			notes = append(notes, book.Note{Kind: supplierStateNote, Subject: subject, Value: string(state)})
 		}
-		if said[subject] != now && !isObjection(said[subject]) {
+		if said[subject] != now && !book.IsObjection(said[subject]) {
 			notes = append(notes, book.Note{Kind: book.SupplierSaid, Subject: subject, Value: now})
 		}
 		hasBegun = hasBegun && state != inquiry.StateAsked

@@ -76,13 +76,16 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	if link.claim.corrected && link.claim.linkable && c.Notice == "" {
 		c.Warnings = append(c.Warnings, "The QR code still shows what was recorded.")
 	}
-	if !link.claim.linkable {
-		c.Notes = append(c.Notes, "This piece is from one of several deliveries. The certificate says what holds for all of them.")
-	}
-	if !link.claim.linkable && c.Notice == "" {
+	switch hasCode := c.Notice == ""; {
+	case link.claim.contradicted && hasCode:
+		warnings = append(warnings, dealer.Warning{Code: AnswerNotFiled, Message: "the certificate has no QR code, because " + notFiledText})
+	case !link.claim.linkable && !link.claim.contradicted && hasCode:
 		warnings = append(warnings, dealer.Warning{
 			Code: dealer.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from",
 		})
+	}
+	if link.claim.mixed {
+		c.Notes = append(c.Notes, "This piece is from one of several deliveries. The certificate says what holds for all of them.")
 	}
 	return c, warnings, nil
 }
@@ -162,6 +165,10 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return nil, nil, err
+	}
 	labels := make([]certificate.Label, len(lines))
 	ids := make([]ledger.ItemID, len(lines))
 	public := map[ledger.ItemID]summary.Concerns{}
@@ -169,7 +176,8 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 		ids[i] = l.ID
 		public[l.ID] = l.Concerns
 		labels[i] = certificate.Label{StockNumber: l.Stock, Name: s.paperTitle(l), Report: l.Report, Notice: s.notice()}
-		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" || corrections[l.ID] != nil { // a link would mislead
+		bookKnowsBetter := corrections[l.ID] != nil || answers[l.ID] != nil
+		if len(deliveries.OfPiece(l.ID)) > 1 || s.notice() != "" || bookKnowsBetter { // a link would mislead
 			continue
 		}
 		// Without names, the code has larger dots.

@@ -47,3 +47,32 @@ func (s *Service) addCorrections(own *declaration.Declarant) error {
 	}
 	return err
 }
+
+// addAnswers adds the suppliers' answers that contradict the record to the declarant's word. The check page and earlier
+// releases do not know such answers, so each also follows the item's name, and disowns the recorded countries.
+func (s *Service) addAnswers(own *declaration.Declarant, batches []*declaration.Batch) error {
+	all, err := s.core.ContraryAnswers()
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	own.Answers = map[string][]declaration.Answer{}
+	for _, batch := range batches {
+		for _, declared := range batch.Items() {
+			if all[declared.ItemID()] == nil {
+				continue
+			}
+			_, goods := declared.Goods()
+			item := own.Items[declared.ID]
+			for _, answer := range all[declared.ItemID()] {
+				if goods.HasAnswer(answer) {
+					continue
+				}
+				own.Answers[declared.ID] = append(own.Answers[declared.ID], declaration.AnswerOf(answer))
+				own.Corrections[declared.ID] = append(own.Corrections[declared.ID], declaration.DisownedBy(answer, goods)...)
+				item.Name = words.Join(". ", item.Name, strings.TrimSuffix(declaration.AnswerText(goods, answer), "."))
+			}
+			own.Items[declared.ID] = item
+		}
+	}
+	return nil
+}

@@ -198,6 +198,9 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err := s.addCorrections(&own); err != nil {
 		return nil, err
 	}
+	if err := s.addAnswers(&own, batches); err != nil {
+		return nil, err
+	}
 	if r.For != "" {
 		if site, err := s.site(ctx); err == nil { // the document does without
 			own.CheckPage = site + ledger.ShareLinkPath
@@ -226,7 +229,9 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		unfiled[id] = unfiled[id].With(list...)
 	}
 	d.Private, d.AllConcerns = d.ForSigner(unfiled)
-	d.Private = slices.DeleteFunc(d.Private, isCorrection) // the files have these
+	d.Private = slices.DeleteFunc(d.Private, func(c *declaration.Cause) bool { // the files have these
+		return isCorrection(c) || c.Code == string(summary.AnswerUnrecorded)
+	})
 	return d, s.advise(ctx, d)
 }
 

@@ -28,6 +28,10 @@ type claim struct {
 	reduced bool
 	// linkable means that it does not, and that no later answer of a supplier can add an origin.
 	linkable bool
+	// mixed means that the other deliveries are why it is not linkable.
+	mixed bool
+	// contradicted means that the book has a supplier's answer against the record, which a link would not show.
+	contradicted bool
 	// corrected means that the book corrects the record, which a link still shows.
 	corrected bool
 	// gems are the shop's names for them, if those hold for all deliveries; gemsDiffer says that they do not.
@@ -36,7 +40,7 @@ type claim struct {
 }
 
 // claimOf returns what holds for an item and all candidates. known must have its summary, and caches the others.
-// They get the book's corrections.
+// They get the book's corrections and contrary answers.
 func (s *Service) claimOf(
 	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
 ) (claim, error) {
@@ -44,8 +48,21 @@ func (s *Service) claimOf(
 	if err != nil {
 		return claim{}, err
 	}
-	dealer.ApplyCorrections(known[item], corrections[item])
-	c, err := s.commonClaim(ctx, x, item, candidates, known, corrections)
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return claim{}, err
+	}
+	addBook := func(id ledger.ItemID, goods *summary.Summary) {
+		*goods = *goods.WithAnswers(answers[id])
+		dealer.ApplyCorrections(goods, corrections[id])
+	}
+	addBook(item, known[item])
+	c, err := s.commonClaim(ctx, x, item, candidates, known, addBook)
+	c.mixed = !c.linkable
+	if known[item].Concerns.Has(summary.AnswerUnrecorded) {
+		c.contradicted = true
+		c.linkable = false
+	}
 	c.caveats = append(c.caveats, correctionTexts("seller", known[item], corrections[item])...)
 	c.corrected = corrections[item] != nil
 	if slices.ContainsFunc(c.Parts, func(p summary.Part) bool { return p.Matter.Species == "other" }) {
@@ -70,7 +87,7 @@ func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (na
 
 func (s *Service) commonClaim(
 	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
-	corrections map[ledger.ItemID]summary.Concerns,
+	addBook func(ledger.ItemID, *summary.Summary),
 ) (claim, error) {
 	own := known[item]
 	c := claim{Summary: own, linkable: true}
@@ -91,7 +108,7 @@ func (s *Service) commonClaim(
 		if err != nil {
 			return c, err
 		}
-		dealer.ApplyCorrections(registered, corrections[id])
+		addBook(id, registered)
 		all = append(all, registered)
 	}
 	c.Summary = retail.Common(c.Summary, all...)
@@ -103,7 +120,7 @@ func (s *Service) commonClaim(
 			}
 			known[id] = record.Summary
 		}
-		dealer.ApplyCorrections(known[id], corrections[id])
+		addBook(id, known[id])
 		c.Summary = retail.Common(c.Summary, known[id])
 		all = append(all, known[id])
 		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(known[id]))

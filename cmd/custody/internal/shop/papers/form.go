@@ -49,11 +49,16 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return nil, err
+	}
+	goods := paper.Goods{ID: item, Summary: r.Summary.WithAnswers(answers[item])}
 	own, businessErr := b.Business()
 	label, labelErr := b.PrivateOf(item)
 	sales, salesErr := b.TradesOf(item, book.CustomerSales)
 	f := &summaryFormFiller{
-		record: paper.Record{Ledger: c.Genesis().Name, Entries: r.Size(), Goods: []paper.Goods{{ID: item, Summary: r.Summary}}},
+		record: paper.Record{Ledger: c.Genesis().Name, Entries: r.Size(), Goods: []paper.Goods{goods}},
 		details: paper.Details{
 			Parties: s.partiesOf(now.Item), Self: b.Party, Names: s.core.Names(), StockNumbers: map[ledger.ItemID]string{item: label.Stock},
 			Letterhead: look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone},

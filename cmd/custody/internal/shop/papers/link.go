@@ -37,11 +37,14 @@ const (
 const (
 	NoSite         fault.Code = "no-site"
 	LinkOverstates fault.Code = "link-overstates"
+	AnswerNotFiled fault.Code = "answer-not-filed"
 	NeverOwned     fault.Code = "never-owned"
 	LinksLimited   fault.Code = "links-limited"
 	UnusablePhoto  fault.Code = "unusable-photo"
 	LabelCount     fault.Code = "label-count"
 )
+
+const notFiledText = "a supplier's answer contradicts the record, and a link would show only the record"
 
 // LinkTerms says where and until when a share link answers. format.LinkReveals says what it shows.
 type LinkTerms struct {
@@ -64,6 +67,9 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 	link, err := s.linkTo(ctx, item, "", terms)
 	if err != nil {
 		return SharedLink{}, err
+	}
+	if link.claim.contradicted {
+		return SharedLink{}, fault.New(AnswerNotFiled, "", "%s gets no link, because %s", s.core.ItemName(item), notFiledText)
 	}
 	if !link.claim.linkable {
 		return SharedLink{}, s.unknownDelivery(item)

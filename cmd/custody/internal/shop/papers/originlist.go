@@ -140,7 +140,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err != nil {
 		return nil, err
 	}
-	var warned, unlinked []string
+	var warned, unlinked, contradicted []string
 	listed := map[ledger.ItemID]bool{}
 	slices.SortStableFunc(lines, dealer.ByNumber) // a product comes before its returned pieces
 	for _, l := range lines {
@@ -175,15 +175,24 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if len(p.Warnings) > 0 {
 			warned = append(warned, p.SKU)
 		}
-		if !c.linkable {
+		if c.mixed {
 			unlinked = append(unlinked, p.SKU)
-		} else if p.Link, err = link(l); err != nil {
-			return nil, err
+		}
+		if c.contradicted && list.LinksEnd != "" {
+			contradicted = append(contradicted, p.SKU)
+		}
+		if c.linkable {
+			if p.Link, err = link(l); err != nil {
+				return nil, err
+			}
 		}
 		list.Products = append(list.Products, p)
 	}
 	if unlinked != nil {
 		list.Notes = append(list.Notes, "The text says what holds for all deliveries, without a link, for "+words.Some(unlinked, 10, "and")+".")
+	}
+	if contradicted != nil {
+		list.Notes = append(list.Notes, "There is no link for "+words.Some(contradicted, 10, "and")+", because "+notFiledText+".")
 	}
 	if warned != nil {
 		list.Notes = append(list.Notes, "The text begins with a warning for "+words.Some(warned, 10, "and")+".")

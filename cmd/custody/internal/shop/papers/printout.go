@@ -90,6 +90,9 @@ func (p *Printout) AddBook(s *Service) error {
 	if err != nil {
 		return err
 	}
+	if err := p.AddAnswers(s); err != nil {
+		return err
+	}
 	var subjects []ledger.ItemID
 	for _, subject := range g.Subjects {
 		dealer.ApplyCorrections(p.summaries[subject.ID], corrections[subject.ID])
@@ -116,6 +119,18 @@ func (p *Printout) AddBook(s *Service) error {
 		}
 	}
 	return err
+}
+
+// AddAnswers adds the suppliers' answers that contradict the record. AddBook does that too.
+func (p *Printout) AddAnswers(s *Service) error {
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return err
+	}
+	for item, goods := range p.summaries {
+		p.summaries[item] = goods.WithAnswers(answers[item])
+	}
+	return nil
 }
 
 // Summaries returns those of the subjects.

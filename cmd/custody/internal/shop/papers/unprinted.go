@@ -19,9 +19,14 @@ type Unprinted struct {
 
 func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
-	if u.Corrects() {
+	switch {
+	case u.Corrects():
 		text += " New papers give this, but the record itself is unchanged."
-	} else if u.Private() {
+	case u.IsContraryAnswer():
+		text += " New papers give this. Earlier links and proof files do not, until you file the answer as a finding."
+	case u.Code == summary.CountryListed:
+		text += " Buyers see the country, but not this warning."
+	case u.Private():
 		text += " Buyers do not see this."
 	}
 	return text

@@ -184,7 +184,8 @@ func (s *Service) declare(ctx context.Context, r *Reply, z *zip.Writer, n int, s
 		if item := declared[sale.Item]; item != nil {
 			_, goods := item.Goods()
 			r.notes = append(r.notes, dealer.ToldNote(sale.row, goods))
-			r.warns = r.warns || len(goods.Concerns.Public().Adverse()) > 0
+			r.notes = append(r.notes, dealer.ToldAnswersNote(sale.row, item.Answers()))
+			r.warns = r.warns || len(goods.WithAnswers(item.Answers()).Concerns.Public().Adverse()) > 0
 		}
 	}
 	folder := words.Join("-", fmt.Sprint(n+1), "invoice", inquiry.SafeName(sales[0].Invoice))
@@ -255,6 +256,7 @@ func replyOn(l *line, declared map[ledger.ItemID]*declaration.Item) (row inquiry
 			continue
 		}
 		_, goods := item.Goods()
+		goods = goods.WithAnswers(item.Answers())
 		for _, p := range partsOf(goods, l.Material) {
 			concerns = append(concerns, telling.Sentences(telling.ConcernsOf(goods).Adverse())...)
 			listed = append(listed, policies.Listed(p)...)

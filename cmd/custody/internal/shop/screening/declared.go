@@ -40,7 +40,8 @@ func (s *Service) ScreenDeclared(
 			return nil, err
 		}
 		p := partners[g.Item]
-		result := with.WithParties(p.parties...).WithDeclared(word(g.Item)).Summary(g.Item, g.WithBody().Body, g.At, 0, p.suppliers...)
+		screener := with.WithParties(p.parties...).WithDeclared(word(g.Item)).WithAnswers(noted[g.Item])
+		result := screener.Summary(g.Item, g.WithBody().Body, g.At, 0, p.suppliers...)
 		result.Include(noted[g.Item])
 		t.add(ScreenedItem{Label: label(g.Item), Report: with.Report(result, nil)})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // partners returns the address book, and the suppliers who are no members.
@@ -121,8 +122,8 @@ type knownPartners struct {
 	suppliers []string
 }
 
-func (p knownPartners) screen(with *Screener, r *proof.Summarized) screen.Result {
-	return r.Screen(with.WithParties(p.parties...), with.asOf, p.suppliers...)
+func (p knownPartners) screen(with *Screener, r *proof.Summarized, noted summary.Concerns) screen.Result {
+	return r.Screen(with.WithParties(p.parties...).WithAnswers(noted), with.asOf, p.suppliers...)
 }
 
 // partnersOf returns who has each of the goods, and from whom the business bought it or what went into it.

@@ -199,13 +199,13 @@ func (s *Service) screenSummaries(
 		if confidentialFrom == 0 && !with.TallyOnly {
 			return true
 		}
-		last = partners[r.Item].screen(with, r)
+		last = partners[r.Item].screen(with, r, noted[r.Item])
 		return last.NeedsEntries()
 	}
 	q.Found = func(r *proof.Summarized) error {
 		result := last
 		if r.Entries != nil || last.Item != r.Item {
-			result = partners[r.Item].screen(with, r)
+			result = partners[r.Item].screen(with, r, noted[r.Item])
 		}
 		result.Include(noted[r.Item])
 		keep(r.Item, reportOf(with, r, result, nil))
@@ -253,7 +253,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 		}
 	}
 	noted, notedErr := s.core.NotedConcerns()
-	result := partners[item].screen(with, r)
+	result := partners[item].screen(with, r, noted[item])
 	result.Include(noted[item].With(news...))
 	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)
 }

@@ -253,7 +253,8 @@ func (r *planner) planNotes() error {
 // after an amendment, so that a correction hides nothing from screening.
 func declaredGoods(item *declaration.Item) *summary.Summary {
 	_, recorded := item.Goods()
-	goods := *item.WithPlaces(recorded)
+	goods := *item.WithPlaces(recorded).WithAnswers(item.Answers())
+	goods.Concerns = asFindings(goods.Concerns)
 	dealer.ApplyCorrections(&goods, item.Corrections())
 	for i, p := range goods.Parts {
 		for n, o := range p.Origins {
@@ -263,6 +264,26 @@ func declaredGoods(item *declaration.Item) *summary.Summary {
 		}
 	}
 	return &goods
+}
+
+// asFindings turns the answers that a declarant only reports into the findings that filing them would have raised.
+// The buyer files what it imports, so its own record has no answer that is unrecorded.
+func asFindings(concerns summary.Concerns) summary.Concerns {
+	if !concerns.Has(summary.AnswerUnrecorded) {
+		return concerns
+	}
+	concerns = slices.Clone(concerns)
+	for i, c := range concerns {
+		if !c.IsContraryAnswer() {
+			continue
+		}
+		code := summary.OriginFound
+		if c.Ground == summary.OtherNature {
+			code = summary.NatureFound
+		}
+		concerns[i] = summary.Concern{Code: code, Part: c.Part, Material: c.Material, Document: "supplier-declaration", Found: c.Found}
+	}
+	return summary.List(concerns...)
 }
 
 // toldGoods is declaredGoods with the karats and weights that the declarant corrects. It reports whether those are clear.

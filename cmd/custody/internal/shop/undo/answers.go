@@ -141,7 +141,7 @@ func (u *unlogged) addObjections() error {
 	for _, subject := range slices.Sorted(maps.Keys(notes)) {
 		said := notes[subject]
 		id, _, _ := strings.Cut(subject, " ")
-		if item, err := ledger.ParseItemID(id); err == nil && (said == book.SaidGrown || said == book.SaidContrary) {
+		if item, err := ledger.ParseItemID(id); err == nil && book.IsObjection(said) {
 			u.addNote("not recorded, "+said, id, item, book.Slot{Kind: book.SupplierSaid, Subject: subject}, said)
 		}
 	}

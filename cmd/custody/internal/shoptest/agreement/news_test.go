@@ -37,8 +37,10 @@ type row struct {
 	against     string // the code of a fact against the statements on diamonds
 	origin      string // a pattern for outputs that give the origin
 	unknown     bool   // some of the subject's origin is a gap
+	uncounted   bool   // nobody counted the stones, so no output may give their weight as that of one stone
 
 	corrected bool // the seller's book corrects the record, which its papers may say
+	ownWord   bool // want is a supplier's answer in the seller's book, which only the seller's own outputs give
 	private   bool // want is for the seller alone
 	inBook    bool // the seller's book has a part in it, so that the seller also cuts the ancestor
 	blocked   bool // the rules refuse to sell the item that has it
@@ -123,8 +125,12 @@ var rows = []*row{
 
 	{news: "listed supplier", want: "warning supplier-listed", private: true, inBook: true, early: steps{boughtFrom(listedSupplier)}},
 	{news: "listed producer", want: "warning screening-flagged", private: true, is: steps{fromListedProducer}},
-	{news: "supplier says laboratory-grown", want: "warning answer-unrecorded", private: true, inBook: true, unknown: true,
+	{news: "supplier says laboratory-grown", want: "warning answer-unrecorded", ownWord: true, inBook: true, unknown: true,
 		is: steps{unknownOrigin}, early: steps{boughtFrom(""), answer("--source=laboratory-grown")}},
+	{news: "supplier says Russia", want: "warning answer-unrecorded", ownWord: true, inBook: true, against: "russia-once-stated",
+		origin: `Russia`, early: steps{boughtFrom(""), answerOnItem("--countries=RU")}},
+	{news: "supplier says Russia, filed", want: "warning origin-found", inBook: true, against: "russia-once-stated",
+		origin: `Russia|\bRU\b`, early: steps{boughtFrom(""), answerOnItem("--countries=RU"), filedAsFinding}},
 
 	{news: "route through Russia", says: `Russia\b|\bRU\b`, against: "exported-from-russia", is: steps{throughRussia}},
 	{news: "mined in Russia", against: "mined-in-russia", is: steps{minedIn("RU")}},
@@ -150,6 +156,7 @@ var rows = []*row{
 
 	{news: "no news"},
 	{news: "unknown origin", unknown: true, is: steps{unknownOrigin}},
+	{news: "stones of unknown count", uncounted: true, is: steps{uncounted}},
 	{news: "answer on a mixed lot", unknown: true, impossible: noPast,
 		is: steps{parcel, minedIn("BW", "CA")}, early: steps{unknownOrigin, merged, declared("BW")}},
 	{news: "pearls", never: "mined in (Japan|JP)", is: steps{pearl, unknownOrigin}, early: steps{declared("JP")},

@@ -17,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
@@ -44,7 +45,7 @@ func TestOutputsAgree(t *testing.T) {
 
 // hasEntries reports whether the seller gets a bundle of the goods, and that has their news.
 func hasEntries(g *goods) bool {
-	return !g.signedOnly && !(g.confidential && (g.registrant != g.seller || g.boughtBack))
+	return !g.signedOnly && !g.ownWord && !(g.confidential && (g.registrant != g.seller || g.boughtBack))
 }
 
 func outputsAgree(t *testing.T, w *world) {
@@ -54,8 +55,9 @@ func outputsAgree(t *testing.T, w *world) {
 	w.owner.label(stock)
 	unadvised := w.playAll(w.vendor, func(g *goods) bool { return g.unadvised }, stay)
 	stones := w.playAll(w.vendor, func(g *goods) bool { return movable(g) && (g.quick || g.placement == loose) }, stay)
-	offered := w.playAll(w.vendor, movable, func(g *goods) { w.vendor.do(w.offer(g.item, w.prospect, sale)) })
-	lent := w.playAll(w.vendor, movable, func(g *goods) { w.vendor.pass(g.item, w.holder, memo) })
+	onRecord := func(g *goods) bool { return movable(g) && !g.ownWord }
+	offered := w.playAll(w.vendor, onRecord, func(g *goods) { w.vendor.do(w.offer(g.item, w.prospect, sale)) })
+	lent := w.playAll(w.vendor, onRecord, func(g *goods) { w.vendor.pass(g.item, w.holder, memo) })
 
 	// Each business has its own book, so they can look at the same time. The outputs of one run in order.
 	type output func(*testing.T, *company, []*goods)
@@ -68,7 +70,7 @@ func outputsAgree(t *testing.T, w *world) {
 		})
 	}
 	view("owner and customer", w.owner, stock,
-		declarations, calmDeclaration, forms, lists, gaps, screening, proofs, lateNews, webShop,
+		declarations, calmDeclaration, forms, lists, gaps, screening, proofs, lateNews, contraryAnswers, webShop,
 		pages, webAPI, shipments, sales, certificates,
 		summaryFiles, checkPages)
 	view("maker", w.vendor, stones, assemblies, func(t *testing.T, b *company, _ []*goods) { proofs(t, b, unadvised) })
@@ -93,8 +95,8 @@ func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (a
 	for i, r := range rows {
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
-			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible), sampled: i%7 == 0 || r.lateNews}
-			if (g.quick || suitetest.Wide()) && wanted(g) && (r.lateNews || shoptest.IsConfidential(i) == w.confidential) {
+			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible), sampled: i%7 == 0 || r.lateNews || r.ownWord || r.uncounted}
+			if (g.quick || suitetest.Wide()) && wanted(g) && (r.lateNews || r.ownWord || shoptest.IsConfidential(i) == w.confidential) {
 				try(w.t, g, func() {
 					g.play(move)
 					all = append(all, g)
@@ -146,7 +148,8 @@ func declarations(t *testing.T, b *company, all []*goods) {
 	folder := b.path("")
 	check(t, "declare JSON", private|details|newsOnly, inJSON(b.json("declare", "--all", "--out", folder)), all...)
 	check(t, "declare", private|describes|statement, inGroupedText(b.types("declare", "--all", "--out", b.path(""))), all...)
-	check(t, "declaration.json", details|describes, inJSON(read(folder, "declaration.json")), all...)
+	facts := filter(all, func(g *goods) bool { return !g.ownWord }) // contraryAnswers reads the declarant's word
+	check(t, "declaration.json", details|describes, inJSON(read(folder, "declaration.json")), facts...)
 	check(t, "declaration.html", details|describes|origins|statement, inHTML(read(folder, "declaration.html"), "item"), all...)
 	workbook := must(excelize.OpenFile(filepath.Join(folder, "declaration.xlsx")))
 	defer workbook.Close()
@@ -161,12 +164,12 @@ func declarations(t *testing.T, b *company, all []*goods) {
 		b.types("verify", folder, "--history", history)
 	}
 	verified := b.json("verify", folder)
-	check(t, "verify declaration JSON", details|describes, inJSON(verified), all...)
+	check(t, "verify declaration JSON", details|describes, inJSON(verified), facts...)
 	start, _, _ := strings.Cut(b.types("verify", folder), "The declaration verifies")
 	check(t, "verify declaration", describes|statement, inGroupedText(start), all...)
 
 	statements := decode[declaration.Declaration](verified).Statements
-	for _, g := range filter(all, isDiamond) {
+	for _, g := range filter(facts, isDiamond) {
 		var forms, points int
 		for _, s := range statements {
 			if slices.Contains(s.Items, g.label) {
@@ -377,7 +380,11 @@ func pages(t *testing.T, b *company, all []*goods) {
 		check(t, "declare page", private|statement, inGroupedHTML(b.page("declare")), all...)
 		check(t, "screening page", 0, inGroupedHTML(b.page("screening?stock=1")), filter(all, func(g *goods) bool { return !g.private })...)
 		each(t, all, func(g *goods, id string) {
-			check(t, "item page", private|details|describes|origins, inHTML(b.page("item/"+id), "body"), g)
+			page := b.page("item/" + id)
+			check(t, "item page", private|details|describes|origins, inHTML(page, "body"), g)
+			if !g.unknown && strings.Contains(page, "<dt>Origin</dt>") {
+				t.Errorf("item page: %s: also gives the origin as it was registered", g)
+			}
 		})
 	})
 }
@@ -444,14 +451,22 @@ func (b *company) link(g *goods) string {
 	return decode[struct{ Link string }](b.json("share-link", g.item.String(), b.siteFlag())).Link
 }
 
-// overstated reports whether the record has a higher karat than the book.
-func (g *goods) overstated() bool { return g.inBook && g.corrected }
+// linkRefusal returns the code with which a link is refused because the book knows better than the record, or "".
+func (g *goods) linkRefusal() fault.Code {
+	switch {
+	case g.ownWord:
+		return papers.AnswerNotFiled
+	case g.inBook && g.corrected:
+		return papers.LinkOverstates
+	}
+	return ""
+}
 
 // summaryFiles reads the file that a customer downloads from a link.
 func summaryFiles(t *testing.T, b *company, all []*goods) {
 	each(t, filter(all, func(g *goods) bool { return g.quick }), func(g *goods, id string) {
-		if g.overstated() {
-			if r := b.run("share-link", id, b.siteFlag(), "-o", "json"); !strings.Contains(r.stderr, string(papers.LinkOverstates)) {
+		if code := g.linkRefusal(); code != "" {
+			if r := b.run("share-link", id, b.siteFlag(), "-o", "json"); !strings.Contains(r.stderr, string(code)) {
 				t.Errorf("%s: a link is made: %s", g, r.stdout)
 			}
 			return
@@ -470,7 +485,7 @@ func checkPages(t *testing.T, b *company, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
 		suitetest.NeedLong(t)
 		browser := browsertest.New(t)
-		for _, g := range filter(all, func(g *goods) bool { return g.quick && !g.overstated() }) {
+		for _, g := range filter(all, func(g *goods) bool { return g.quick && g.linkRefusal() == "" }) {
 			browser.Open(b.link(g))
 			browser.Shows("on this summary")
 			page := browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`)

@@ -258,11 +258,17 @@ func (g *goods) fault(r reading, d duty) string {
 		return "does not say " + g.says
 	case d&origins != 0 && !has(g.origin):
 		return "does not give the origin " + g.origin
+	case g.uncounted && weightOfOneStone.MatchString(r.text):
+		return "gives a total as the weight of one stone: " + weightOfOneStone.FindString(r.text)
 	case g.never != "" && has(g.never):
 		return "says " + g.never
 	}
 	return ""
 }
+
+// weightOfOneStone finds a stone's name or the label "Weight" before the carats of uncounted stones, if those are not
+// marked as a total.
+var weightOfOneStone = regexp.MustCompile(`(?i)(diamond|\bweight):? ?(2\.34|1\.17) ct($|[^w ]| [^t]| t[^o])`)
 
 // isOfForm reports whether a concern, or a line of text, is a fact against a statement.
 func isOfForm(concern string) bool {

@@ -320,3 +320,13 @@ func answerOnItem(flag string) step { return func(g *goods) { answer(g.subject.S
 func lowerKarat(g *goods) {
 	g.seller.types("correct", g.subject.String(), "--set=material=gold 14k", "--yes")
 }
+
+func filedAsFinding(g *goods) {
+	g.seller.types("answer", g.supplier, g.subject.String(), "--file-finding", "--yes")
+}
+
+// uncounted gives the stones a weight that no other goods have.
+func uncounted(g *goods) {
+	g.record = pt.Diamond(natural, pt.Mined(234*pt.Carat/100, "BW"))
+	g.record.Form = custodyv1.Form_FORM_BULK
+}

@@ -4,19 +4,18 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestPrivateConcernsWarnWhoeverPrintsAndReachNoBuyer(t *testing.T) {
-	t.Parallel()
-	m, ctx := NewMarket(t), t.Context()
-	s := m.Open(m.Dealer())
-	item := s.Stone("A-1").Item
-	Must(0, s.Book.SetNote(book.SupplierSaid, item.String()+" 0", book.SaidGrown))
+	s, ctx := newBench(t, ledgertest.OnVersion4), t.Context()
+	item := s.buy("A-1", Castings, diamond+"mass=1ct").Item
+	s.RecordAnswer(s.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 	terms := papers.LinkTerms{Until: s.Now().AddDate(1, 0, 0)}
 
 	list := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: terms}))
@@ -27,7 +26,7 @@ func TestPrivateConcernsWarnWhoeverPrintsAndReachNoBuyer(t *testing.T) {
 		"link":     Must(s.Papers.ShareLink(ctx, item, terms)).Concerns,
 		"papers":   Must(s.Papers.PrivateConcerns(ctx, papers.PrivateQuery{Items: []ledger.ItemID{item}})),
 	} {
-		if len(told) != 1 || told[0].Code != summary.AnswerUnrecorded || told[0].Item != item.String() {
+		if len(told) != 1 || told[0].Code != summary.CountryListed || told[0].Item != item.String() {
 			t.Fatalf("%s: the shop is told %v", name, told)
 		}
 	}

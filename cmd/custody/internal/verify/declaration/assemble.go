@@ -82,7 +82,7 @@ func (item *Item) complete(own Declarant) error {
 		defer func() { item.goods = nil }()
 	}
 	item.addOwnWord(own)
-	item.addOwnWarnings(own.Corrections[item.ID], own.Figures[item.ID])
+	item.addOwnWarnings(own.Corrections[item.ID], own.Figures[item.ID], own.Answers[item.ID])
 	item.asLine = newLine(item)
 	switch {
 	case item.signed == nil && own.For != "":

@@ -22,6 +22,8 @@ type Correction struct {
 	Right    string `json:"right,omitempty"` // likewise; empty if the origin is not known
 	// Unsettled means that the declarant has not yet checked the record, and only does not vouch for it.
 	Unsettled bool `json:"unsettled,omitempty"`
+	// ForAnswer marks a correction that only stands for an Answer; see DisownedBy.
+	ForAnswer bool `json:"for_answer,omitempty"`
 }
 
 func (c Correction) concern() summary.Concern {
@@ -55,8 +57,11 @@ func CorrectionText(who string, goods *summary.Summary, c summary.Concern) strin
 }
 
 // addOwnWarnings adds the warnings that follow from the declarant's word. They are not among the concerns, which are facts.
-func (item *Item) addOwnWarnings(corrections []Correction, figures summary.Changes) {
+func (item *Item) addOwnWarnings(corrections []Correction, figures summary.Changes, answers []Answer) {
 	for _, said := range corrections {
+		if said.ForAnswer && len(answers) > 0 {
+			continue
+		}
 		c := said.concern()
 		item.disowned = append(item.disowned, c)
 		item.ownWarnings = append(item.ownWarnings, Cause{Code: string(c.Code), Rank: c.Rank, Text: CorrectionText("declarant", item.goods, c)})
@@ -67,6 +72,7 @@ func (item *Item) addOwnWarnings(corrections []Correction, figures summary.Chang
 			}
 		}
 	}
+	item.addAnswers(answers)
 	if len(figures) > 0 {
 		c := summary.Concern{Code: summary.CorrectedInBook, Changes: figures}
 		item.figures = figures
@@ -104,12 +110,19 @@ func (l *Line) ownMass() Mass {
 	return massOf(uint64(sum), l.matter.Material)
 }
 
-// PlainName returns the declarant's name for the item, without the corrected figures that follow it for earlier releases.
+// PlainName returns the declarant's name for the item, without the corrected figures and the answers that follow it
+// for earlier releases.
 func (item *Item) PlainName() string {
-	if item.figures == nil {
-		return item.Own.Name
+	name := item.Own.Name
+	if item.answers != nil {
+		name, _, _ = strings.Cut(name, answerPhrase)
 	}
-	name, _, _ := strings.Cut(item.Own.Name, "The declarant corrects the record")
+	if item.figures != nil {
+		name, _, _ = strings.Cut(name, "The declarant corrects the record")
+	}
+	if name == item.Own.Name {
+		return name
+	}
 	return strings.TrimSuffix(name, ". ")
 }
 
@@ -138,24 +151,37 @@ func (item *Item) ApplyCorrections(r *screen.Result) {
 
 // OriginText returns the recorded origin with the declarant's word against it.
 func (m *Material) OriginText() string {
-	if m.correction == nil {
-		return m.Text
+	text := m.Text
+	if m.correction != nil {
+		text += "; the declarant does not vouch for " + disownedText(*m.correction) + ownMark
 	}
-	return m.Text + "; the declarant does not vouch for " + disownedText(*m.correction) + ownMark
+	if m.answers != nil {
+		text += ", but " + m.answers.text() + ownMark
+	}
+	return text
 }
 
 // OriginText is like Material.OriginText.
 func (t *Total) OriginText() string {
-	if t.Corrected == 0 {
-		return t.Text
+	text, lines := t.Text, telling.Count(t.Lines, "line")
+	if t.Corrected > 0 {
+		text += fmt.Sprintf("; the declarant does not vouch for this in %d of %s%s", t.Corrected, lines, ownMark)
 	}
-	return fmt.Sprintf("%s; the declarant does not vouch for this in %d of %s%s", t.Text, t.Corrected, telling.Count(t.Lines, "line"), ownMark)
+	if t.Contradicted == t.Lines {
+		text += ", but " + t.answers.text() + ownMark
+	} else if t.Contradicted > 0 {
+		text += fmt.Sprintf("; for %d of %s, %s%s", t.Contradicted, lines, t.answers.text(), ownMark)
+	}
+	return text
 }
 
-// countryCodes leaves out the countries that the declarant disowns.
+// countryCodes leaves out the countries that the declarant disowns, and adds those that a supplier names.
 func (m *Material) countryCodes() string {
 	if m.correction != nil && !m.Disputed {
-		return m.correction.Now
+		return m.answers.addTo(m.correction.Now)
 	}
-	return m.Origin.countryCodes()
+	return m.answers.addTo(m.Origin.countryCodes())
 }
+
+// countryCodes adds the countries that a supplier names.
+func (t *Total) countryCodes() string { return t.answers.addTo(t.Origin.countryCodes()) }

@@ -22,6 +22,8 @@ type Declarant struct {
 	Corrections map[string][]Correction `json:"corrections,omitempty"`
 	// Figures is the same for finenesses and weights.
 	Figures map[string]summary.Changes `json:"figures,omitempty"`
+	// Answers has, by item, what suppliers have said against the record.
+	Answers map[string][]Answer `json:"answers,omitempty"`
 }
 
 // Heading says who declares what, and when.

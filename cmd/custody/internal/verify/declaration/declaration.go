@@ -117,6 +117,7 @@ type Item struct {
 	corrections       []Cause
 	disowned          summary.Concerns // see Corrections
 	figures           summary.Changes  // see Figures
+	answers           summary.Concerns // see Answers
 	ownWarnings       []Cause          // one for each of disowned, and then the others
 	endsAtSale        bool
 	lateNews          bool
@@ -139,6 +140,8 @@ type Material struct {
 	*Particulars
 	// Bought is the declarant's word on its suppliers. With the entries, those outside the ledger are in Chains.
 	Bought []Purchase `json:"bought_from,omitempty"`
+
+	answers contraryAnswers // by the declarant's word
 
 	part       int             // index in the summary
 	mixed      bool            // the part has lots of several origins, so that its summary does not say who supplied this one
@@ -250,11 +253,14 @@ type Total struct {
 	Material string `json:"material"`
 	Code     string `json:"material_code"`
 	Origin
-	Lines     int  `json:"lines"`
-	Corrected int  `json:"corrected_lines,omitempty"` // whose origin the declarant disowns
-	Mass      Mass `json:"mass"`
+	Lines     int `json:"lines"`
+	Corrected int `json:"corrected_lines,omitempty"` // whose origin the declarant disowns
+	// Contradicted counts the lines whose origin a supplier contradicts, by the declarant's word.
+	Contradicted int  `json:"contradicted_lines,omitempty"`
+	Mass         Mass `json:"mass"`
 
-	unit custodyv1.Material
+	unit    custodyv1.Material
+	answers contraryAnswers
 }
 
 // Refiner is the sum of the gold of one refiner, or without a Name of all gold that names none.

@@ -244,7 +244,7 @@ func keyOf(value any) [3]string {
 func sourceOf(m *Material) source {
 	s := source{
 		Material: m.Material + m.natureMark, Treatments: telling.TreatmentWords(m.Treatments), Origin: m.OriginText(),
-		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed, Kimberley: m.kimberley,
+		Details: m.Details(), WhoSays: m.WhoSays, Disputed: m.Disputed || m.answers != nil, Kimberley: m.kimberley,
 	}
 	if m.WhoSays == telling.Seller { // who need not be the invoice's
 		s.WhoSays = "this or an earlier seller"

@@ -145,7 +145,7 @@ func (l *Line) partRows(terse bool) []partRow {
 			}
 		}
 		for _, m := range shown {
-			cell := originCell{Text: m.OriginText(), Disputed: m.Disputed}
+			cell := originCell{Text: m.OriginText(), Disputed: m.Disputed || m.answers != nil}
 			if !m.Unknown() {
 				cell.Basis = m.word.Basis
 			} else if !m.Disputed {

@@ -19,7 +19,9 @@ func (item *Item) sanctionedCountries() []Cause { return item.sanctionedAmong(it
 // sanctionedAmong is sanctionedCountries for some of the materials, without the countries already told.
 func (item *Item) sanctionedAmong(materials []*Material, told []string) (list []Cause) {
 	named := item.Route.Countries()
+	var answered []string
 	for _, m := range materials {
+		answered = append(answered, m.answers.countries()...)
 		named = slices.Concat(named, m.Countries, m.Others)
 		for _, chain := range m.Chains {
 			for _, owner := range cmp.Or(chain[0].Earlier, &summary.Earlier{}).Owners {
@@ -30,6 +32,9 @@ func (item *Item) sanctionedAmong(materials []*Material, told []string) (list []
 	for _, country := range sanctioned {
 		if slices.Contains(named, country) && !slices.Contains(told, country) {
 			list = append(list, Cause{Text: "The record names " + telling.Country(country) + " in the origin, route or earlier owners."})
+		}
+		if slices.Contains(answered, country) {
+			list = append(list, Cause{Text: "A supplier names " + telling.Country(country) + " as the origin, and the record does not."})
 		}
 		if country == item.Own.MadeIn || country == item.exportedFrom {
 			list = append(list, Cause{Text: "The declarant names " + telling.Country(country) + " as the country of manufacture or export."})

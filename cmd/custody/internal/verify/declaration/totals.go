@@ -58,6 +58,10 @@ func totals(items []*Item) []*Total {
 		if m.correction != nil {
 			sums[key].Corrected++
 		}
+		if m.answers != nil {
+			sums[key].Contradicted++
+			sums[key].answers = append(sums[key].answers, m.answers...)
+		}
 		sums[key].Mass.add(m.Mass, m.unit)
 	}
 	return sortedValues(sums, func(a, b *Total) int {

@@ -109,6 +109,10 @@ func useStanding(t *task) error {
 	return t.takeAnswer(func() (*origin.Answer, error) { return t.Dealer.Supplier.PlanStanding(t.Ctx, t.Values["supplier"]) })
 }
 
+func fileFindings(t *task) error {
+	return t.takeAnswer(func() (*origin.Answer, error) { return t.Dealer.Supplier.PlanFindings(t.Ctx, t.Values["supplier"]) })
+}
+
 func endStanding(t *task) error {
 	ended, err := t.Dealer.Supplier.EndStanding(t.Values["supplier"], t.Values["material"])
 	if err == nil {
@@ -162,6 +166,9 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	}
 	t.Text = answer.Outcome()
 	t.ToSuppliers = true
+	if answer.Contrary > 0 {
+		t.Contradictor = answer.Supplier
+	}
 	for _, w := range review.Warnings {
 		t.Notices = append(t.Notices, site.Advised(w))
 	}

@@ -41,6 +41,7 @@ type itemPage struct {
 	Deliveries   int    // that it may be from, if it was sold by stock number
 	Tag          string // the scanned code that led here
 	Listed       string // see dealer.Watch.Goods
+	Contradictor string // the supplier whose answer contradicts the record
 
 	// These come from the verified record. Without one, Missing says why.
 	Heading                      string
@@ -130,6 +131,9 @@ func (v *visit) readItem(l *dealer.Line) (*itemPage, error) {
 	return p, nil
 }
 
+// originTerm is what describe calls the origin.
+const originTerm = "Origin"
+
 // describe gives what the book's copy says, which for discreet goods is more than the ledger does.
 func describe(l *dealer.Line) (facts look.Facts) {
 	for _, fact := range format.Facts {
@@ -137,6 +141,8 @@ func describe(l *dealer.Line) (facts look.Facts) {
 		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
 		case fact.Name == "treatment":
 			facts.Add("Treatment", l.Treatments)
+		case fact.Name == "origin":
+			facts.Add(originTerm, fact.Of(dealer.NamedGoods(&l.Row)))
 		default:
 			facts.Add(telling.Capital(strings.Replace(fact.Name, "colour", "color", 1)), fact.Of(dealer.NamedGoods(&l.Row)))
 		}
@@ -155,16 +161,21 @@ func notes(l *dealer.Line) (facts look.Facts) {
 }
 
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
+	told := *r.Summary.WithAnswers(p.Concerns)
 	if !slices.ContainsFunc(p.Concerns, dealer.IsFlag) {
-		p.Listed = v.Dealer.Watch().Goods(r.Summary)
+		p.Listed = v.Dealer.Watch().Goods(&told)
 	}
-	told := *r.Summary
+	if p.Concerns.Has(summary.AnswerUnrecorded) {
+		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
+	}
 	dealer.ApplyCorrections(&told, p.Concerns.Filter(summary.Concern.Corrects))
 	s, _ := v.Dealer.GemNames(p.Copy).Summary(&told)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
 	if s.Description != nil || !isPiece && s.Parts[0].Description != nil || p.Goods.GetDescription() == nil {
 		p.Facts = certificate.FactsIn(s, v.InUnit())
 	}
+	// The copy has the origin as it was registered. The table of materials has today's.
+	p.Facts = slices.DeleteFunc(p.Facts, func(f struct{ Term, Value string }) bool { return f.Term == originTerm })
 	if isPiece {
 		p.Heading = telling.NameOf(s, format.PaperName(p.Name, &told))
 		p.Facts.Add("Weight and parts", telling.Capital(v.Dealer.StoneIn(p.Line, v.InUnit())))

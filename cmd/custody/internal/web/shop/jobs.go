@@ -35,12 +35,13 @@ type outcome struct {
 
 	Invitation *computerInvitation
 
-	Shipment    string // the id of the one that the job was about
-	Outgoing    bool   // that shipment went to a non-member
-	Declaration string // the fingerprint of the one that it signed
-	ToSuppliers bool   // that page is the likely next step
-	ToScreening bool
-	ToBackup    bool
+	Shipment     string // the id of the one that the job was about
+	Outgoing     bool   // that shipment went to a non-member
+	Declaration  string // the fingerprint of the one that it signed
+	ToSuppliers  bool   // that page is the likely next step
+	Contradictor string // the supplier whose answer contradicts the record, and can now be filed as a finding
+	ToScreening  bool
+	ToBackup     bool
 
 	Undoable     string // the id of the action that the job has logged
 	PartlyUndone bool

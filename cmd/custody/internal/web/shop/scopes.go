@@ -22,7 +22,7 @@ var formsByScope = map[ledger.Scopes]string{
 
 	ledger.ScopePassTitle:  "sell record-sale to-vendor to-refiner send memo-sold credit",
 	ledger.ScopeTransform:  "assemble replace-stone size take-apart cut-length melt rework take reweigh set-outside",
-	ledger.ScopeAttest:     "document answer use-standing",
+	ledger.ScopeAttest:     "document answer use-standing file-finding",
 	ledger.ScopeAdminister: "invite-computer admit-computer remove-computer",
 }
 

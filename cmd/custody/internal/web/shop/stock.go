@@ -98,9 +98,9 @@ func (v *visit) addSummaries(p *stockPage) error {
 	summaries, err := v.Dealer.SummariesOf(rows)
 	p.Treatments = map[ledger.ItemID]string{}
 	p.origins = map[ledger.ItemID][]telling.OriginRow{}
-	for _, row := range rows {
+	for _, row := range p.Rows {
 		if s := summaries[row.ID]; s != nil {
-			named, _ := format.GemNamesIn(row.Details).Summary(s.Summary)
+			named, _ := format.GemNamesIn(row.Details).Summary(s.WithAnswers(row.Concerns))
 			p.Treatments[row.ID] = telling.Treatments(named)
 			p.origins[row.ID] = telling.OriginRows(named)
 		}

@@ -66,6 +66,8 @@ var supplierForms = []*form{
 		Fields: []site.Field{chosenSupplier, {Name: "into", Label: "Is the same as", Type: "hidden", Required: true}}},
 	{Name: "use-standing", Title: "Use the standing answer", Button: "Look at it", run: useStanding,
 		Note: "You see what changes before anything is signed.", Fields: []site.Field{chosenSupplier}},
+	{Name: "file-finding", Title: "File the answer as a finding", Button: "Look at it", run: fileFindings,
+		Note: origin.FindingNote + " You see what changes before anything is signed.", Fields: []site.Field{chosenSupplier}},
 	{Name: "end-standing", Title: "End the standing answer", Button: "End it", run: endStanding,
 		Note:   "It is no longer proposed for later purchases. What is recorded stays.",
 		Fields: []site.Field{chosenSupplier, chosenMaterial}},

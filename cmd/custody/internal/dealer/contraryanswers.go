@@ -1,0 +1,152 @@
+package dealer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// ContraryAnswers returns, by item, the concerns of the suppliers' answers that contradict the record and that only
+// the book has. Every output that gives an origin passes them to summary.Summary.WithAnswers. It asks no node.
+func (s *Service) ContraryAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+	setup, err := s.screeningSetup()
+	if err != nil {
+		return nil, err
+	}
+	return setup.answers()
+}
+
+// ParsePartPlace is the reverse of PartPlace.String.
+func ParsePartPlace(subject string) (PartPlace, error) {
+	id, lineText, _ := strings.Cut(subject, " ")
+	item, err := ledger.ParseItemID(id)
+	if err != nil {
+		return PartPlace{}, err
+	}
+	line, err := strconv.ParseUint(lineText, 10, 32)
+	return PartPlace{item, uint32(line)}, err
+}
+
+// readObjections returns the concerns of the book's contrary answers, by the material that each answer was about.
+func readObjections(b *book.Book) (map[PartPlace]summary.Concerns, error) {
+	notes, err := b.Notes(book.SupplierSaid)
+	if err != nil {
+		return nil, err
+	}
+	objections := map[PartPlace]summary.Concerns{}
+	for subject, said := range notes {
+		place, err := ParsePartPlace(subject)
+		if err != nil || !book.IsObjection(said) {
+			continue
+		}
+		var answers []book.ContraryAnswer
+		if _, err := b.DecodeNote(book.ContraryAnswers, subject, &answers); err != nil {
+			return nil, err
+		}
+		isGrown := func(a book.ContraryAnswer) bool { return a.Grown }
+		if said == book.SaidGrown && !slices.ContainsFunc(answers, isGrown) {
+			answers = append(answers, book.ContraryAnswer{Grown: true})
+		}
+		for _, answer := range answers {
+			objections[place] = append(objections[place], ConcernOfAnswer(answer))
+		}
+		if len(answers) == 0 { // an earlier release did not keep what the answer says
+			objections[place] = summary.Concerns{{Code: summary.AnswerUnrecorded}}
+		}
+	}
+	return objections, nil
+}
+
+// ConcernOfAnswer returns the concern that a contrary answer raises, without its part.
+func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
+	said := rules.Source{Kind: a.Kind, Countries: strings.Join(a.Countries, " "), Producer: a.Producer, Refiner: a.Refiner}
+	c := summary.Concern{
+		Code: summary.AnswerUnrecorded, Ground: summary.OtherOrigin, Material: a.Material, Found: summary.FindingOf(said), Was: a.Recorded,
+	}
+	if a.Grown {
+		c.Ground = summary.OtherNature
+		c.Found.Kind = ""
+		c.Found.Nature = "lab-grown"
+	}
+	return c
+}
+
+// findAnswers follows each contrary answer to the goods that have its material today.
+func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+	if len(p.objections) == 0 {
+		return nil, nil
+	}
+	var sources []ledger.ItemID
+	for place := range p.objections {
+		sources = append(sources, place.Item)
+	}
+	heirs, err := p.service.HeirsOf(sources)
+	if err != nil {
+		return nil, err
+	}
+	numbers, err := p.service.Book.LineNumbers()
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	for place, answers := range p.objections {
+		summaries, err := p.service.Summaries(heirs[place.Item]...)
+		if err != nil {
+			return nil, err
+		}
+		for item, goods := range summaries {
+			parts := goods.partsFrom(heirs[place.Item], place.Line, numbers)
+			if placed := goods.placeAnswers(answers, parts); len(placed) > 0 {
+				all[item] = summary.List(slices.Concat(all[item], placed)...)
+			}
+		}
+	}
+	return all, nil
+}
+
+// partsFrom returns the parts, counted from 1, that have the material of a line of some items. The line has its stable
+// number. The result is the single part 0 if the goods may have that material, but the book cannot tell in which part.
+func (s *ItemSummary) partsFrom(items []ledger.ItemID, line uint32, numbers book.LineNumbers) (parts []int) {
+	candidates, ruledOut := 0, 0
+	for i, at := range s.Places {
+		if !slices.Contains(items, at.Item) {
+			continue
+		}
+		candidates++
+		removed := numbers.Removed(at.Item)
+		madeOf := numbers.MadeOf(at.Item) // the line that became this loose item, or 0
+		switch {
+		case removed.Stable(at.Line) == line, madeOf != 0 && madeOf == line:
+			parts = append(parts, i+1)
+		case line != 0 && (madeOf != 0 || slices.Contains(removed, line)):
+			ruledOut++
+		}
+	}
+	if len(parts) == 0 && (candidates == 0 || ruledOut < candidates) {
+		return []int{0}
+	}
+	return parts
+}
+
+// placeAnswers returns each answer once for each part, unless the record has come to say the same.
+func (s *ItemSummary) placeAnswers(answers summary.Concerns, parts []int) (placed summary.Concerns) {
+	for _, part := range parts {
+		for _, answer := range answers {
+			if part > 0 && len(s.Parts) > 1 {
+				answer.Part = part
+				answer.Material = summary.MaterialOf(s.Parts[part-1].Matter)
+			} else if part > 0 {
+				answer.Material = ""
+			}
+			if !s.HasAnswer(answer) {
+				placed = append(placed, answer)
+			}
+		}
+	}
+	return placed
+}

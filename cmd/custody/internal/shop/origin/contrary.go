@@ -1,0 +1,217 @@
+package origin
+
+import (
+	"context"
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// An answer that contradicts the record is not signed unasked, because a finding stays with the goods for good and the
+// supplier may have slipped. The book keeps the answer, and the business's papers give it, until a person files it.
+
+// NoContraryAnswer is the code of the error that the book has no answer that could be filed as a finding.
+const NoContraryAnswer fault.Code = "no-contrary-answer"
+
+// keptAnswers has the contrary answers of the book, by the material that they are about.
+type keptAnswers map[dealer.PartPlace][]book.ContraryAnswer
+
+func (s *Suppliers) keptAnswers() (keptAnswers, error) {
+	notes, err := book.JSONNotes[[]book.ContraryAnswer](s.book, book.ContraryAnswers)
+	if err != nil || len(notes) == 0 {
+		return nil, err
+	}
+	said, err := s.book.Notes(book.SupplierSaid)
+	if err != nil {
+		return nil, err
+	}
+	kept := keptAnswers{}
+	for subject, answers := range notes {
+		if place, err := dealer.ParsePartPlace(subject); err == nil && book.IsObjection(said[subject]) {
+			kept[place] = answers
+		}
+	}
+	return kept, nil
+}
+
+// about returns the answers on a material, and on each lot that the material was split off.
+func (k keptAnswers) about(m *Material) []book.ContraryAnswer {
+	answers := slices.Clone(k[m.id()])
+	for _, split := range m.splits {
+		answers = append(answers, k[dealer.PartPlace{Item: split.From, Line: m.stableLine}]...)
+	}
+	return answers
+}
+
+// asKept returns a statement in the form in which the book keeps it.
+func (a *Answer) asKept(st *Statement, m *Material) book.ContraryAnswer {
+	o, _ := withoutName(st.origin, a.Supplier)
+	recorded := summary.Preview((&Statement{Material: m}).body(), *m.part).Record
+	return book.ContraryAnswer{
+		Material: summary.MaterialOf(m.part.Matter), Kind: o.Kind, Countries: o.Countries,
+		Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID, Grown: m.deniesGrowth(o),
+		Recorded: summary.Finding{Countries: recorded.Countries}, File: hex.EncodeToString(st.file[:]),
+	}
+}
+
+func sayTheSame(a, b book.ContraryAnswer) bool {
+	samePlace := a.Kind == b.Kind && slices.Equal(a.Countries, b.Countries)
+	return samePlace && a.Producer == b.Producer && a.Refiner == b.Refiner
+}
+
+// keptOn returns the contrary answers that the book will have on a material after this answer.
+func (a *Answer) keptOn(place dealer.PartPlace) []book.ContraryAnswer {
+	if answers, isChanged := a.keep[place]; isChanged {
+		return answers
+	}
+	return slices.Clone(a.kept[place])
+}
+
+// keepContrary has the book keep a statement that is not recorded. Earlier contrary answers stay beside it.
+func (a *Answer) keepContrary(st *Statement, m *Material) {
+	answer := a.asKept(st, m)
+	answers := a.keptOn(st.id)
+	if !slices.ContainsFunc(answers, func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) }) {
+		answers = append(answers, answer)
+	}
+	a.keep[st.id] = answers
+	if answer.Grown {
+		a.said[st.id] = book.SaidGrown
+	} else if m.Said != book.SaidGrown { // which weighs more
+		a.said[st.id] = book.SaidContrary
+	}
+	a.Contrary++
+}
+
+// dropContrary has the book forget a statement, because the ledger has it.
+func (a *Answer) dropContrary(st *Statement, m *Material) {
+	if !book.IsObjection(m.Said) {
+		return
+	}
+	answer := a.asKept(st, m)
+	answers := slices.DeleteFunc(a.keptOn(st.id), func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) })
+	a.keep[st.id] = answers
+	if len(answers) == 0 && (answer.Grown || m.Said == book.SaidContrary) {
+		a.said[st.id] = ""
+	}
+}
+
+// contraryNotes returns the notes that keepContrary and dropContrary have changed.
+func (a *Answer) contraryNotes() (notes []book.Note) {
+	for place, answers := range a.keep {
+		note := book.Note{Kind: book.ContraryAnswers, Subject: place.String()}
+		if len(answers) > 0 {
+			note.Value = book.JSONText(answers)
+		}
+		notes = append(notes, note)
+	}
+	return notes
+}
+
+// PlanFindings plans filing a supplier's contrary answers as findings, which every later owner and every link shows.
+// With items, it plans only the answers on those. Call Sync first, and pass the result to CommitAnswer.
+func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...ledger.ItemID) (*Answer, error) {
+	materials, supplier, err := s.materialsToAnswer(supplier)
+	if err != nil {
+		return nil, err
+	}
+	kept, err := s.keptAnswers()
+	if err != nil {
+		return nil, err
+	}
+	a := newAnswer(supplier)
+	a.old = true
+	a.AsFindings = true
+	for _, m := range materials {
+		if len(items) > 0 && !slices.ContainsFunc(items, m.isIn) {
+			continue
+		}
+		for _, answer := range kept.about(m) {
+			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
+				Kind: answer.Kind, Countries: answer.Countries, Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,
+			}}
+			if _, err := hex.Decode(st.file[:], []byte(answer.File[:min(len(answer.File), 2*len(st.file))])); err != nil {
+				return nil, fault.New(book.BadBook, "", "private book %s: the answer on %s is damaged: %w", s.book.Path, m.Stock, err)
+			}
+			a.statements = append(a.statements, st)
+		}
+	}
+	if len(a.statements) == 0 {
+		return nil, fault.New(NoContraryAnswer, "", "your book has no answer of %s that contradicts the record and that you can still file. "+
+			"If an earlier release took the answer, import it or type it in again first", supplier)
+	}
+	return a, a.compare(ctx, s, materials)
+}
+
+// isIn reports whether a filing on the material counts for an item.
+func (m *Material) isIn(item ledger.ItemID) bool {
+	return item == m.Item || item == m.Part || m.reach != nil && slices.Contains(m.reach.Sold, item)
+}
+
+// weighFinding is weigh for a kept answer that a person has chosen to file.
+func (a *Answer) weighFinding(st Statement, m *Material) {
+	st.Material = m
+	st.Origin = st.origin.Of(m.Name)
+	effect := summary.Preview(st.body(), *m.part)
+	obstacle, why := a.obstacleToGone(&st, m)
+	switch {
+	case !m.current:
+		a.Withheld = append(a.Withheld, Withheld{m, NotCompared, notComparedText})
+		return
+	case effect.Repeats || m.hasAnswer(dealer.ConcernOfAnswer(a.asKept(&st, m))):
+		a.Unchanged++
+	case obstacle != "":
+		a.Withheld = append(a.Withheld, Withheld{m, obstacle, why})
+		return
+	case len(effect.Concerns)+len(effect.Widens)+len(effect.Omits) == 0 && m.deniesGrowth(st.origin):
+		a.Withheld = append(a.Withheld, Withheld{m, SaysGrown, "the ledger would not show this answer as a finding"})
+		return
+	default:
+		st.Raises = telling.Concerns(effect.Concerns)
+		a.Changes = append(a.Changes, &st)
+	}
+	a.dropContrary(&st, m)
+}
+
+// hasAnswer reports whether the material's record has come to say what a contrary answer says.
+func (m *Material) hasAnswer(answer summary.Concern) bool {
+	return (&summary.Summary{Parts: []summary.Part{*m.part}}).HasAnswer(answer)
+}
+
+// WhoContradicts returns the supplier whose contrary answer concerns an item, or "". It asks no node.
+func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
+	said, err := s.book.Notes(book.SupplierSaid)
+	if err != nil {
+		return "", err
+	}
+	var sources []ledger.ItemID
+	for subject, value := range said {
+		if place, err := dealer.ParsePartPlace(subject); err == nil && book.IsObjection(value) {
+			sources = append(sources, place.Item)
+		}
+	}
+	heirs, err := s.core.HeirsOf(sources)
+	if err != nil {
+		return "", err
+	}
+	sources = slices.DeleteFunc(sources, func(source ledger.ItemID) bool { return !slices.Contains(heirs[source], item) })
+	slices.SortFunc(sources, func(a, b ledger.ItemID) int { return strings.Compare(a.String(), b.String()) })
+
+	// A stone that came set in a piece has no purchase of its own, so the item's purchase is the last candidate.
+	candidates := append(sources, item)
+	purchases, err := s.supplierPurchases(candidates...)
+	for _, candidate := range candidates {
+		if name := purchases[candidate].Name; name != "" && len(sources) > 0 {
+			return name, err
+		}
+	}
+	return "", err
+}

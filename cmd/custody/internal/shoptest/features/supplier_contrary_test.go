@@ -1,0 +1,162 @@
+package features
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
+	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+const botswanaStone = diamond + "mass=1.5ct origin=BW"
+
+// contraryCountries returns what the book's contrary answers on an item name, one entry for each answer.
+func (b *bench) contraryCountries(item ledger.ItemID) string {
+	var said []string
+	for _, c := range Must(b.Fresh().ContraryAnswers())[item] {
+		said = append(said, fmt.Sprint(c.Found.Nature, c.Found.Countries))
+	}
+	return fmt.Sprint(said)
+}
+
+// linkRefusal returns the code with which a link is refused, or "".
+func (b *bench) linkRefusal(item ledger.ItemID) fault.Code {
+	_, err := b.Fresh().Papers.ShareLink(b.t.Context(), item, papers.LinkTerms{Until: b.Now().AddDate(1, 0, 0), Site: "check.example.org"})
+	if err == nil {
+		return ""
+	}
+	return fault.CodeOf(err)
+}
+
+func (b *bench) fileFindings() *origin.Answer {
+	return b.RecordAnswer(b.Fresh().Supplier.PlanFindings(b.t.Context(), Castings))
+}
+
+func (b *bench) freshConcerns(item ledger.ItemID) summary.Concerns {
+	return Must(b.FreshSummary(b.t.Context(), nil, item)).Summary.Concerns
+}
+
+func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
+	t.Parallel()
+	places := map[string]func(b *bench, stone dealer.Target) ledger.ItemID{
+		"in stock": func(_ *bench, stone dealer.Target) ledger.ItemID { return stone.Item },
+		"set":      func(b *bench, stone dealer.Target) ledger.ItemID { return b.SetInPiece(stone, "gold 18k 4g").Item },
+		"set and sold": func(b *bench, stone dealer.Target) ledger.ItemID {
+			ring := b.SetInPiece(stone, "gold 18k 4g")
+			b.Do(b.Retail.PlanSale(b.t.Context(), ring, Order))
+			return ring.Item
+		},
+	}
+	answers := map[string]inquiry.Reply{"[[RU]]": {Countries: "Russia"}, "[lab-grown[]]": {Source: "laboratory-grown"}}
+	for name, place := range places {
+		for want, reply := range answers {
+			t.Run(name+" "+want, func(t *testing.T) {
+				b := newBench(t, ledgertest.Confidential)
+				item := place(b, b.buy("D-1", Castings, botswanaStone))
+				a := b.RecordAnswer(b.planAnswer(Castings, reply))
+				WantEqual(t, "recorded and kept", fmt.Sprint(a.Recorded, a.Contrary), "0 1")
+				WantEqual(t, "in the book", b.contraryCountries(item), want)
+				WantEqual(t, "the link", b.linkRefusal(item), papers.AnswerNotFiled)
+				WantEqual(t, "the supplier to ask", Must(b.Supplier.WhoContradicts(item)), Castings)
+
+				WantEqual(t, "findings", b.fileFindings().Recorded, 1)
+				WantEqual(t, "on the ledger", b.freshConcerns(item).Has(summary.OriginFound), true)
+				WantEqual(t, "in the book afterward", b.contraryCountries(item), "[]")
+				WantEqual(t, "the link afterward", b.linkRefusal(item), "")
+				_, err := b.Supplier.PlanFindings(t.Context(), Castings)
+				WantEqual(t, "filing again", fault.CodeOf(err), origin.NoContraryAnswer)
+			})
+		}
+	}
+}
+
+func TestContraryAnswerEnds(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	stone := b.buy("D-1", Castings, botswanaStone)
+	say := func(country string) {
+		b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: country}, stone.Item))
+	}
+
+	say("Russia")
+	say("Botswana")
+	WantEqual(t, "after an answer that agrees", b.contraryCountries(stone.Item), "[[RU]]")
+	say("Canada")
+	WantEqual(t, "after a third answer", b.contraryCountries(stone.Item), "[[CA] [RU]]")
+	b.undoLast()
+	WantEqual(t, "after its undo", b.contraryCountries(stone.Item), "[[RU]]")
+
+	fix := Must(b.Fresh().Registry.PlanFix(t.Context(), stone, registry.Fix{Values: typedgoods.Values{"origin": "RU"}}))
+	Must(b.Commit(t.Context(), "", fix.Plans...))
+	WantEqual(t, "after the record is corrected", b.contraryCountries(stone.Item), "[]")
+}
+
+// An earlier release noted only that an answer contradicts the record.
+func TestContraryAnswerWithoutItsCountry(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	stone := b.buy("D-1", Castings, botswanaStone).Item
+	Must(0, b.Book.SetNote(book.SupplierSaid, stone.String()+" 0", book.SaidContrary))
+	c, _, err := b.Fresh().Papers.Certificate(t.Context(), papers.CertificateRequest{
+		Item: stone, LinkTerms: papers.LinkTerms{Until: b.Now().AddDate(1, 0, 0), Site: "check.example.org"},
+	})
+	WantEqual(t, "the certificate says so", len(Must(c, err).Concerns) == 1 && c.Concerns[0].IsContraryAnswer(), true)
+	WantEqual(t, "the link", b.linkRefusal(stone), papers.AnswerNotFiled)
+
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+	WantEqual(t, "after the answer is entered again", b.contraryCountries(stone), "[[RU]]")
+}
+
+func TestCorrectedWorkbookIsRecorded(t *testing.T) {
+	onOpenAndConfidential(t, func(cutter *bench) {
+		t, shop := cutter.t, cutter.join("Corner Shop")
+		cutter.buy("LOT", Castings, diamond+"count=40 mass=60ct")
+		sold := cutter.sellPart(shop, "LOT", "15ct/10")
+		q := Must(cutter.Supplier.PlanInquiry(Must(cutter.Fresh().Supplier.GapsWithSold(t.Context(), Castings)), ""))
+		Must(0, cutter.Supplier.KeepInquiries(q))
+		for _, country := range []string{"Botswana", "Russia"} {
+			a := cutter.RecordAnswer(cutter.PlanTable(fillIn(q.Draft, map[string]string{"diamond": country})))
+			WantEqual(t, "withheld of "+country, len(a.Withheld), 0)
+		}
+		for name, s := range map[string]*summary.Summary{"sold": shop.summaryOf(sold), "rest": cutter.summaryOf(cutter.item("LOT").Item)} {
+			WantEqual(t, name+": origin", originsOf(s), "[RU]")
+			WantEqual(t, name+": warning", s.Concerns.Has(summary.DocumentsDiffer), true)
+		}
+	})
+}
+
+func TestReplyReportsAContraryAnswer(t *testing.T) {
+	t.Parallel()
+	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
+	stone := supplier.buy("D-1", Castings, botswanaStone).Item
+	supplier.sellOutside("Corner Shop", "K-560", stone)
+	bought := shop.buy("S-1", "Example Gems", diamond+"mass=1.5ct").Item
+	Must(0, shop.Fresh().Supplier.SetBought([]ledger.ItemID{bought}, origin.Bought{Supplier: "Example Gems", Invoice: "K-560"}))
+	supplier.open(shop.request("Example Gems"))
+	shop.takeReply(supplier.reply("Corner Shop"))
+	WantEqual(t, "the first reply", originsOf(shop.summaryOf(bought)), "[BW]")
+	WantEqual(t, "waiting", fmt.Sprint(supplier.waiting()), "[]")
+
+	supplier.RecordAnswer(supplier.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+	WantEqual(t, "waiting for the news", fmt.Sprint(supplier.waiting()), "[Corner Shop]")
+	reply := supplier.reply("Corner Shop")
+	WantEqual(t, "waiting afterward", fmt.Sprint(supplier.waiting()), "[]")
+	WantEqual(t, "the reply names the supplier's supplier", bytes.Contains(texts(reply), []byte(Castings)), false)
+
+	shop.takeReply(reply)
+	s := shop.summaryOf(bought)
+	o := s.Parts[0].Origins[0]
+	WantEqual(t, "the shop's record names Russia", o.Countries == "RU" || slices.Contains(o.Earlier.Countries, "RU"), true)
+	WantEqual(t, "and has a warning", s.Concerns.Rank(), summary.Warning)
+	WantEqual(t, "the shop's name for the stone", Must(shop.Item(bought)).Name, "")
+}
