@@ -47,7 +47,8 @@ func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "custodyd",
 		Short: "Run a node of the custody ledger",
-		Long: `custodyd runs a node of the custody ledger.
+		Long: `custodyd runs a node of the custody ledger: one member of a Raft cluster that replicates a
+hash-chained log of signed events, and serves it to dealers and auditors over gRPC.
 
 A pilot of one association:
                 custodyd init pilot --host .. --country .. --agree-to-acme-terms

@@ -1,6 +1,6 @@
-// Package demo runs three nodes of made-up associations on one machine. It first tells the main job:
-// a jeweler's list, a supplier's answer, a corrected slip, an invoice, its declaration and a customer's check.
-// Acts on trade, faults and forgery follow. The story is told on the terminal and as a page.
+// Package demo runs three nodes of made-up associations on one machine. It first shows the ledger: a signed sale,
+// a refused double sale, a killed leader and a forged entry. A jeweler's story follows, from a stock list to a
+// declaration and a customer's check. The last acts put the ledger under load. The story is told on the terminal and as a page.
 //
 // Every act checks what it says. One that does not hold ends the demo.
 package demo
@@ -52,6 +52,7 @@ type play struct {
 	stones       []trade.Stone  // in the order of the spreadsheet
 	chains       []trade.Chain  // what will happen to them, in the same order
 
+	first        firstStone
 	ring         ring
 	pages        []*exec.Cmd // of custody open
 	trading      *trading
@@ -80,8 +81,8 @@ func Run(ctx context.Context, options Options) error {
 		told:         story.NewTerminal(options.Out),
 		acknowledged: map[ledger.EventID]ledger.Receipt{},
 		story: &story.Story{
-			Title: "From a jeweler's stock list to a declaration of origin",
-			Lead: "Three competing trade associations run one ledger, which nobody can change unseen. The businesses, " +
+			Title: "A ledger for the origin of jewelry",
+			Lead: "Three competing trade associations run a Raft cluster that replicates one hash-chained log. The businesses, " +
 				"the jewelry and all trade are made up; the loose stones are those of a public data set.",
 			Begun: time.Now(),
 		},
@@ -137,14 +138,18 @@ type scene struct {
 	play  func(context.Context, *story.Act)
 }
 
-// acts plays the scenes in order; each depends on those before it. The terminal tells the jeweler's
-// story act by act, and each later group in one line.
+// acts plays the scenes in order; each depends on those before it. The terminal tells the opening and
+// the jeweler's story act by act, and each later group in one line.
 func (p *play) acts(ctx context.Context) error {
 	for _, s := range []scene{
-		{"A shop joins", p.setUp},
-		{"Its stock list goes in", p.importJewelry},
+		{"Three associations start a ledger", p.setUp},
+		{"A signed sale goes in over gRPC", p.signedSale},
+		{"A double sale is refused", p.doubleSale},
+		{"The leader is killed, and trade goes on", p.failover},
+		{"An auditor finds a changed byte", p.tamper},
+		{"A jeweler's stock list goes in", p.importJewelry},
 		{"A supplier says where the materials came from", p.askSuppliers},
-		{"The slip is put right", p.correctSlip},
+		{"The mistake is put right", p.correctSlip},
 		{"Two pieces go out on an invoice", p.invoice},
 		{"The invoice gets its declaration for US customs", p.declare},
 		{"A customer buys a ring and checks it", p.customerChecks},
@@ -157,7 +162,7 @@ func (p *play) acts(ctx context.Context) error {
 		}
 		p.told.End(act)
 	}
-	p.told.Heading("Then the ledger is put to the test:")
+	p.told.Heading("Then the ledger is tested under load:")
 	for _, group := range []struct {
 		outcome string
 		scenes  []scene
@@ -182,8 +187,7 @@ func (p *play) acts(ctx context.Context) error {
 			{"One file proves the stone, without any node", p.bundle},
 			{"The seller shows an older file, which says how old it is", p.oldBundle},
 		}},
-		{"An altered record is found, and two associations that rewrite history are exposed.", []scene{
-			{"One byte is flipped, and the audit names the entry", p.tamper},
+		{"Two associations that rewrite history together are exposed.", []scene{
 			{"The whole ledger as files, audited without any node", p.export},
 			{"Two associations sign a rewritten ledger, and a file convicts them", p.convict},
 		}},

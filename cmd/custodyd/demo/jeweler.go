@@ -57,8 +57,8 @@ func (p *play) setUp(ctx context.Context, act *story.Act) {
 	check(os.Mkdir(p.path(customerDir), 0o700))
 	p.write(customerDir+"/"+policyFile, []byte(p.custody(ctx, 0, "policy").Text+"\n"))
 	p.jeweler(ctx, p.letterhead(shop)...)
-	act.Sentence = "Three associations start a ledger on this computer. They admit Corner Shop, a jeweler in Antwerp, " +
-		"and four other businesses."
+	act.Sentence = "Each association runs one node, and all three nodes are processes on this computer. The associations admit " +
+		"Corner Shop, a jeweler in Antwerp, and four other businesses."
 }
 
 func (p *play) importJewelry(ctx context.Context, act *story.Act) {
@@ -66,7 +66,7 @@ func (p *play) importJewelry(ctx context.Context, act *story.Act) {
 	show(act, p.jeweler(ctx, "import", jewelryFile, "--nature", "natural", "--currency", "USD",
 		"--acquired", "bought-from-non-member", "--confirm-materials"), "registered 5")
 	show(act, p.jeweler(ctx, "gaps"), answeringSupplier+": 3 items", lateSupplier+": 2 items")
-	act.Sentence = "Five pieces from two suppliers who are not members. The list gives no origins."
+	act.Sentence = "Corner Shop imports five pieces from two suppliers who are not members. The list gives no origins."
 }
 
 // answer records the supplier's letter for one material.
@@ -101,7 +101,7 @@ func (p *play) correctSlip(ctx context.Context, act *story.Act) {
 	shown := p.jeweler(ctx, "show", soldRing)
 	mustSay(shown, "Botswana", "withdrawn as a mistake")
 	attach(act, shown)
-	act.Sentence = "The shop undoes the wrong answer and enters the right one. Nothing is erased: a note of the slip stays."
+	act.Sentence = "The shop undoes the wrong answer and enters the right one. Nothing is erased: a note of the mistake stays."
 }
 
 func (p *play) invoice(ctx context.Context, act *story.Act) {

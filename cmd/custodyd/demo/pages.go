@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/localnet/trade"
 )
 
 // Files for a customer.
@@ -29,8 +30,10 @@ func (p *play) typesAll(ctx context.Context, dealer int, lines ...[]string) {
 }
 
 // businessName makes "Corner Shop" of corner-shop.example.org.
-func (p *play) businessName(dealer int) string {
-	words := strings.Split(p.nameOf(p.dealers[dealer].Party()), "-")
+func (p *play) businessName(dealer int) string { return p.businessNameOf(p.dealers[dealer]) }
+
+func (p *play) businessNameOf(dealer trade.Dealer) string {
+	words := strings.Split(p.nameOf(dealer.Party()), "-")
 	for i := range words {
 		words[i] = telling.Capital(words[i])
 	}

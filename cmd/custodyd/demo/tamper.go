@@ -37,7 +37,11 @@ func (p *play) tamper(ctx context.Context, act *story.Act) {
 	good := p.custody(ctx, 0, "audit", "--data", honest)
 	bad := p.custody(ctx, exitTampered, "audit", "--data", forged)
 	mustSay(bad, fmt.Sprintf("entry %d:", f.index))
-	act.Sentence = fmt.Sprintf("In a copy of %s's data one byte of entry %d is changed, %s, and the audit of the copy names entry %d.",
+	act.Excerpts = []story.Output{
+		{Command: good.Command, Text: lineWith(good, "audit: ok") + "\n"},
+		{Command: bad.Command, Text: lineWith(bad, fmt.Sprintf("entry %d:", f.index)) + "\n"},
+	}
+	act.Sentence = fmt.Sprintf("In a copy of %s's data, one byte of entry %d is changed, %s. The audit of the honest copy passes, and the audit of the changed copy names entry %d.",
 		node.Member.Node, f.index, f.what, f.index)
 	act.Details = []story.Detail{
 		{Output: good},
@@ -51,17 +55,19 @@ func (p *play) tamper(ctx context.Context, act *story.Act) {
 // copyData stops a node, copies its ledger and starts it again, so that the
 // copy is of one moment.
 func (p *play) copyData(ctx context.Context, node *localnet.Node, to string) {
+	head := must(p.client.TreeHead(ctx, 0, client.Linearizable))
+	check(node.WaitSize(ctx, head.Size))
 	check(node.Stop(ctx))
 	check(os.CopyFS(to, os.DirFS(node.DataDir())))
 	check(node.Restart(ctx))
-	check(node.WaitSize(ctx, p.final.Size))
+	check(node.WaitSize(ctx, head.Size))
 }
 
-// chooseForgery picks the last sale of the stone whose history was told: the
+// chooseForgery picks the last sale of the first stone: the
 // byte to change is in the id of the buyer.
 func (p *play) chooseForgery(ctx context.Context) forgery {
 	var f forgery
-	for entry, err := range p.client.History(ctx, p.stones[longest].Item, client.Linearizable) {
+	for entry, err := range p.client.History(ctx, p.first.Item, client.Linearizable) {
 		check(err)
 		offer, ok := entry.Event.Body.(*custodyv1.Offer)
 		if !ok || offer.Mode != custodyv1.Mode_MODE_SALE {
