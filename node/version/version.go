@@ -22,11 +22,17 @@ const NodeFormats = "custody-data/v1, custody-backup/v1, store 7 to 10"
 // Set by the linker in a release. Other builds have what the go command recorded.
 var release, commit string
 
-// Release is the release's name, Go's pseudo-version between releases, or "development".
+// Development is the version of the work in progress. CHANGELOG.md lists the releases before it.
+const Development = "0.6.0-dev"
+
+// Release is the version that a release was built with, or else Development. Text also names the commit.
 func Release() string {
-	recorded, _ := recorded()
-	return cmp.Or(release, recorded, "development")
+	tagged, _ := recorded()
+	return cmp.Or(release, tagged, Development)
 }
+
+// IsDevelopment reports whether a name that Release returned, in this or an earlier program, is that of no release.
+func IsDevelopment(name string) bool { return name == "development" || strings.Contains(name, "-dev") }
 
 // Text is what --version prints after "PROGRAM version ". Its first line is Release.
 func Text() string {
@@ -38,8 +44,9 @@ func Text() string {
 }
 
 // pseudoVersion ends with a commit, which is all that "go install" records of it.
-var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`)
+var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})(\+dirty)?$`)
 
+// recorded returns the tag and the commit that the go command has recorded. Either may be empty.
 func recorded() (version, revision string) {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -49,6 +56,7 @@ func recorded() (version, revision string) {
 		version = info.Main.Version
 	}
 	if match := pseudoVersion.FindStringSubmatch(version); match != nil {
+		version = ""
 		revision = match[1]
 	}
 	for _, setting := range info.Settings {

@@ -22,6 +22,8 @@ import (
 
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
+
+	nodeversion "github.com/custodyledger/custodyledger/node/version"
 )
 
 const (
@@ -86,11 +88,11 @@ func describeCommit() release {
 	var r release
 	var seconds int64
 	if _, err := fmt.Sscan(git("show", "--no-patch", "--no-show-signature", "--format=%H %ct"), &r.commit, &seconds); err != nil {
-		return release{"v0.0.0-development", "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		return release{"v" + nodeversion.Development, "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	r.time = time.Unix(seconds, 0).UTC()
 	r.version = cmp.Or(git("describe", "--tags", "--match=v[0-9]*", "--exact-match"),
-		module.PseudoVersion("", git("describe", "--tags", "--match=v[0-9]*", "--abbrev=0"), r.time, r.commit[:12]))
+		module.PseudoVersion("", "v"+nodeversion.Development, r.time, r.commit[:12]))
 	if git("status", "--porcelain", "--untracked-files=no") != "" {
 		r.version += "-dirty"
 	}

@@ -64,7 +64,7 @@ func changes(a rules.Actions, proposer string) (s Sentences) {
 	}
 	if a.Rules.Version > 0 {
 		older := "before " + a.Rules.Name
-		if a.Rules.Name == "development" { // a build without a release name
+		if version.IsDevelopment(a.Rules.Name) {
 			older = "that lack it"
 		}
 		s.Add("Rules version %d may be activated without another vote. Releases %s then stop.", a.Rules.Version, older)
