@@ -49,12 +49,13 @@ func closedFor(home string, months int) {
 	sure(0, ownNodes(home)[0].NoteTime(time.Now().AddDate(0, -months, 0)))
 }
 
-// readmeCommands returns the arguments of the commands on the README's first screen.
+// readmeCommands returns the arguments of the README's commands for a shop on its own, with the list in the
+// working folder.
 func readmeCommands(t *testing.T) (commands [][]string) {
-	for _, match := range regexp.MustCompile(`(?m)^    custody (.*)`).FindAllSubmatch(sure(os.ReadFile("../../README.md")), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^solo> custody (.*)`).FindAllSubmatch(sure(os.ReadFile("../../README.md")), -1) {
 		var args []string
 		for _, arg := range regexp.MustCompile(`"[^"]*"|\S+`).FindAllString(string(match[1]), -1) {
-			args = append(args, strings.Trim(arg, `"`))
+			args = append(args, strings.TrimPrefix(strings.Trim(arg, `"`), "docs/examples/"))
 		}
 		commands = append(commands, args)
 	}
@@ -63,14 +64,6 @@ func readmeCommands(t *testing.T) (commands [][]string) {
 	}
 	commands[0] = append(commands[0], "--work-factor=4")
 	return commands
-}
-
-// The tests of the README's commands import the example list, so the README must write just that.
-func TestREADMEWritesTheExampleList(t *testing.T) {
-	readme := strings.ReplaceAll(string(sure(os.ReadFile("../../README.md"))), "\n    ", "\n")
-	if want := "cat >stock.csv <<END\n" + string(exampleList("stock.csv")) + "END\n"; !strings.Contains(readme, want) {
-		t.Errorf("the README lacks\n%s", want)
-	}
 }
 
 func exampleList(name string) []byte { return sure(os.ReadFile("../../docs/examples/" + name)) }

@@ -48,6 +48,7 @@ var (
 		"docs/association/page.md#disputes",
 		"docs/developer/shop-software.md",
 		"docs/dealer/on-your-own.md",
+		"README.md",
 		"docs/dealer/keys.md", // last, because it revokes the shop's key
 	}
 	story = slices.Concat(shopGuides, laterGuides)
