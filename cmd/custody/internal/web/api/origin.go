@@ -87,6 +87,7 @@ type AnswerRequest struct {
 	Refiner     string      `json:"refiner,omitempty" maxLength:"200"`
 	RefinerID   string      `json:"refiner_id,omitempty" maxLength:"20"`
 	ByPhone     bool        `json:"by_phone,omitempty" doc:"It was said by word of mouth. A note of the call is filed as the document."`
+	FileFinding bool        `json:"file_finding,omitempty" doc:"File the supplier's earlier answers that contradict the record (says-contrary, says-grown) as findings, for good. It takes only supplier and items."`
 }
 
 // AnswerResult is what an answer changed, or would.
@@ -122,6 +123,9 @@ func recordAnswer(c *call, in AnswerRequest) (r AnswerResult, err error) {
 	if in.File != nil {
 		t.File = in.File.file()
 	}
+	if in.FileFinding {
+		return fileFindings(c, t, in)
+	}
 	if in.Material == "" {
 		if in.File == nil || t.Reply != (inquiry.Reply{}) || len(in.Items) > 0 {
 			return r, invalid("material", errors.New("name the material, or send only the supplier's file"))
@@ -134,6 +138,22 @@ func recordAnswer(c *call, in AnswerRequest) (r AnswerResult, err error) {
 	}
 	if err := exactly(origin.UnknownSupplier, "supplier", in.Supplier, answer.Supplier); err != nil {
 		return r, err
+	}
+	return takeAnswer(c, answer, in)
+}
+
+// fileFindings files the contrary answers that the book keeps. Like any finding, they stop until the caller accepts them.
+func fileFindings(c *call, t origin.TypedAnswer, in AnswerRequest) (AnswerResult, error) {
+	hasAnswer := in.File != nil || t.Reply != (inquiry.Reply{})
+	if hasAnswer || in.Material+in.Invoice != "" {
+		return AnswerResult{}, invalid("file_finding", errors.New("it takes only supplier and items; record the answer first"))
+	}
+	answer, err := c.shop.Supplier.PlanFindings(c.ctx, in.Supplier, t.Items...)
+	if err != nil {
+		return AnswerResult{}, err
+	}
+	if err := exactly(origin.UnknownSupplier, "supplier", in.Supplier, answer.Supplier); err != nil {
+		return AnswerResult{}, err
 	}
 	return takeAnswer(c, answer, in)
 }
