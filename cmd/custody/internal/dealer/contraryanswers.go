@@ -93,7 +93,14 @@ func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, erro
 	if err != nil {
 		return nil, err
 	}
+	repairs, err := p.repairParts()
+	if err != nil {
+		return nil, err
+	}
 	all := map[ledger.ItemID]summary.Concerns{}
+	add := func(item ledger.ItemID, answer summary.Concern) {
+		all[item] = summary.List(append(all[item], answer)...)
+	}
 	for place, answers := range p.objections {
 		summaries, err := p.service.Summaries(heirs[place.Item]...)
 		if err != nil {
@@ -101,8 +108,14 @@ func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, erro
 		}
 		for item, goods := range summaries {
 			parts := goods.partsFrom(heirs[place.Item], place.Line, numbers)
-			if placed := goods.placeAnswers(answers, parts); len(placed) > 0 {
-				all[item] = summary.List(slices.Concat(all[item], placed)...)
+			for _, answer := range goods.placeAnswers(answers, parts) {
+				add(item, answer)
+
+				// The record of a customer's piece does not say which item a repair has set in it. Only the book does.
+				if repair, wasSet := repairs.byPart[item]; wasSet && !repair.Removed && len(goods.Parts) == 1 {
+					answer.Material = summary.MaterialOf(goods.Parts[0].Matter)
+					add(repair.Piece, answer)
+				}
 			}
 		}
 	}

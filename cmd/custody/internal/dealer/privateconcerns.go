@@ -27,7 +27,8 @@ import (
 const listedNamesSetting book.Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
 
 // SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
-// rules and lists, an answer that is not recorded, and BookCorrections. It syncs only if the book has any of these.
+// rules and lists, ContraryAnswers, BookCorrections, and what speaks against a part that a repair has set. It syncs only
+// if the book has rules, lists, contrary answers or corrections.
 func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
 	setup, err := s.screeningSetup()
 	if err != nil {
@@ -45,15 +46,24 @@ func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.Ite
 
 // CachedPrivateConcerns is SyncedPrivateConcerns as of the last sync.
 func (s *Service) CachedPrivateConcerns(items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
-	noted, notedErr := s.NotedConcerns()
+	noted, err := s.NotedConcerns()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := s.repairParts()
+	if err != nil {
+		return nil, err
+	}
 	rows, err := s.Book.Rows(book.WithID(items...).Brief())
 	all := map[ledger.ItemID]summary.Concerns{}
 	for _, row := range rows {
-		if list := row.Cached.Concerns.Filter(IsFlag).With(noted[row.ID]...); len(list) > 0 {
-			all[row.ID] = list
+		l := &Line{Row: *row, Concerns: row.Cached.Concerns.Filter(IsFlag).With(noted[row.ID]...)}
+		s.addRepairConcerns(l, repairs, noted)
+		if len(l.Concerns) > 0 {
+			all[row.ID] = l.Concerns
 		}
 	}
-	return all, cmp.Or(notedErr, err)
+	return all, err
 }
 
 // NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change

@@ -46,6 +46,7 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 	looked, _, err := b.Look(t.Context(), b.line("R").View)
 	Must(0, err)
 	WantEqual(t, "warning on the ring's page", looked.Concerns.Has(summary.CountryListed), true)
+	WantEqual(t, "warning to whoever prints", Must(b.CachedPrivateConcerns([]ledger.ItemID{ring}))[ring].Has(summary.CountryListed), true)
 
 	var buyers []string
 	for _, found := range Must(b.Oversight.Trace(t.Context(), client.TraceFrom{Item: parcel})) {
