@@ -170,3 +170,26 @@ func TestAPITakesEveryAnswerInAFile(t *testing.T) {
 		t.Errorf("the origin is %q, want that of the later answer", got)
 	}
 }
+
+// Scripts read the result of one supplier's workbooks as a single answer.
+func TestWorkbooksOfOneSupplierAddUp(t *testing.T) {
+	t.Parallel()
+	shop, computer := serveAlone(t)
+	first := filledIn(shop.buyAndAsk("C-1", "Example Castings"), "Ghana")
+	computer.write("first.eml", mailWith(1, first))
+	computer.run("import", "first.eml")
+	second := filledIn(shop.buyAndAsk("C-2", "Example Castings"), "Ghana")
+	computer.write("both.eml", mailWith(1, first, second))
+	var result struct {
+		Supplier  string
+		Recorded  int
+		Unchanged int `json:"already_recorded"`
+		Open      int `json:"still_open"`
+	}
+	if err := json.Unmarshal(sure(shop.command("import", "both.eml", "-o", "json").Output()), &result); err != nil {
+		t.Fatal(err)
+	}
+	if result.Supplier != "Example Castings" || result.Recorded != 1 || result.Unchanged == 0 || result.Open != 0 {
+		t.Errorf("the result is %+v", result)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -39,6 +40,7 @@ func (i *listImport) takeContents(contents transfer.Contents) error {
 		}
 	}
 	if i.app.Output == "json" {
+		all.addSum()
 		if err := i.app.Print(all); err != nil {
 			return err
 		}
@@ -60,6 +62,25 @@ func (i *listImport) takeEnclosure(e transfer.Enclosure) error {
 type severalResults struct {
 	Answers []cli.Result   `json:"answers"`
 	Failed  []failedAnswer `json:"failed"`
+	// The workbooks of one supplier also have their sum, with the fields of a single answer. Otherwise it is nil.
+	*answerResult
+}
+
+// addSum fills in the sum, if all results are workbooks of one supplier.
+func (r *severalResults) addSum() {
+	var answers []*origin.Answer
+	checked := false
+	for _, result := range r.Answers {
+		workbook, isWorkbook := result.(*answerResult)
+		if !isWorkbook || len(answers) > 0 && workbook.Supplier != answers[0].Supplier {
+			return
+		}
+		answers = append(answers, workbook.Answer)
+		checked = workbook.Checked
+	}
+	if len(answers) > 0 {
+		r.answerResult = &answerResult{Answer: origin.Sum(answers), Checked: checked}
+	}
 }
 
 type failedAnswer struct {

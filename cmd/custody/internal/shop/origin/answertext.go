@@ -98,6 +98,29 @@ func (a *Answer) WithheldGroups() []AnswerGroup {
 	return groups.list
 }
 
+// Sum adds up the results of one supplier's answers, which are in the order in which they were recorded.
+func Sum(answers []*Answer) *Answer {
+	sum := newAnswer(answers[0].Supplier)
+	sum.Changes, sum.Withheld, sum.GoneItems = []*Statement{}, []Withheld{}, []string{}
+	for _, a := range answers {
+		sum.Changes = append(sum.Changes, a.Changes...)
+		sum.Withheld = append(sum.Withheld, a.Withheld...)
+		sum.Errors = append(sum.Errors, a.Errors...)
+		sum.Remarks = append(sum.Remarks, a.Remarks...)
+		sum.Standing = append(sum.Standing, a.Standing...)
+		sum.Cutting = append(sum.Cutting, a.Cutting...)
+		sum.GoneItems = append(sum.GoneItems, a.GoneItems...)
+		sum.Unchanged += a.Unchanged
+		sum.Unknown += a.Unknown
+		sum.Gone += a.Gone
+		sum.Recorded += a.Recorded
+		sum.Sold += a.Sold
+		sum.Contrary += a.Contrary
+		sum.Open = a.Open // each answer counts all gaps that remain after it
+	}
+	return sum
+}
+
 // Counts sums the answer up, in materials.
 func (a *Answer) Counts() string {
 	gone := ""
