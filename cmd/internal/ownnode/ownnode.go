@@ -68,13 +68,16 @@ var ErrDiskFull = errors.New("the disk is full, so nothing can be recorded")
 type outcome struct {
 	Problem  string `json:"problem,omitempty"`
 	DiskFull bool   `json:"disk_full,omitempty"`
+
+	DatedAhead *DatedAhead `json:"dated_ahead,omitempty"`
 }
 
 // WriteOutcome reports how a request ended. It needs no disk.
 func WriteOutcome(w io.Writer, err error) {
 	var o outcome
 	if err != nil {
-		o = outcome{err.Error(), errors.Is(err, ErrDiskFull) || errors.Is(err, syscall.ENOSPC)}
+		o = outcome{Problem: err.Error(), DiskFull: errors.Is(err, ErrDiskFull) || errors.Is(err, syscall.ENOSPC)}
+		o.DatedAhead, _ = errors.AsType[*DatedAhead](err)
 	}
 	_ = json.NewEncoder(w).Encode(o) // the caller may have gone
 }
@@ -87,6 +90,8 @@ func ReadOutcome(r io.Reader) error {
 		return fmt.Errorf("custodyd gave no answer (%v); it must be of the same release as custody", err)
 	case o.DiskFull:
 		return ErrDiskFull
+	case o.DatedAhead != nil:
+		return o.DatedAhead
 	case o.Problem != "":
 		return errors.New(o.Problem)
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
@@ -10,6 +11,7 @@ const (
 	recoverBackup = "'custody recover --backup $backup' brings it back, with your recovery sheet."
 	recoverCopy   = "If you have a backup file, 'custody recover --backup FILE' brings it back."
 	goOnWithout   = " To go on without it, run 'custody book status --dismiss'."
+	setClock      = "If the clock is wrong, set it. If it is right, "
 	moveAway      = " move the book's file away and keep it, and run 'custody book status --dismiss'."
 )
 
@@ -18,6 +20,15 @@ var backupAdvice = advice{
 	backup.Failed:   "Plug in its drive or free some space there, and run 'custody book sync'; 'custody book backup FOLDER' chooses a folder again.",
 	backup.TooLarge: "Choose a drive in the format exFAT, NTFS or APFS with 'custody book backup FOLDER'.",
 	backup.Stale:    "Run 'custody book sync'.",
+	backup.Deleted:  "Free some space there, or choose a larger drive with 'custody book backup FOLDER'.",
+	backup.Offloaded: "Choose Download Now for the backup folder in the Finder, and try again. " +
+		"To go on without those files, name a backup file instead of the folder.",
+
+	account.DatedAhead: setClock + "'custody recover --backup $backup --today YYYY-MM-DD', with today's date and your recovery sheet, " +
+		"brings back the last backup from before the wrong date, and names what you must enter again.",
+	account.DatedAhead + "/none": setClock + "you need a backup from before the wrong date. " +
+		"'custody recover --backup FOLDER --today YYYY-MM-DD' brings it back.",
+	account.DatedAhead + "/restore": setClock + "name a folder that has a backup from before the wrong date.",
 
 	backup.Newer:                 recoverBackup + goOnWithout,
 	backup.BookOlder:             recoverBackup + goOnWithout,

@@ -37,3 +37,6 @@ func (r Records) Sales() (backup.Sales, error) { return backup.SalesOf(r.book) }
 
 // Lacks names those of the sales that the book does not have.
 func (r Records) Lacks(sales backup.Sales) ([]string, error) { return sales.NotIn(r.book) }
+
+// Inventory returns all else in the form in which backups are compared.
+func (r Records) Inventory() (book.Inventory, error) { return r.book.Inventory() }

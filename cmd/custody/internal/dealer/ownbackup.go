@@ -2,6 +2,8 @@ package dealer
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -9,7 +11,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -28,6 +32,43 @@ func (s *Service) OwnBackupWarnings() []Warning {
 
 // BackupWarnings words the status of a shop that backs up by itself.
 func BackupWarnings(status backup.Status) []Warning {
+	return append(problemWarnings(status), DeletionWarnings(status.Deleted)...)
+}
+
+// DeletionWarnings words what a full backup drive has cost.
+func DeletionWarnings(deleted backup.Deletion) []Warning {
+	if deleted.Count == 0 {
+		return nil
+	}
+	const layout = "2006-01-02 15:04"
+	dates := deleted.Earliest.Local().Format(layout)
+	if deleted.Count > 1 {
+		dates += " to " + deleted.Latest.Local().Format(layout)
+	}
+	return []Warning{{Code: backup.Deleted, Message: "Your backup drive was full. Deleted to make room: " +
+		telling.Count(deleted.Count, "older backup") + ", from " + dates + "."}}
+}
+
+// explainExpiry returns a Refusal if err says that an event came too late for a self-kept ledger that is dated
+// ahead, where signing it again cannot help. Otherwise it returns nil.
+func (s *Service) explainExpiry(ctx context.Context, err error) error {
+	refused, ok := errors.AsType[*client.Refused](err)
+	if !ok || refused.Reason != ledger.EventExpired || s.OwnBackup == nil {
+		return nil
+	}
+	status, err := s.Client.Status(ctx)
+	if err != nil {
+		return nil
+	}
+	ahead := s.OwnBackup.CheckLedgerTime(status.LedgerTimeMs)
+	if ahead == nil {
+		return nil
+	}
+	ahead.Err = errors.New(telling.Capital(ahead.Error()) + ".")
+	return &Refusal{refused, ahead}
+}
+
+func problemWarnings(status backup.Status) []Warning {
 	var w Warning
 	last := "The last backup is from " + format.ISODay(status.BackedUp)
 	switch {

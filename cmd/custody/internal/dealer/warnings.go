@@ -51,6 +51,9 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	if moved, ok := errors.AsType[*fault.Error](s.CheckNotCarried(ledger.ItemID{})); ok {
 		warnings = append(warnings, Warning{Code: CarriedOver, Message: moved.Error()})
 	}
+	if ahead := s.OwnBackup.CheckLedgerTime(own.GetReadAt().GetLedgerTimeMs()); ahead != nil {
+		warnings = append(warnings, Warning{Code: ahead.Code, Values: ahead.Values, Message: telling.Capital(ahead.Error()) + "."})
+	}
 	if own.GetParty().GetSuspended() {
 		warnings = append(warnings, Warning{
 			Code:    Suspended,

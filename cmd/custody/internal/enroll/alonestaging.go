@@ -44,13 +44,18 @@ func newStaging(ctx context.Context, a *account.Account) (*staging, error) {
 	if _, err := s.lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
 		return nil, err
 	}
-	if err := s.clear(); err != nil {
-		return nil, errors.Join(err, s.lock.Unlock())
-	}
-	if err := os.Mkdir(dir, 0o700); err != nil {
+	if err := s.empty(); err != nil {
 		return nil, errors.Join(err, s.lock.Unlock())
 	}
 	return s, nil
+}
+
+// empty leaves an empty folder to build in.
+func (s *staging) empty() error {
+	if err := s.clear(); err != nil {
+		return err
+	}
+	return os.Mkdir(s.dir, 0o700)
 }
 
 func (s *staging) clear() error {

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -49,6 +50,11 @@ type Recovered struct {
 	// The restored book lacks these sales. Its own ledger has the first, and EarlierProfile the second.
 	MissingSales []string `json:"missing_sales,omitempty"`
 	EarlierSales []string `json:"earlier_sales,omitempty"`
+	// EarlierRecords is what else EarlierProfile has that the restored book lacks.
+	EarlierRecords backup.Lack `json:"earlier_records,omitzero"`
+	// Unread and Offloaded are backups that may have later records, but could not be compared. See backup.Choice.
+	Unread    []backup.Generation `json:"unread,omitempty"`
+	Offloaded []string            `json:"offloaded,omitempty"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
@@ -101,7 +107,7 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	}
 	r.forgetLostAdditions(ctx)
 	if r.backup != nil {
-		if err := r.compareSales(ctx, result); err != nil {
+		if err := r.compareCopies(ctx, result); err != nil {
 			result.BackupProblem = err.Error()
 		}
 	}
@@ -221,6 +227,13 @@ func (r *RecoveryPlan) addKey(ctx context.Context, key sign.PrivateKey) (err err
 	r.addition = event
 	if r.added, err = r.client.Append(ctx, event); err == nil {
 		_, _ = r.client.Status(ctx) // it tells where the nodes are now
+	}
+	if account.HasOwnNode(r.genesis) && errors.Is(err, &client.Refused{Reason: ledger.EventExpired}) {
+		if status, statusErr := r.client.Status(ctx); statusErr == nil {
+			if ahead := ownnode.CheckLedgerTime(status.LedgerTimeMs, r.account.Now()); ahead != nil {
+				return (&fault.Error{Code: account.DatedAhead, Err: ahead}).With("variant", "none")
+			}
+		}
 	}
 	if errors.Is(err, client.ErrRefused) {
 		return &fault.Error{Code: RecoveryRefused, Err: err}

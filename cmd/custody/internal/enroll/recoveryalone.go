@@ -61,15 +61,13 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 		return err
 	}
 	defer s.close()
-	if result.OtherLines, err = r.backup.Choose(s.dir); err != nil {
+	choice, err := r.unpackLatest(ctx, s)
+	if err != nil {
 		return err
 	}
-	if err := r.backup.Unpack(s.dir); err != nil {
-		return err
-	}
-	if err := s.createNode(ctx, r.Party, "restore"); err != nil {
-		return err
-	}
+	result.OtherLines = choice.Others
+	result.Unread = choice.Unread
+	result.Offloaded = choice.Offloaded
 	if err := account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil); err != nil {
 		return err
 	}
@@ -88,6 +86,30 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 	}
 	r.account.Use(s.Profile)
 	return nil
+}
+
+// unpackLatest restores the latest backup that can be worked with. Only the node can tell whether a backup's ledger
+// has entries from the future: the file's own date says nothing about that.
+func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Choice, error) {
+	for {
+		choice, err := r.backup.Choose(s.dir)
+		if err != nil {
+			return choice, err
+		}
+		if err := r.backup.Unpack(s.dir); err != nil {
+			return choice, err
+		}
+		err = s.createNode(ctx, r.Party, "restore")
+		if fault.CodeOf(err) != account.DatedAhead {
+			return choice, err
+		}
+		if err := r.backup.PassOver(err); err != nil {
+			return choice, err
+		}
+		if err := s.empty(); err != nil {
+			return choice, err
+		}
+	}
 }
 
 // unfinishedMark is in the folder of a restored profile until that has a key, and so can be used.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
@@ -17,30 +18,34 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 		}
 	}
 	if r.SelfKept {
-		for _, g := range r.Generations {
-			say(g.Damaged && !g.Made.Before(r.RestoredAsOf), "The newer backup %s, from %s, is damaged or does not open with this sheet, so an older one was used.",
+		for _, g := range r.Unread {
+			say(true, "The backup %s, from %s, may have later records, but is damaged or does not open with this sheet.",
 				words.OneLine(g.Path), g.Made.Local().Format(layout))
 		}
+		say(len(r.Offloaded) > 0, "Later records may be in backups that are only in iCloud: %s.", someNames(r.Offloaded))
 		say(len(r.Generations) > 0, "The backup that was used is %s.", words.OneLine(r.RestoredFrom))
 		say(!r.RestoredAsOf.IsZero(), "Your records are back as they were on %s. Enter again what you did after that, "+
 			"and choose a backup folder on this computer.", r.RestoredAsOf.Local().Format(layout))
 		say(!r.RestoredAsOf.IsZero() && r.EarlierProfile == "", "If another computer has these records, do not use them there again.")
 		for _, l := range r.OtherLines {
-			other := fmt.Sprintf("The folder also has a backup that these records are not known to come from: %s, from %s, with %s.",
+			say(true, "The folder also has a backup that these records are not known to come from: %s, from %s, with %s.",
 				words.OneLine(l.File), l.Made.Local().Format(layout), telling.Count(l.SalesCount, "sale"))
-			say(len(l.NotRestored) == 0, "%s", other)
-			say(len(l.NotRestored) > 0, "%s Your records lack %d of them: %s. Enter those again, or bring back that file instead.",
-				other, len(l.NotRestored), someSales(l.NotRestored))
+			say(l.DatedAhead, "It was passed over, because it has entries that are dated in the future.")
+			if lacking := lackText(l.NotRestored, l.AlsoNotRestored); lacking != "" {
+				say(l.DatedAhead, "Your records lack these from it: %s. Enter those again.", lacking)
+				say(!l.DatedAhead, "Your records lack these from it: %s. Enter those again, or bring back that file instead.", lacking)
+			}
 		}
 		for _, w := range dealer.MissingSalesWarnings(r.MissingSales) {
 			notes = append(notes, w.Message)
 		}
-		say(r.BackupProblem != "", "Your sales could not be compared with the other records: %s.", strings.TrimSuffix(r.BackupProblem, "."))
+		say(r.BackupProblem != "", "Your records could not be compared with the other copies: %s.", strings.TrimSuffix(r.BackupProblem, "."))
 		say(!r.BookKept, "Your private book is missing on this computer. Recover with your backup to get it back.")
 		say(r.EarlierProfile != "", "The records that this computer had before are kept, as %s.", r.EarlierProfile)
-		say(len(r.EarlierSales) > 0, "They have %s that the restored ones lack: %s. Look them up there, and enter them again; "+
-			"until then, those goods may show as in stock.", telling.Count(len(r.EarlierSales), "sale"), someSales(r.EarlierSales))
-		say(r.EarlierProfile != "" && len(r.EarlierSales) == 0, "They may have later changes.")
+		lacking := lackText(r.EarlierSales, r.EarlierRecords)
+		say(lacking != "", "They have what the restored ones lack: %s. Look those up there, and enter them again.", lacking)
+		say(len(r.EarlierSales) > 0, "Until then, sold goods may show as in stock.")
+		say(r.EarlierProfile != "" && lacking == "", "They may have later changes.")
 		return notes
 	}
 	parts := func(count int) string { return telling.Count(count, "part") + " of the backup" }
@@ -68,7 +73,24 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 	return notes
 }
 
-func someSales(names []string) string {
+// lackText lists by kind what restored records lack, or returns "".
+func lackText(sales []string, lack backup.Lack) string {
+	var parts []string
+	add := func(kind string, names []string) {
+		if len(names) > 0 {
+			parts = append(parts, kind+" "+someNames(names))
+		}
+	}
+	add("sales of", sales)
+	add("the goods", lack.Goods)
+	add("the documents", lack.Documents)
+	add("payments for", lack.Payments)
+	add("other changes to", lack.Changed)
+	add("notes on", lack.Notes)
+	return strings.Join(parts, "; ")
+}
+
+func someNames(names []string) string {
 	const shownMax = 30
 	return words.OneLine(words.Some(names, shownMax, "and"))
 }

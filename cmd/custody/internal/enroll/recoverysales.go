@@ -8,8 +8,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // BackupLines returns the lines of descent in a backup folder. It needs only the sheet's key.
@@ -30,8 +33,8 @@ func BackupLines(ctx context.Context, a *account.Account, sheet RecoverySheet, f
 	return source.Lines(s.dir)
 }
 
-// compareSales notes the sales that a restored book lacks, and that its ledger, another line or the earlier profile has.
-func (r *RecoveryPlan) compareSales(ctx context.Context, result *Recovered) error {
+// compareCopies notes what a restored book lacks, and its own ledger, another line or the earlier profile has.
+func (r *RecoveryPlan) compareCopies(ctx context.Context, result *Recovered) error {
 	a := r.account.Fork(account.NoPrompt)
 	defer a.Close()
 	restored, err := openShop(a)
@@ -44,19 +47,40 @@ func (r *RecoveryPlan) compareSales(ctx context.Context, result *Recovered) erro
 			return err
 		}
 	}
+
+	// A backup's book may be behind its ledger, and would then seem to lack what it is about to copy.
 	if err := restored.SyncLedger(ctx); err != nil {
 		return err
 	}
 	missing, err := restored.MissingSales()
-	result.MissingSales = dealer.Labels(missing)
-	if r.earlier != nil {
-		result.EarlierSales = r.earlierSales(ctx, restored)
+	if err != nil {
+		return err
 	}
-	return err
+	result.MissingSales = dealer.Labels(missing)
+	for i, line := range result.OtherLines {
+		if result.OtherLines[i].AlsoNotRestored, err = lackOf(ctx, r.client, restored, line.Inventory); err != nil {
+			return err
+		}
+	}
+	if r.earlier == nil {
+		return nil
+	}
+	return r.compareEarlier(ctx, restored, result)
 }
 
-// earlierSales names the sales that only the earlier profile has, in its book or its ledger, as far as those can be read.
-func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *shop.Service) []string {
+func lackOf(ctx context.Context, c *client.Client, restored *shop.Service, other book.Inventory) (backup.Lack, error) {
+	own, err := restored.Records.Inventory()
+	if err != nil {
+		return backup.Lack{}, err
+	}
+	return backup.LackOf(own, other, func(event ledger.EventID) (bool, error) {
+		receipt, _, err := c.Receipt(ctx, event, client.Linearizable)
+		return receipt != nil, err
+	})
+}
+
+// compareEarlier notes what only the earlier profile has, as far as that can be read. It is often damaged.
+func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Service, result *Recovered) error {
 	a := r.account.Fork(account.NoPrompt)
 	defer a.Close()
 	a.Use(r.earlier)
@@ -66,6 +90,14 @@ func (r *RecoveryPlan) earlierSales(ctx context.Context, restored *shop.Service)
 	}
 	defer earlier.Close()
 	_ = earlier.SyncLedger(ctx)
+	result.EarlierSales = earlierSales(earlier, restored)
+	inventory, _ := earlier.Records.Inventory()
+	result.EarlierRecords, err = lackOf(ctx, r.client, restored, inventory)
+	return err
+}
+
+// earlierSales names the sales that only the earlier profile has, in its book or its ledger.
+func earlierSales(earlier, restored *shop.Service) []string {
 	sales, _ := earlier.Records.Sales()
 	names, _ := restored.Records.Lacks(sales)
 	unbooked, _ := earlier.MissingSales()

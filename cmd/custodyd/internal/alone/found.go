@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node"
+	"github.com/custodyledger/custodyledger/node/backup"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -65,9 +66,24 @@ func Found(d ownnode.Dir, name, country string, governance sign.PublicKey) error
 // Restore verifies the folder's snapshot, and makes it the node's data.
 func Restore(ctx context.Context, d ownnode.Dir) error {
 	from := d.Path(ownnode.SnapshotFolder)
+	if err := checkLedgerTime(from); err != nil {
+		return err
+	}
 	// No key is left that could record a loss.
 	if _, _, err := node.Restore(ctx, configOf(d), node.RestoreRequest{From: from, AcceptLoss: true, Random: rand.Reader}); err != nil {
 		return err
 	}
 	return ownnode.RemoveTree(from)
+}
+
+// checkLedgerTime refuses a snapshot whose ledger would take no events, not even the one that adds a new key.
+func checkLedgerTime(folder string) error {
+	stored, err := backup.Open(folder)
+	if err != nil {
+		return err
+	}
+	defer stored.Close()
+	snapshot := stored.Snapshot()
+	defer snapshot.Close()
+	return ownnode.CheckLedgerTime(snapshot.Head().RecordedAt, time.Now())
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
@@ -44,7 +45,11 @@ func backUpAlone(a *cli.App, path string) (*bookResult, error) {
 	if err := s.OwnBackup.SetFolder(a.Context(), path); err != nil {
 		return nil, err
 	}
-	return &bookResult{Done: s.OwnBackup.Status().File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
+	status := s.OwnBackup.Status()
+	for _, sentence := range cli.Advised(dealer.DeletionWarnings(status.Deleted)) {
+		a.Warn(errors.New(sentence))
+	}
+	return &bookResult{Done: status.File + " has all your records, and is kept up to date. Only your recovery sheet opens it."}, nil
 }
 
 type ownBackupStatus struct {
@@ -66,8 +71,8 @@ func (s ownBackupStatus) Text(w io.Writer) {
 		}
 	}
 	if len(s.Older) > 0 {
-		fmt.Fprintf(w, "The folder has %s, back to %s.\n",
-			telling.Count(len(s.Older), "other backup"), s.Older[len(s.Older)-1].Made.Local().Format(momentLayout))
+		earliest := slices.MinFunc(s.Older, func(a, b backup.Generation) int { return a.Made.Compare(b.Made) })
+		fmt.Fprintf(w, "The folder has %s, back to %s.\n", telling.Count(len(s.Older), "other backup"), earliest.Made.Local().Format(momentLayout))
 	}
 	for _, line := range cli.Advised(append(dealer.BackupWarnings(s.Status), dealer.MissingSalesWarnings(s.labels)...)) {
 		fmt.Fprintln(w, line)

@@ -69,10 +69,14 @@ That replaces nothing on this computer.
 type backupList struct {
 	Generations []backup.Generation `json:"generations"`
 	Lines       []backup.Line       `json:"lines,omitempty"` // only with the sheet
+	Offloaded   []string            `json:"offloaded,omitempty"`
 }
 
 func (l backupList) Text(w io.Writer) {
 	fmt.Fprintf(w, "The folder has %s.\n%s", telling.Count(len(l.Generations), "backup"), generationLines(l.Generations))
+	for _, path := range l.Offloaded {
+		fmt.Fprintf(w, "Only in iCloud, and not checked: %s\n", words.OneLine(path))
+	}
 	if len(l.Lines) > 1 {
 		fmt.Fprintf(w, "They are from %d copies of your records that went separate ways, or from an earlier release. The newest of each:\n", len(l.Lines))
 	}
@@ -94,7 +98,7 @@ func listBackups(a *cli.App, folder string, args []string) error {
 		return fault.New(fault.Missing, "backup", "name the folder to list")
 	}
 	all, err := backup.List(folder)
-	result := backupList{Generations: append([]backup.Generation{}, all...)}
+	result := backupList{Generations: append([]backup.Generation{}, all...), Offloaded: backup.OffloadedIn(folder)}
 	if err != nil || len(args) == 0 || len(all) == 0 {
 		return a.Show(result, err)
 	}
@@ -213,12 +217,16 @@ func (r *recovered) Text(w io.Writer) {
 			telling.Count(len(r.Generations), "backup"))
 	}
 	for _, line := range r.OtherLines {
-		if len(line.NotRestored) > 0 {
+		lacksSome := len(line.NotRestored) > 0 || !line.AlsoNotRestored.IsZero()
+		if lacksSome && !line.DatedAhead {
 			fmt.Fprintf(w, "To take the backup with %s instead: %s\n", telling.Count(line.SalesCount, "sale"), commandToRestore(line))
 		}
 	}
 	if len(r.EarlierSales) > 0 {
 		fmt.Fprintf(w, "To see the earlier records' sales: custody sales --profile %s\n", words.Quote(r.EarlierProfile))
+	}
+	if !r.EarlierRecords.IsZero() {
+		fmt.Fprintf(w, "To see the earlier records' goods: custody list --profile %s\n", words.Quote(r.EarlierProfile))
 	}
 	if r.SelfKept {
 		fmt.Fprintln(w, "Put the sheet back in the safe.")

@@ -24,6 +24,10 @@ const (
 	RecordsClosed fault.Code = "records-closed"
 )
 
+// DatedAhead is the code of an *ownnode.DatedAhead. The value "backup" names the backup folder. Without a folder, the
+// value "variant" is "none"; for a backup that cannot be restored, it is "restore".
+const DatedAhead fault.Code = "dated-ahead"
+
 // NodeFolder, beside a profile's genesis, has the node of a self-kept ledger.
 const NodeFolder = "node"
 
@@ -117,9 +121,12 @@ func (n *OwnNode) Do(ctx context.Context, step string, args ...string) error {
 
 func nodeFault(err error) error {
 	_, jumped := errors.AsType[*ownnode.ClockJump](err)
+	_, isAhead := errors.AsType[*ownnode.DatedAhead](err)
 	switch {
 	case err == nil:
 		return nil
+	case isAhead: // only a restore reports it
+		return (&fault.Error{Code: DatedAhead, Err: err}).With("variant", "restore")
 	case jumped:
 		return &fault.Error{Code: ClockJumped, Err: err}
 	case errors.Is(err, ownnode.ErrDiskFull):

@@ -11,9 +11,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -50,7 +52,7 @@ func (k *Keeper) check(s state, allPages bool) error {
 // unsavedSales names the sales since this computer's last backup, or since the one that it was restored from.
 func (k *Keeper) unsavedSales(s state) []string {
 	sales, _ := SalesOf(k.book) // the restore names them too
-	maps.DeleteFunc(sales, func(_ ledger.EventID, sold sale) bool { return !sold.at.After(cmp.Or(s.Made, s.Base)) })
+	maps.DeleteFunc(sales, func(_ ledger.EventID, sold sale) bool { return !sold.at.After(cmp.Or(s.Made, s.Restored, s.Base)) })
 	return sales.names(k.book)
 }
 
@@ -106,7 +108,7 @@ func (k *Keeper) checkAge(s state) error {
 	return err
 }
 
-// withCure adds the newest good backup to an error about a missing, damaged or older book.
+// withCure adds the backup to bring back to an error about a missing, damaged or older book.
 func (k *Keeper) withCure(s state, err error) error {
 	code := fault.CodeOf(err)
 	if code == book.BadBook && !book.IsBusy(err) {
@@ -115,8 +117,12 @@ func (k *Keeper) withCure(s state, err error) error {
 	if code != book.Missing && code != BookDamaged && code != BookOlder {
 		return err
 	}
-	if g, ok := firstWhole(k.generations(s)); ok {
-		return fault.New(code, "", "%v. Your newest good backup is %s, from %s", err, g.Path, moment(g.Made)).With("backup", g.Path)
+	if s.intact() && verify(s.path()) == nil {
+		return fault.New(code, "", "%v. Your last backup is %s, from %s", err, s.path(), moment(s.Made)).With("backup", s.path())
+	}
+	// Without a sound book, only a restore can tell which of the other files is the latest.
+	if _, ok := firstWhole(k.generations(s)); ok {
+		return fault.New(code, "", "%v. The folder %s has a good backup", err, s.Folder).With("backup", s.Folder)
 	}
 	if s.Folder != "" {
 		return fault.New(code, "", "%v. Your last backup went to %s on %s, but no good one is there now; plug in its drive",
@@ -136,8 +142,8 @@ func firstWhole(all []Generation) (Generation, bool) {
 
 func moment(t time.Time) string { return t.Local().Format("2006-01-02 15:04") }
 
-// generations returns the shop's backups in its folder, newest first. It opens no file whose name says enough, since
-// a cloud service may have to fetch it.
+// generations returns the shop's backups in its folder, in the order of list. It opens no file whose name says
+// enough, since a cloud service may have to fetch it.
 func (k *Keeper) generations(s state) []Generation {
 	own := k.client.LedgerID().Fingerprint()
 	all, _ := list(s.Folder, func(g *Generation) { // checkDrive reports the error
@@ -147,23 +153,79 @@ func (k *Keeper) generations(s state) []Generation {
 		} else {
 			g.readHeader()
 		}
-		g.ancestor, _ = k.book.HasStamp(g.Made) // in doubt, the file stays
+		g.position, _ = k.book.StampPosition(g.Made) // in doubt, the file stays
 	})
 	return slices.DeleteFunc(all, func(g Generation) bool { return g.fingerprint != own })
 }
 
 // newer returns the backups that another copy of the records wrote after the two parted.
 func (k *Keeper) newer(s state) []Generation {
-	return slices.DeleteFunc(k.generations(s), func(g Generation) bool {
-		return g.ancestor || s.knows(g.Made) || !g.Made.After(cmp.Or(s.Base, s.Made))
-	})
+	base := k.baseOf(s)
+	return slices.DeleteFunc(k.generations(s), func(g Generation) bool { return g.isAncestor() || k.isAccepted(s, base, g) })
 }
 
-// stamp marks the book's present state, and notes the mark outside the book. It returns the time of the mark.
+// isAccepted reports whether a backup is no reason to stop, although the book does not descend from it.
+func (k *Keeper) isAccepted(s state, base time.Time, g Generation) bool {
+	if s.knows(g.Made) || !g.Made.After(base) {
+		return true
+	}
+	seen, _ := k.book.HasSeenBackup(g.Made) // in doubt, a person decides
+	return seen
+}
+
+// baseOf returns the date up to which all backups are accepted. A date from the future accepts none, since it would
+// hide all that another computer writes until then.
+func (k *Keeper) baseOf(s state) time.Time {
+	base, now := cmp.Or(s.Base, s.Made), k.now()
+	if base.After(now.Add(ownnode.BehindMax)) && k.checkClock(now) == nil {
+		return time.Time{}
+	}
+	return base
+}
+
+// noteOthers records in the book which accepted backups of other lines exist already. A restore then knows that the
+// book's next backup is later than those, whatever their dates.
+func (k *Keeper) noteOthers(s state, all []Generation) error {
+	base := k.baseOf(s)
+	var unseen []time.Time
+	for _, g := range all {
+		if g.isAncestor() {
+			continue
+		}
+		if seen, _ := k.book.HasSeenBackup(g.Made); !seen && k.isAccepted(s, base, g) {
+			unseen = append(unseen, g.Made)
+		}
+	}
+	if notes, _ := k.book.NotesOtherBackups(); notes && len(unseen) == 0 {
+		return nil
+	}
+	return k.book.NoteOtherBackups(unseen)
+}
+
+// checkClock fails while the date waits for a person to confirm it.
+func (k *Keeper) checkClock(now time.Time) error {
+	if jump, ok := errors.AsType[*ownnode.ClockJump](k.node.CheckClock(now)); ok {
+		return &fault.Error{Code: account.ClockJumped, Err: jump}
+	}
+	return nil
+}
+
+// stamp marks the book's present state, and notes the mark outside the book. It returns the time of the mark, which
+// is the clock's even if an earlier stamp has a later time: the book keeps the order of its stamps by itself.
 func (k *Keeper) stamp(s *state) (time.Time, error) {
 	at := k.now().Truncate(time.Millisecond)
-	if !at.After(s.Stamp) {
-		at = s.Stamp.Add(time.Millisecond)
+	if err := k.checkClock(at); err != nil {
+		return at, err
+	}
+	for {
+		taken, err := k.book.HasStamp(at)
+		if err != nil {
+			return at, err
+		}
+		if !taken {
+			break
+		}
+		at = at.Add(time.Millisecond)
 	}
 	revision, err := k.book.Revision()
 	if err == nil {
@@ -180,7 +242,8 @@ func (k *Keeper) stamp(s *state) (time.Time, error) {
 
 // GoOn accepts a missing or older book, and newer backups, so that Check passes again. It reports whether there was
 // anything to accept. A missing book is replaced by an empty one, which the caller must open. The backups that the
-// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed.
+// book does not descend from stay for good. A damaged book is an error. With nothing to accept, it ends Status.Resumed
+// and Status.Deleted.
 func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 	err = k.locked(ctx, func(s *state) error {
 		err := k.check(*s, true)
@@ -193,7 +256,10 @@ func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 			defer b.Close()
 		case BookOlder, Newer:
 		default:
-			s.Resumed = s.Resumed && err != nil
+			if err == nil {
+				s.Resumed = false
+				s.Deleted = Deletion{}
+			}
 			return err
 		}
 		accepted = true
@@ -201,11 +267,28 @@ func (k *Keeper) GoOn(ctx context.Context) (accepted bool, err error) {
 			s.Kept = append(s.Kept, g.Made)
 		}
 		if fault.CodeOf(err) != Newer {
-			*s = state{series: series{Folder: s.Folder}, Base: cmp.Or(s.Made, s.Base), Kept: s.Kept}
+			*s = state{series: series{Folder: s.Folder}, Base: cmp.Or(s.Made, s.Restored, s.Base), Kept: s.Kept}
 		}
 		s.Problem = ""
 		s.Resumed = true
 		return nil
 	})
 	return accepted, err
+}
+
+// CheckLedgerTime returns an error with the code account.DatedAhead if the ledger takes no events, because one was
+// recorded under a wrong date. It accepts a nil Keeper.
+func (k *Keeper) CheckLedgerTime(ledgerMs uint64) *fault.Error {
+	if k == nil {
+		return nil
+	}
+	err := ownnode.CheckLedgerTime(ledgerMs, k.now())
+	if err == nil {
+		return nil
+	}
+	ahead := &fault.Error{Code: account.DatedAhead, Err: err}
+	if folder := loadState(k.node.Dir).Folder; folder != "" {
+		return ahead.With("backup", folder)
+	}
+	return ahead.With("variant", "none")
 }

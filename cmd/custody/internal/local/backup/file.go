@@ -40,6 +40,8 @@ const (
 	Stale      fault.Code = "backup-stale"
 	Newer      fault.Code = "backup-newer"
 	TooLarge   fault.Code = "backup-too-large"
+	Offloaded  fault.Code = "backup-offloaded"
+	Deleted    fault.Code = "backups-deleted"
 
 	BookDamaged fault.Code = "book-damaged"
 	BookOlder   fault.Code = "book-older"
@@ -154,9 +156,10 @@ func withFile(path string, use func(*io.SectionReader) error) error {
 	return use(io.NewSectionReader(file, 0, info.Size()))
 }
 
-// verify compares a backup with its checksum, which needs no key. Of version 1 it checks only the first line.
+// verify reads a backup from its drive, and compares it with its checksum, which needs no key. Of version 1 it checks
+// only the first line.
 func verify(path string) error {
-	return withFile(path, func(file *io.SectionReader) error {
+	return withUncachedFile(path, func(file *io.SectionReader) error {
 		_, _, err := unwrap(file)
 		return err
 	})

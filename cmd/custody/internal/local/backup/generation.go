@@ -16,10 +16,12 @@ type Generation struct {
 	Damaged bool      `json:"damaged,omitzero"` // it was read, and that failed
 
 	fingerprint string // of its ledger; empty if the header was not read
-	ancestor    bool   // the keeper's book descends from it
+	position    int64  // of its stamp in the keeper's book; 0 unless that book descends from it
 }
 
-// List returns the backups in a folder, newest first. It compares each with its checksum, if it has one.
+func (g Generation) isAncestor() bool { return g.position > 0 }
+
+// List returns the backups in a folder, newest first as far as their names and dates tell. It compares each with its checksum, if it has one.
 func List(folder string) ([]Generation, error) {
 	all, err := list(folder, (*Generation).readHeader)
 	for i, g := range all {
@@ -28,7 +30,8 @@ func List(folder string) ([]Generation, error) {
 	return all, err
 }
 
-// list returns the files of a folder that are named like backups, newest first. identify fills in what each one is.
+// list returns the files of a folder that are named like backups. identify fills in what each one is. The order is by
+// date, except that the newest file of a series comes before the rest of that series. Only a book knows the true order.
 func list(folder string, identify func(*Generation)) (all []Generation, err error) {
 	entries, err := os.ReadDir(folder)
 	for _, entry := range entries {
@@ -43,6 +46,13 @@ func list(folder string, identify func(*Generation)) (all []Generation, err erro
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Generation) int { return b.Made.Compare(a.Made) })
+	for i, g := range all {
+		if own := seriesOf(g.Path); g.Path == own.path() {
+			first := slices.IndexFunc(all, func(other Generation) bool { return seriesOf(other.Path) == own })
+			copy(all[first+1:], all[first:i])
+			all[first] = g
+		}
+	}
 	return all, err
 }
 
@@ -51,6 +61,8 @@ func (g *Generation) readHeader() {
 	if g.Damaged = err != nil; err == nil {
 		g.Made = h.Made
 		g.fingerprint = h.Fingerprint
+	} else if made, dated := dateInName(g.Path); dated {
+		g.Made = made
 	}
 }
 
@@ -58,7 +70,8 @@ func (g *Generation) readHeader() {
 const olderBytesMax = 2e9
 
 // tiers keep the last generation of so many periods that have one. Counting periods instead of age makes a long pause
-// or a wrong clock harmless. Within the size limit, earlier tiers come first.
+// harmless. A period that the clock comes back to counts again, so the last backup before a wrong date stays.
+// Within the size limit, earlier tiers come first.
 var tiers = []struct {
 	count  int
 	period string // a time layout
@@ -70,18 +83,19 @@ var tiers = []struct {
 	{10, time.RFC3339Nano},
 }
 
-// expired returns the generations that no tier keeps. older is sorted newest first.
+// expired returns the generations that no tier keeps. older is in the order of descent, latest first.
 func expired(older []Generation) []Generation {
 	kept := map[string]bool{}
 	var bytes int64
 	for _, tier := range tiers {
-		periods := map[string]bool{}
+		count, last := 0, ""
 		for _, g := range older {
 			period := g.Made.Format(tier.period)
-			if periods[period] || len(periods) == tier.count {
+			if period == last || count == tier.count {
 				continue
 			}
-			periods[period] = true
+			count++
+			last = period
 			if !kept[g.Path] && (len(kept) == 0 || bytes+g.Bytes <= olderBytesMax) {
 				kept[g.Path] = true
 				bytes += g.Bytes

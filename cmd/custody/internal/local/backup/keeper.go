@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -24,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -37,6 +39,8 @@ const (
 
 // Keeper writes the backups of one shop. Several goroutines and processes may do so at once.
 type Keeper struct {
+	Drive Drive // NewKeeper sets it to SystemDrive
+
 	account *account.Account
 	node    *account.OwnNode
 	book    *book.Book
@@ -56,7 +60,7 @@ func NewKeeper(a *account.Account, b *book.Book, c *client.Client) *Keeper {
 		return nil
 	}
 	profile := cmp.Or(a.Profile, &account.Profile{Name: "shop"})
-	k := &Keeper{account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
+	k := &Keeper{Drive: SystemDrive{}, account: a, node: own, book: b, client: c, now: a.Now, name: profile.Name, sample: profile.Sample}
 	if s := loadState(own.Dir); s.CheckedFile == k.fileVersion() {
 		k.pagesChecked.Store(&s.Checked)
 	}
@@ -82,6 +86,7 @@ func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 		next := *s
 		if folder = filepath.Clean(folder); folder != s.Folder {
 			next.series = series{Folder: folder}
+			next.Deleted = Deletion{}
 		}
 		err := k.check(next, false)
 		if err == nil {
@@ -89,6 +94,8 @@ func (k *Keeper) SetFolder(ctx context.Context, folder string) error {
 		}
 		if err == nil || fault.CodeOf(err) == Newer {
 			*s = next
+		} else if folder == s.Folder {
+			s.Deleted = next.Deleted
 		}
 		return err
 	})
@@ -138,7 +145,7 @@ func (k *Keeper) DeleteOlder(ctx context.Context) error {
 		if _, err := k.verifyAndUpdate(ctx, s); err != nil {
 			return err
 		}
-		return remove(slices.DeleteFunc(k.generations(*s), func(g Generation) bool { return !g.ancestor || g.Path == s.path() }))
+		return remove(slices.DeleteFunc(k.generations(*s), func(g Generation) bool { return !g.isAncestor() || g.Path == s.path() }))
 	})
 }
 
@@ -148,7 +155,10 @@ func (k *Keeper) WriteFile(ctx context.Context, path string) error {
 		if err := k.check(*s, false); err != nil {
 			return err
 		}
-		return k.withBackup(ctx, s, func(_ time.Time, fill func(io.Writer) error) error { return writeChecked(path, fill) })
+		return k.withBackup(ctx, s, k.generations(*s), func(_ time.Time, fill func(io.Writer) error) error {
+			_, err := writeChecked(k.Drive, path, fill)
+			return err
+		})
 	})
 }
 
@@ -183,27 +193,30 @@ func (k *Keeper) update(ctx context.Context, s *state, paused bool) (err error) 
 		err = k.attempt(ctx, s)
 	}
 	if revision, readErr := k.book.Revision(); readErr == nil && revision != s.Stamped && !k.damaged.Load() {
-		_, _ = k.stamp(s) // on a full disk, the next command does it
+		_, _ = k.stamp(s) // on a full disk or under a refused clock, a later command does it
 	}
 	return err
 }
 
 // attempt writes a backup unless the last one is current, and notes the outcome.
 func (k *Keeper) attempt(ctx context.Context, s *state) error {
-	if k.isCurrent(ctx, *s) {
+	began := k.now()
+	err := k.checkClock(began)
+	if err == nil && k.isCurrent(ctx, *s) {
 		s.Problem = ""
 		return nil
 	}
-	began := k.now()
-	err := s.checkDrive()
+	if err == nil {
+		err = s.checkDrive()
+	}
 	if err == nil {
 		err = k.add(ctx, s)
 	}
 	if err != nil && ctx.Err() == nil && !k.damaged.Load() {
 		s.Problem = err.Error()
 		s.ProblemCode = Failed
-		if fault.CodeOf(err) == TooLarge {
-			s.ProblemCode = TooLarge
+		if code := fault.CodeOf(err); code == TooLarge || code == account.ClockJumped {
+			s.ProblemCode = code
 		}
 		s.Ended = k.now()
 		s.Took = s.Ended.Sub(began)
@@ -234,8 +247,13 @@ func (k *Keeper) add(ctx context.Context, s *state) error {
 	if status.Size < s.Entries || !s.mayContinue(all) {
 		to.Name = k.name + "-" + strings.ToLower(rand.Text()[:6]) + extension
 	}
-	return k.withBackup(ctx, s, func(made time.Time, fill func(io.Writer) error) error {
-		if err := to.add(made, all, fill); err != nil {
+	return k.withBackup(ctx, s, all, func(made time.Time, fill func(io.Writer) error) error {
+		deleted, err := to.add(k.Drive, made, all, fill)
+		s.Deleted.add(deleted, k.now())
+		if err != nil && len(deleted) > 0 {
+			err = fmt.Errorf("%w, although %s had been deleted to make room", err, telling.Count(len(deleted), "older backup"))
+		}
+		if err != nil {
 			return fault.New(cmp.Or(fault.CodeOf(err), Failed), "", "%v", err)
 		}
 		info, err := os.Stat(to.path())
@@ -254,6 +272,9 @@ func (k *Keeper) add(ctx context.Context, s *state) error {
 		s.Ended = k.now()
 		s.Took = s.Ended.Sub(began)
 		s.Problem = ""
+		if s.Ended.Sub(s.Deleted.At).Abs() > deletionShown {
+			s.Deleted = Deletion{}
+		}
 		return nil
 	})
 }
@@ -267,17 +288,20 @@ func (s state) mayContinue(all []Generation) bool {
 	if _, err := os.Lstat(s.path()); errors.Is(err, fs.ErrNotExist) {
 		return true
 	}
-	return slices.ContainsFunc(all, func(g Generation) bool { return g.Path == s.path() && (g.ancestor || g.Made.Equal(s.Made)) })
+	return slices.ContainsFunc(all, func(g Generation) bool { return g.Path == s.path() && (g.isAncestor() || g.Made.Equal(s.Made)) })
 }
 
 // withBackup stamps the book, and calls use with the time and content of a backup. It copies the book before the
-// ledger, because a book that is behind catches up by itself.
-func (k *Keeper) withBackup(ctx context.Context, s *state, use func(made time.Time, fill func(io.Writer) error) error) error {
+// ledger, because a book that is behind catches up by itself. all are the generations in the backup folder.
+func (k *Keeper) withBackup(ctx context.Context, s *state, all []Generation, use func(made time.Time, fill func(io.Writer) error) error) error {
 	to, err := k.recipients(ctx)
 	if err != nil {
 		return err
 	}
 	made, err := k.stamp(s)
+	if err == nil {
+		err = k.noteOthers(*s, all)
+	}
 	if err == nil {
 		err = k.book.WithCopy(func(copied *os.File) error {
 			k.pagesChecked.Store(new(k.now()))

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"io"
 	"os"
 	"path/filepath"
@@ -19,41 +18,99 @@ type Line struct {
 	File       string    `json:"file"`
 	Made       time.Time `json:"made"`
 	SalesCount int       `json:"sales"`
-	// NotRestored names its sales that a restored book lacks. The caller of Choose sets it.
-	NotRestored []string `json:"not_restored,omitempty"`
-	Sales       Sales    `json:"-"`
+	// DatedAhead says that a restore passed over the line, because its ledger has entries from the future.
+	DatedAhead bool `json:"dated_ahead,omitzero"`
+	// NotRestored names its sales that a restored book lacks, and AlsoNotRestored the rest. The caller of Choose sets both.
+	NotRestored     []string `json:"not_restored,omitempty"`
+	AlsoNotRestored Lack     `json:"also_not_restored,omitzero"`
 
-	members []time.Time // of its backups
+	Sales     Sales          `json:"-"`
+	Inventory book.Inventory `json:"-"`
+
+	members []time.Time // the dates of its backups
+	seen    []time.Time // the dates of other lines' backups that were in the folder before its last one
+	// notesOthers is false for a book of an earlier release, which has no record of what it has seen.
+	notesOthers bool
 }
 
 func (l Line) has(made time.Time) bool { return slices.ContainsFunc(l.members, made.Equal) }
 
-// Lines returns the shop's lines of descent in the folder, newest first. A file that was named comes first, as if it
-// ended a line. Books are decrypted into the folder scratch, and removed again.
-func (s *Source) Lines(scratch string) (lines []Line, err error) {
-	all := s.all
-	if !s.isFolder {
-		all, _ = list(filepath.Dir(s.Path), (*Generation).readHeader) // the file can be restored without its neighbors
-		all = slices.Insert(all, 0, Generation{Path: s.Path, Made: s.Made, fingerprint: s.Fingerprint})
-	}
-	for i, g := range all {
-		if g.Damaged || g.fingerprint != s.Fingerprint || slices.ContainsFunc(lines, func(l Line) bool { return l.has(g.Made) }) {
-			continue
-		}
-		line, err := s.readLine(g, all, filepath.Join(scratch, "line"+bookSuffix))
-		switch code := fault.CodeOf(err); {
-		case err == nil:
-			lines = append(lines, line)
-		case code == Damaged || code == WrongSheet || code == book.BadBook:
-			all[i].Damaged = true
-		case s.isFolder:
-			return nil, err
-		}
-	}
-	return lines, nil
+// follows reports whether the line's last backup is known to be the one with the given date, or to be written after it.
+func (l Line) follows(made time.Time) bool {
+	return l.has(made) || slices.ContainsFunc(l.seen, made.Equal)
 }
 
-func (s *Source) readLine(last Generation, all []Generation, bookPath string) (line Line, err error) {
+// Lines returns the shop's lines of descent in the folder, latest first. A file that was named comes first, as if it
+// ended a line. Books are decrypted into the folder scratch, and removed again.
+func (s *Source) Lines(scratch string) (lines []Line, err error) {
+	for i, g := range s.all {
+		if g.Damaged || g.fingerprint != s.Fingerprint {
+			continue
+		}
+		// The ancestors of a backup that cannot be used may still be good, so the two kinds form separate lines.
+		isAhead := s.datedAhead[g.Path]
+		if slices.ContainsFunc(lines, func(l Line) bool { return l.DatedAhead == isAhead && l.has(g.Made) }) {
+			continue
+		}
+		line, err := s.lineOf(g, scratch)
+		switch code := fault.CodeOf(err); {
+		case code == Damaged || code == WrongSheet || code == book.BadBook:
+			s.all[i].Damaged = true
+			continue
+		case err != nil && s.isFolder:
+			return nil, err
+		case err != nil:
+			continue // a named file can be restored without its neighbors
+		}
+		// After a wrong clock, an ancestor has a later date than its descendant, and so was read first.
+		line.DatedAhead = isAhead
+		lines = slices.DeleteFunc(lines, func(l Line) bool {
+			return l.DatedAhead == isAhead && line.has(l.Made) && !s.isNamed(l)
+		})
+		lines = append(lines, line)
+	}
+	if len(lines) > 0 && s.isNamed(lines[0]) {
+		return append(lines[:1], latestFirst(lines[1:])...), nil
+	}
+	return latestFirst(lines), nil
+}
+
+func (s *Source) isNamed(l Line) bool { return !s.isFolder && l.File == s.Path }
+
+// latestFirst puts each line before the lines that it has seen. Lines that know nothing of each other keep their order.
+func latestFirst(lines []Line) (sorted []Line) {
+	rest := slices.Clone(lines)
+	for len(rest) > 0 {
+		isLatest := func(l Line) bool {
+			return !slices.ContainsFunc(rest, func(other Line) bool { return other.File != l.File && other.follows(l.Made) })
+		}
+		next := max(0, slices.IndexFunc(rest, isLatest))
+		sorted = append(sorted, rest[next])
+		rest = slices.Delete(rest, next, next+1)
+	}
+	return sorted
+}
+
+// lineOf returns the line that ends with a backup. It remembers the last few, since Choose may be called repeatedly.
+func (s *Source) lineOf(last Generation, scratch string) (Line, error) {
+	const rememberedMax = 8
+	if at := slices.IndexFunc(s.remembered, func(l Line) bool { return l.File == last.Path }); at >= 0 {
+		line := s.remembered[at]
+		s.remembered = append(slices.Delete(s.remembered, at, at+1), line)
+		return line, nil
+	}
+	line, err := s.readLine(last, filepath.Join(scratch, "line"+bookSuffix))
+	if err != nil {
+		return line, err
+	}
+	if len(s.remembered) == rememberedMax {
+		s.remembered = slices.Delete(s.remembered, 0, 1)
+	}
+	s.remembered = append(s.remembered, line)
+	return line, nil
+}
+
+func (s *Source) readLine(last Generation, bookPath string) (line Line, err error) {
 	defer os.Remove(bookPath)
 	_, err = readFile(last.Path, s.recovery, func(name string, content io.Reader) error {
 		if !strings.HasSuffix(name, bookSuffix) {
@@ -61,7 +118,10 @@ func (s *Source) readLine(last Generation, all []Generation, bookPath string) (l
 		}
 		return writeNew(bookPath, content)
 	})
-	if err := cmp.Or(err, book.CheckClosed(bookPath)); err != nil {
+	if err != nil {
+		return line, err
+	}
+	if err := book.CheckClosed(bookPath); err != nil {
 		return line, err
 	}
 	b, err := book.Open(bookPath, s.Owner())
@@ -69,15 +129,37 @@ func (s *Source) readLine(last Generation, all []Generation, bookPath string) (l
 		return line, err
 	}
 	defer b.Close()
+
+	// A backup that the book cannot be shown to know counts as a line of its own.
 	line = Line{File: last.Path, Made: last.Made, members: []time.Time{last.Made}}
-	for _, g := range all {
-		if ancestor, _ := b.HasStamp(g.Made); ancestor { // in doubt, it is a line of its own
-			line.members = append(line.members, g.Made)
+	line.notesOthers, _ = b.NotesOtherBackups()
+	for _, made := range s.dates() {
+		if ancestor, _ := b.HasStamp(made); ancestor {
+			line.members = append(line.members, made)
+		} else if seen, _ := b.HasSeenBackup(made); seen {
+			line.seen = append(line.seen, made)
 		}
 	}
-	line.Sales, err = SalesOf(b)
+
+	if line.Sales, err = SalesOf(b); err != nil {
+		return line, err
+	}
 	line.SalesCount = len(line.Sales)
+	line.Inventory, err = b.Inventory()
 	return line, err
+}
+
+// dates returns the dates of the folder's backups, with those of offloaded files whose names have one.
+func (s *Source) dates() (dates []time.Time) {
+	for _, g := range s.all {
+		dates = append(dates, g.Made)
+	}
+	for _, path := range s.offloaded {
+		if made, dated := dateInName(path); dated {
+			dates = append(dates, made)
+		}
+	}
+	return dates
 }
 
 func writeNew(path string, content io.Reader) error {
@@ -87,46 +169,13 @@ func writeNew(path string, content io.Reader) error {
 	})
 }
 
-// Choose settles which backup of a folder Unpack takes, and returns the lines that it does not descend from.
-// Those that have parted from it, and have no more sales, will not stop the restored book.
-func (s *Source) Choose(scratch string) (others []Line, err error) {
-	lines, err := s.Lines(scratch)
-	if len(lines) == 0 || !s.isFolder && lines[0].File != s.Path {
-		return nil, err // Unpack reports damage
-	}
-	at := 0
-	if s.isFolder {
-		at = preferred(lines)
-		s.tried = 1 + slices.IndexFunc(s.all, func(g Generation) bool { return g.Path == lines[at].File })
-		err = s.check(lines[at].File)
-	}
-	chosen := lines[at]
-	others = slices.Delete(lines, at, at+1)
-	for _, l := range others {
-		if !l.has(chosen.Made) && l.SalesCount <= chosen.SalesCount {
-			s.accepted = append(s.accepted, l.members...)
-		}
-	}
-	return others, err
-}
-
-// preferred returns the index of the newest line, unless an older one has all of its sales and more.
-func preferred(lines []Line) (best int) {
-	for i, l := range lines {
-		if len(l.Sales) > len(lines[best].Sales) && len(lines[best].Sales.without(l.Sales)) == 0 {
-			best = i
-		}
-	}
-	return best
-}
-
 // NewestOfEachSeries returns the first good file of each series. Without the sheet, only names tell lines apart.
 func NewestOfEachSeries(all []Generation) []Generation {
 	seen := map[string]bool{}
 	return slices.DeleteFunc(slices.Clone(all), func(g Generation) bool {
-		stem, _, _ := strings.Cut(filepath.Base(g.Path), ".")
-		repeated := seen[stem]
-		seen[stem] = repeated || !g.Damaged
+		name := seriesOf(g.Path).Name
+		repeated := seen[name]
+		seen[name] = repeated || !g.Damaged
 		return repeated || g.Damaged
 	})
 }

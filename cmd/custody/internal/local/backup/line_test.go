@@ -1,7 +1,9 @@
 package backup
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -28,5 +30,20 @@ func TestPreferredLine(t *testing.T) {
 		if got := preferred(lines); got != test.want {
 			t.Errorf("preferred(%q) = %d, want %d", test.lines, got, test.want)
 		}
+	}
+}
+
+func TestLatestLineIsTheOneThatSawTheOthers(t *testing.T) {
+	future, today, past := firstDay.AddDate(3, 0, 0), firstDay, firstDay.AddDate(-3, 0, 0)
+	var order []string
+	for _, l := range latestFirst([]Line{
+		{File: "first", Made: future},
+		{File: "second", Made: today, seen: []time.Time{future}},
+		{File: "third", Made: past, seen: []time.Time{future, today}},
+	}) {
+		order = append(order, l.File)
+	}
+	if !slices.Equal(order, []string{"third", "second", "first"}) {
+		t.Errorf("the order is %q", order)
 	}
 }

@@ -1,22 +1,20 @@
 package backup
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/ledger/durable"
-	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 const (
@@ -45,6 +43,15 @@ func (s series) dateOf(path string) (time.Time, bool) {
 	return made.Local(), err == nil && path == s.datedPath(made)
 }
 
+// seriesOf returns the series that a file's name puts it in.
+func seriesOf(path string) series {
+	stem, _, _ := strings.Cut(filepath.Base(path), ".")
+	return series{Folder: filepath.Dir(path), Name: stem + extension}
+}
+
+// dateInName returns the time in the name of an older generation of any series.
+func dateInName(path string) (time.Time, bool) { return seriesOf(path).dateOf(filepath.Clean(path)) }
+
 // checkDrive fails unless the folder has a backup. An empty mount point would take the file onto the computer's own disk.
 func (s series) checkDrive() error {
 	entries, err := os.ReadDir(s.Folder)
@@ -59,45 +66,57 @@ func (s series) checkDrive() error {
 	return nil
 }
 
-// isOffloaded reports whether iCloud has left a placeholder for the newest file, as it does up to macOS 13.
+// isOffloaded reports whether the folder has a placeholder for the newest file.
 func (s series) isOffloaded() bool {
-	_, err := os.Lstat(filepath.Join(s.Folder, "."+s.Name+".icloud"))
+	_, err := os.Lstat(placeholderOf(s.path()))
 	return err == nil
 }
 
 // add writes a generation, makes it the newest once it reads back whole, and thins the older ones. Of all, the
 // folder's generations, it deletes only ancestors in this series. A crash at any point leaves only whole backups.
-func (s series) add(made time.Time, all []Generation, fill func(io.Writer) error) error {
+// Even with an error, it returns the generations that it deleted because the drive was full.
+func (s series) add(drive Drive, made time.Time, all []Generation, fill func(io.Writer) error) (deleted []Generation, err error) {
 	s.removePartial()
 	older := slices.DeleteFunc(slices.Clone(all), func(g Generation) bool {
 		_, dated := s.dateOf(g.Path)
-		return !dated || !g.ancestor
+		return !dated || !g.isAncestor()
 	})
+	slices.SortFunc(older, byDescent)
+
 	fresh := s.datedPath(made)
-	err := writeChecked(fresh, fill)
-	for ; isFull(err) && len(older) > 0; err = writeChecked(fresh, fill) {
-		_ = remove(older[len(older)/2:]) // the next attempt shows whether that helped
-		older = older[:len(older)/2]
+	taken, err := writeChecked(drive, fresh, fill)
+	if isFull(err) {
+		if deleted, err = makeRoom(drive, s.Folder, older, taken, fill); err != nil {
+			return deleted, err
+		}
+		older = older[:len(older)-len(deleted)]
+		_, err = writeChecked(drive, fresh, fill)
 	}
 	if err != nil {
-		return err
+		return deleted, err
 	}
+
+	// The file that was the newest gets its date into its name, and the fresh one takes its place.
 	if at := slices.IndexFunc(all, func(g Generation) bool { return g.Path == s.path() }); at >= 0 {
 		last := all[at]
 		last.Path = s.datedPath(last.Made)
 		if err := durable.Rename(s.path(), last.Path); err != nil {
-			return err
+			return deleted, err
 		}
-		if last.ancestor {
-			older = slices.Insert(older, 0, last)
+		if last.isAncestor() {
+			older = append(older, last)
+			slices.SortFunc(older, byDescent)
 		}
 	}
 	if err := errors.Join(durable.Rename(fresh, s.path()), durable.SyncDir(s.Folder)); err != nil {
-		return err
+		return deleted, err
 	}
 	_ = remove(expired(older)) // the next backup tries again
-	return nil
+	return deleted, nil
 }
+
+// byDescent orders the ancestors of a book, latest first.
+func byDescent(a, b Generation) int { return cmp.Compare(b.position, a.position) }
 
 // partialName matches the names that package keyfile gives to backups while it writes them.
 var partialName = lazyregexp.New(regexp.QuoteMeta(extension) + `\.[A-Z2-7]{10}$`)
@@ -118,18 +137,19 @@ func remove(generations []Generation) (err error) {
 	return err
 }
 
-// writeChecked writes a new backup file, and keeps it only if it reads back with its checksum.
-func writeChecked(path string, fill func(io.Writer) error) error {
+// writeChecked writes a new backup file, and keeps it only if it reads back with its checksum. It returns the number
+// of bytes that it handed to the drive, also after a failure.
+func writeChecked(drive Drive, path string, fill func(io.Writer) error) (int64, error) {
 	var written countingWriter
-	err := keyfile.StreamNew(path, 0o600, func(w io.Writer) error { return fill(io.MultiWriter(&written, w)) })
+	err := drive.WriteNew(path, func(w io.Writer) error { return fill(io.MultiWriter(&written, w)) })
 	if err != nil {
-		return explainWrite(err, int64(written))
+		return int64(written), explainWrite(err, int64(written))
 	}
 	if verify(path) != nil {
 		_ = os.Remove(path)
-		return fault.New(Failed, "", "%s did not read back as it was written, so its drive may be failing", path)
+		return int64(written), fault.New(Failed, "", "%s did not read back as it was written, so its drive may be failing", path)
 	}
-	return nil
+	return int64(written), nil
 }
 
 type countingWriter int64
@@ -146,9 +166,4 @@ func explainWrite(err error, written int64) error {
 		return fault.New(TooLarge, "", "the backup is larger than 4 GB, which is the most that a drive in the format FAT32 takes in one file")
 	}
 	return err
-}
-
-func isFull(err error) bool {
-	const windowsDiskFull = syscall.Errno(112)
-	return errors.Is(err, syscall.ENOSPC) || runtime.GOOS == "windows" && errors.Is(err, windowsDiskFull)
 }

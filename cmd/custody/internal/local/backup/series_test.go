@@ -50,32 +50,84 @@ func TestThinning(t *testing.T) {
 }
 
 // testSeries has files in its folder that the book descends from, except for those that are marked as foreign.
+// It is its own drive.
 type testSeries struct {
 	series
-	file    []byte
-	foreign map[string]bool
-	now     time.Time
+	file     []byte
+	foreign  map[string]bool
+	now      time.Time
+	stamps   []time.Time
+	capacity int64
+	reported int64 // if positive, Free returns this, as for a drive with a quota
+	deleted  []Generation
 }
 
 func newSeries(t *testing.T) *testSeries {
-	return &testSeries{series{t.TempDir(), "shop-aaaaaa" + extension}, packed(t, "a"), map[string]bool{}, firstDay}
+	s := series{t.TempDir(), "shop-aaaaaa" + extension}
+	return &testSeries{series: s, file: packed(t, "a"), foreign: map[string]bool{}, now: firstDay, capacity: 1e9}
+}
+
+func (s *testSeries) room() int64 {
+	room := s.capacity
+	for _, path := range s.names() {
+		room -= must(os.Stat(path)).Size()
+	}
+	return room
+}
+
+func (s *testSeries) Free(string) (int64, error) { return max(s.room(), s.reported), nil }
+
+func (s *testSeries) WriteNew(path string, fill func(io.Writer) error) error {
+	drive := &limitedWriter{room: s.room()}
+	if err := fill(drive); err != nil {
+		return err
+	}
+	return os.WriteFile(path, drive.written, 0o600)
+}
+
+type limitedWriter struct {
+	written []byte
+	room    int64
+}
+
+func (w *limitedWriter) Write(p []byte) (int, error) {
+	if int64(len(w.written)+len(p)) > w.room {
+		return 0, syscall.ENOSPC
+	}
+	w.written = append(w.written, p...)
+	return len(p), nil
 }
 
 func (s *testSeries) whole(w io.Writer) error {
-	_, err := w.Write(s.file)
-	return err
+	for chunk := range slices.Chunk(s.file, 4096) {
+		if _, err := w.Write(chunk); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-func (s *testSeries) addNext(fill func(io.Writer) error) error {
+// grow makes the next backups so many bytes long.
+func (s *testSeries) grow(size int) {
+	header := Header{format: formatV2, Fingerprint: "AAAAA", Made: firstDay}.line()
+	s.file = resummed(append([]byte(header), make([]byte, size-len(header))...))
+}
+
+func (s *testSeries) addNext(fill func(io.Writer) error) (err error) {
 	all := must(list(s.Folder, func(g *Generation) {
 		var dated bool
-		if g.Made, dated = s.dateOf(g.Path); !dated {
-			g.Made = s.now
+		if g.Made, dated = s.dateOf(g.Path); !dated && len(s.stamps) > 0 {
+			g.Made = s.stamps[len(s.stamps)-1]
 		}
-		g.ancestor = !s.foreign[g.Path]
+		if !s.foreign[g.Path] {
+			g.position = int64(1 + slices.IndexFunc(s.stamps, g.Made.Equal))
+		}
 	}))
 	s.now = s.now.Add(time.Second)
-	return s.add(s.now, all, fill)
+	if s.deleted, err = s.add(s, s.now, all, fill); err == nil {
+		s.stamps = append(s.stamps, s.now)
+	}
+	return err
 }
 
 func (s *testSeries) names() []string { return must(filepath.Glob(filepath.Join(s.Folder, "*"))) }
@@ -112,24 +164,81 @@ func TestAddKeepsAllIfTheFileDoesNotReadBack(t *testing.T) {
 	}
 }
 
-func TestAddMakesRoomOnAFullDrive(t *testing.T) {
-	s := newSeries(t)
-	for range 5 {
-		must(0, s.addNext(s.whole))
-	}
-	holds := func(files int) func(io.Writer) error {
-		return func(w io.Writer) error {
-			if len(s.names()) > files {
-				return syscall.ENOSPC
+func TestAddOnAFullDrive(t *testing.T) {
+	const size = 200_000
+	for _, c := range []struct {
+		name         string
+		next         int
+		reportedFree int64
+		fits         bool
+		deleted      int
+	}{
+		{"one more of the same size", size, 0, true, 1},
+		{"three times the size", 3 * size, 0, true, 3},
+		{"the size of all older ones", 6 * size, 0, true, 6},
+		{"it would take the newest too", 7 * size, 0, false, 0},
+		{"larger than the drive", 10 * size, 0, false, 0},
+		{"larger than a quota", 10 * size, 1e12, false, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newSeries(t)
+			s.grow(size)
+			s.capacity = 7*size + size/2
+			s.reported = c.reportedFree
+			for i := range 7 {
+				s.now = firstDay.AddDate(0, 0, -i) // the clock runs backward, so the oldest has the latest date
+				must(0, s.addNext(s.whole))
 			}
-			return s.whole(w)
+			before := s.names()
+			s.grow(c.next)
+			err := s.addNext(s.whole)
+			if (err == nil) != c.fits || len(s.deleted) != c.deleted {
+				t.Fatalf("%v, after deleting %d backups", err, len(s.deleted))
+			}
+			for i, g := range s.deleted {
+				if !g.Made.Equal(s.stamps[i]) {
+					t.Errorf("deleted %s, want the backup of %v", g.Path, s.stamps[i])
+				}
+			}
+			gone := slices.DeleteFunc(before, func(path string) bool { return slices.Contains(s.names(), path) })
+			if len(gone) != c.deleted {
+				t.Errorf("these are gone: %q", gone)
+			}
+		})
+	}
+}
+
+func TestDailyGenerationsOutlastAWrongYear(t *testing.T) {
+	s := newSeries(t)
+	addAt := func(at time.Time, count int) {
+		s.now = at
+		for range count {
+			must(0, s.addNext(s.whole))
 		}
 	}
-	if err := s.addNext(holds(4)); err != nil || len(s.names()) != 4 {
-		t.Errorf("with room for four: %v, %q", err, s.names())
+	addAt(firstDay, 1)
+	want := []time.Time{s.now} // the last backup before the wrong year
+	for day := range 40 {
+		addAt(firstDay.AddDate(3, 0, day), 1)
 	}
-	if err := s.addNext(holds(1)); !isFull(err) || verify(s.path()) != nil {
-		t.Errorf("with room for one: %v, %q", err, s.names())
+	for day := range 5 {
+		addAt(firstDay.AddDate(0, 0, day).Add(time.Minute), 12)
+		want = append(want, s.now)
+	}
+	addAt(s.now, 1)
+	for _, made := range want {
+		if !slices.Contains(s.names(), s.datedPath(made)) {
+			t.Errorf("the backup of %v is gone", made)
+		}
+	}
+}
+
+func TestListPutsTheNewestOfASeriesFirst(t *testing.T) {
+	s := newSeries(t)
+	must(0, os.WriteFile(s.path(), s.file, 0o600))
+	must(0, os.WriteFile(s.datedPath(firstDay), nil, 0o600)) // later than the date in s.file
+	if all := must(List(s.Folder)); len(all) != 2 || all[0].Path != s.path() || !all[1].Made.Equal(firstDay) {
+		t.Errorf("the list is %+v", all)
 	}
 }
 
@@ -165,6 +274,9 @@ func FuzzDateOf(f *testing.F) {
 	f.Add(s.Name)
 	f.Fuzz(func(t *testing.T, name string) {
 		path := filepath.Join(s.Folder, name)
+		if made, ok := dateInName(path); ok && seriesOf(path).datedPath(made) != path {
+			t.Errorf("%q is said to have the date %v", name, made)
+		}
 		if made, ok := s.dateOf(path); ok && (path == s.path() || s.datedPath(made) != path) {
 			t.Errorf("%q counts as the generation of %v", name, made)
 		}

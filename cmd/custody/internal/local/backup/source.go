@@ -18,48 +18,66 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
-// Source is a backup to restore: a file, or the newest good generation in a folder.
+// Source is a backup to restore: a file, or the latest good generation in a folder.
 type Source struct {
 	Header
 	Path    string
 	Genesis []byte
 	Party   ledger.PartyID
 
-	recovery sign.PrivateKey
-	isFolder bool
-	all      []Generation // newest first
-	tried    int          // the last of them is Path
-	accepted []time.Time  // see Choose
+	recovery  sign.PrivateKey
+	isFolder  bool
+	all       []Generation // of the folder, in the order of list; a file that was named comes first
+	offloaded []string
+
+	remembered []Line          // see lineOf
+	datedAhead map[string]bool // the paths that PassOver has given up
+	passedOver error           // the last reason for that
+
+	// Choose sets these.
+	accepted    []time.Time
+	notesOthers bool
 }
 
-// OpenSource reads all of a backup, and writes nothing. In a folder it passes over what the key does not open.
+// OpenSource reads all of a backup, and writes nothing. In a folder it passes over what the key does not open, and
+// leaves it to Choose to find the latest backup.
 func OpenSource(path string, recovery sign.PrivateKey) (*Source, error) {
-	s := &Source{recovery: recovery, all: []Generation{{Path: path}}}
+	s := &Source{recovery: recovery, datedAhead: map[string]bool{}}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		s.isFolder = true
-		if s.all, err = list(path, (*Generation).readHeader); err != nil {
-			return nil, err
-		}
+		return s, s.openFolder(path)
 	}
-	if len(s.all) == 0 {
-		return nil, fault.New(fault.Invalid, "backup", "%s has no file whose name ends in %s; plug in the drive, or name another folder", path, extension)
+	if err := s.check(path); err != nil {
+		return nil, err
 	}
-	return s, s.next()
+	neighbors, _ := list(filepath.Dir(path), (*Generation).readHeader) // the file can be restored without them
+	s.all = slices.Insert(neighbors, 0, Generation{Path: path, Made: s.Made, fingerprint: s.Fingerprint})
+	s.offloaded = OffloadedIn(filepath.Dir(path))
+	return s, nil
 }
 
-// next moves on to the next good generation. If there is none, it returns the first failure.
-func (s *Source) next() (failure error) {
-	for s.tried < len(s.all) {
-		g := &s.all[s.tried]
-		s.tried++
+// openFolder reads the first generation that opens. If there is none, it returns the first failure.
+func (s *Source) openFolder(folder string) (err error) {
+	s.isFolder = true
+	s.offloaded = OffloadedIn(folder)
+	if s.all, err = list(folder, (*Generation).readHeader); err != nil {
+		return err
+	}
+	var failure error
+	for i, g := range s.all {
 		err := s.check(g.Path)
 		if err == nil {
 			return nil
 		}
-		g.Damaged = true
+		s.all[i].Damaged = true
 		failure = cmp.Or(failure, err)
 	}
-	return cmp.Or(failure, error(errDamaged))
+	if len(s.offloaded) > 0 {
+		return offloadedError(s.offloaded)
+	}
+	if failure != nil {
+		return failure
+	}
+	return fault.New(fault.Invalid, "backup", "%s has no file whose name ends in %s; plug in the drive, or name another folder", folder, extension)
 }
 
 func (s *Source) check(path string) (err error) {
@@ -98,47 +116,38 @@ func (s *Source) ProfileName() string {
 	return ""
 }
 
-// Generations returns the shop's backups in the folder, newest first, or nil for a file. Only some of them
+// Generations returns the shop's backups in the folder, in the order of List, or nil for a file. Only some of them
 // were read, so others may be damaged too.
 func (s *Source) Generations() []Generation {
 	if !s.isFolder {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.all), func(g Generation) bool { return g.fingerprint != "" && g.fingerprint != s.Fingerprint })
+	return slices.DeleteFunc(slices.Clone(s.all), func(g Generation) bool { return !s.mayBeOwn(g) })
 }
 
-// Unpack writes the book and the node's folder into an empty folder. It moves on from a generation whose book is
-// damaged, which earlier releases could write. Later backups from that folder begin a new series.
+// mayBeOwn reports whether a file is the shop's, or too damaged to tell.
+func (s *Source) mayBeOwn(g Generation) bool {
+	return g.fingerprint == "" || g.fingerprint == s.Fingerprint
+}
+
+// Unpack writes the book and the node's folder into an empty folder. Later backups from that folder begin a new series.
 func (s *Source) Unpack(dir string) error {
-	node := ownnode.Dir(filepath.Join(dir, account.NodeFolder))
-	for {
-		bookPath := filepath.Join(dir, s.Owner().FileName())
-		if err := s.extract(dir, bookPath); err != nil {
-			return err
-		}
-		err := book.CheckClosed(bookPath)
-		if err == nil {
-			break
-		}
-		if fault.CodeOf(err) != book.BadBook {
-			return err
-		}
-		s.all[s.tried-1].Damaged = true
-		if err := os.Remove(bookPath); err != nil {
-			return err
-		}
-		if err := ownnode.RemoveTree(string(node)); err != nil {
-			return err
-		}
-		if err := s.next(); err != nil {
-			return err
-		}
+	bookPath := filepath.Join(dir, s.Owner().FileName())
+	if err := s.extract(dir, bookPath); err != nil {
+		return err
 	}
-	restored := state{Base: s.Made, Kept: s.accepted, Resumed: true}
-	for _, g := range s.all[:s.tried-1] {
-		restored.Kept = append(restored.Kept, g.Made)
+	// Earlier releases could back up a damaged book.
+	if err := book.CheckClosed(bookPath); fault.CodeOf(err) == book.BadBook {
+		return errDamaged
+	} else if err != nil {
+		return err
 	}
-	return restored.save(node)
+	restored := state{Restored: s.Made, Kept: s.accepted, Resumed: true}
+	if !s.notesOthers {
+		// The book does not say which backups were there before it, so only their dates can tell.
+		restored.Base = s.Made
+	}
+	return restored.save(ownnode.Dir(filepath.Join(dir, account.NodeFolder)))
 }
 
 func (s *Source) extract(dir, bookPath string) error {

@@ -17,6 +17,8 @@ const (
 	stateFile = "backup.json"
 	// staleAfter is how old a backup that lacks changes may be before a person is told.
 	staleAfter = 24 * time.Hour
+	// deletionShown is how long a person is told of backups that were deleted to make room, at least.
+	deletionShown = 3 * 24 * time.Hour
 )
 
 // state is what this computer knows of its backups. It is in none of them.
@@ -30,6 +32,9 @@ type state struct {
 	Kept []time.Time `json:"kept,omitempty"`
 	// Resumed says that the book was restored or gone on with, so that it may lack sales.
 	Resumed bool `json:"resumed,omitzero"`
+	// Restored is the date of the backup that the book was restored from.
+	Restored time.Time `json:"restored,omitzero"`
+	Deleted  Deletion  `json:"deleted,omitzero"`
 
 	Stamp   time.Time `json:"stamp,omitzero"`    // the book's last
 	Stamped string    `json:"stamped,omitempty"` // the book's revision at that time
@@ -95,6 +100,8 @@ type Status struct {
 	Overdue     bool       `json:"overdue"`
 	Problem     string     `json:"problem,omitempty"` // why the last attempt failed
 	ProblemCode fault.Code `json:"problem_code,omitempty"`
+	// Deleted is what a full drive has cost lately.
+	Deleted Deletion `json:"deleted,omitzero"`
 	// Resumed says that the book was restored or gone on with, and nobody has dismissed the sales that it lacks.
 	Resumed bool `json:"-"`
 
@@ -115,12 +122,13 @@ func (k *Keeper) status(s state) Status {
 	revision, _ := k.book.Revision() // a book that cannot be read counts as changed
 	status := Status{Sample: k.sample, Folder: s.Folder, BackedUp: s.Made, Unsent: s.Book != revision, Problem: s.Problem}
 	status.Resumed = s.Resumed
+	status.Deleted = s.Deleted
 	if s.Problem != "" {
 		status.ProblemCode = cmp.Or(s.ProblemCode, Failed)
 	}
 	if !s.Made.IsZero() && s.Name != "" {
 		status.File = s.path()
-		status.Overdue = status.Unsent && k.now().Sub(s.Made) > staleAfter
+		status.Overdue = status.Unsent && k.now().Sub(s.Made).Abs() > staleAfter
 	}
 	return status
 }

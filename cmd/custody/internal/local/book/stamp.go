@@ -44,9 +44,41 @@ func (b *Book) Stamp(at time.Time) error {
 }
 
 // HasStamp reports whether the book descends from the state that Stamp marked with a time.
-func (b *Book) HasStamp(at time.Time) (bool, error) {
-	value, err := b.Setting(stampName(at))
-	return value != "", err
-}
+func (b *Book) HasStamp(at time.Time) (bool, error) { return b.isSet(stampName(at)) }
 
 func stampName(at time.Time) Setting { return Setting(fmt.Sprint("stamp ", at.UnixMilli())) }
+
+// StampPosition says where a stamp stands among the book's stamps: a later one has a greater position, whatever the
+// clock said. It returns 0 if the book lacks the stamp. Positions of different books cannot be compared.
+func (b *Book) StampPosition(at time.Time) (position int64, err error) {
+	// SQLite gives each new row the greatest rowid of its table, and a copy of the book keeps the rows' order.
+	err = b.one(&position, `SELECT rowid FROM settings WHERE name = ?`, string(stampName(at)))
+	return position, err
+}
+
+const notesOtherBackups Setting = "notes other backups"
+
+// NoteOtherBackups records the dates of backups that exist already, and that the book does not descend from.
+// Like stamps, these notes pass to the book's descendants only.
+func (b *Book) NoteOtherBackups(dates []time.Time) error {
+	return b.UpdateCopy(func(t *Tx) error {
+		t.SetSetting(notesOtherBackups, "1")
+		for _, made := range dates {
+			t.SetSetting(seenName(made), "1")
+		}
+		return nil
+	})
+}
+
+// NotesOtherBackups reports whether NoteOtherBackups was ever called. Earlier releases did not call it.
+func (b *Book) NotesOtherBackups() (bool, error) { return b.isSet(notesOtherBackups) }
+
+// HasSeenBackup reports whether NoteOtherBackups has recorded a date.
+func (b *Book) HasSeenBackup(made time.Time) (bool, error) { return b.isSet(seenName(made)) }
+
+func seenName(made time.Time) Setting { return Setting(fmt.Sprint("seen backup ", made.UnixMilli())) }
+
+func (b *Book) isSet(name Setting) (bool, error) {
+	value, err := b.Setting(name)
+	return value != "", err
+}

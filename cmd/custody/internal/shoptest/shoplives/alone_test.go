@@ -1,15 +1,14 @@
 package shoplives
 
 import (
+	"crypto/sha256"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
 	"runtime/debug"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -26,21 +26,21 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/localnet/programtest"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
 
-var findNodeProgram sync.Once
-
 // loneShop is the life of a shop on its own, with a real custodyd and a backup drive.
 type loneShop struct {
 	*world
-	home      string
-	drive     string
-	unplugged bool
-	sheet     enroll.RecoverySheet
-	backedUp  map[string]bool        // the prices of the sales that were ever in a good backup
-	contents  map[time.Time][]string // the prices in each backup that was read
+	home       string
+	drive      string
+	unplugged  bool
+	sheet      enroll.RecoverySheet
+	shift      time.Duration // of the computer's clock
+	smallDrive *smallDrive   // nil while the drive has room for everything
+	backupModel
 }
 
 var loneActions = []struct {
@@ -49,6 +49,11 @@ var loneActions = []struct {
 	do     func(*loneShop)
 }{
 	{"sell", 3, (*loneShop).sell},
+	{"buy a stone and file its invoice", 1, (*loneShop).buy},
+	{"pay under a clock that is refused", 1, func(s *loneShop) { s.payUnderRefusedClock(pick(s.world, wrongClocks)) }},
+	{"pay under a wrong clock that is confirmed", 1, func(s *loneShop) { s.payUnderConfirmedClock(pick(s.world, wrongClocks)) }},
+	{"sell in a wrong year", 1, (*loneShop).sellInWrongYear},
+	{"fill up the drive", 1, (*loneShop).fillDrive},
 	{"plug in or unplug the drive", 3, func(s *loneShop) { s.plug(s.unplugged) }},
 	{"delete the book", 1, (*loneShop).deleteBook},
 	{"damage the book", 1, (*loneShop).damageBook},
@@ -58,20 +63,24 @@ var loneActions = []struct {
 	{"lose the computer", 1, (*loneShop).loseComputer},
 }
 
+// newLoneShop returns a shop that has not started yet.
+func newLoneShop(t *testing.T, seed uint64) *loneShop {
+	useShiftableNode(t)
+	return &loneShop{world: newWorld(t, seed), home: t.TempDir(), drive: filepath.Join(t.TempDir(), "drive"), backupModel: newBackupModel()}
+}
+
+// end stops the shop's nodes, and reports a panic as a failure. It must be deferred.
+func (s *loneShop) end() {
+	if failure := recover(); failure != nil {
+		s.t.Errorf("seed %d: %v\n\n%s\n\n%s", s.seed, failure, strings.Join(s.steps, "\n"), debug.Stack())
+	}
+	s.stopNodes()
+}
+
 // liveAlone runs the first limit steps of a seed, or all of them.
 func liveAlone(t *testing.T, seed uint64, limit int) {
-	programs := programtest.Dir(t)
-	findNodeProgram.Do(func() { os.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH")) })
-	s := &loneShop{
-		world: newWorld(t, seed), home: t.TempDir(), drive: filepath.Join(t.TempDir(), "drive"),
-		backedUp: map[string]bool{}, contents: map[time.Time][]string{},
-	}
-	defer s.stopNodes()
-	defer func() {
-		if failure := recover(); failure != nil {
-			t.Errorf("seed %d: %v\n\n%s\n\n%s", seed, failure, strings.Join(s.steps, "\n"), debug.Stack())
-		}
-	}()
+	s := newLoneShop(t, seed)
+	defer s.end()
 	var deck []int
 	for i, a := range loneActions {
 		deck = append(deck, slices.Repeat([]int{i}, a.weight)...)
@@ -87,7 +96,7 @@ func liveAlone(t *testing.T, seed uint64, limit int) {
 		s.checkBackups()
 	}
 	s.loseComputer()
-	t.Logf("seed %d: %d sales in good backups, %v", seed, len(s.backedUp), s.done)
+	t.Logf("seed %d: %d records in good backups, %v", seed, len(s.backedUp), s.done)
 }
 
 func (s *loneShop) start() {
@@ -105,44 +114,85 @@ func (s *loneShop) start() {
 
 // run is one command. Like a person, the model believes a status that says that all is backed up.
 func (s *loneShop) run(work func(*shoptest.Shop)) {
-	a := newAccount(s.home)
+	a := s.account()
 	defer a.Close()
 	noError(a.ChooseProfile())
 	service := shoptest.NewShop(must(dealer.Open(a)))
 	defer service.Close()
+	if s.smallDrive != nil {
+		service.OwnBackup.Drive = s.smallDrive
+	}
 	work(service)
 	service.CopyWrites(s.t.Context())
 	service.BackUp(s.t.Context())
 	if status := service.OwnBackup.Inspect(); status.Problem == "" && !status.Unsent {
 		require(!s.unplugged, "a backup is reported without its drive")
-		for _, price := range pricesIn(service.Book) {
-			s.backedUp[price] = true
+		s.noteBackup(status.BackedUp)
+		for _, r := range recordsIn(service.Book) {
+			s.backedUp[r] = true
 		}
 	}
-}
-
-func pricesIn(b *book.Book) (prices []string) {
-	for _, sale := range must(b.Trades(book.Sales)) {
-		prices = append(prices, sale.Price.String())
-	}
-	return prices
 }
 
 func (s *loneShop) chooseFolder() {
 	s.run(func(service *shoptest.Shop) { noError(service.OwnBackup.SetFolder(s.t.Context(), s.drive)) })
 }
 
+func (s *loneShop) execute(service *shoptest.Shop, p *dealer.Plan) (dealer.Outcome, error) {
+	return service.Execute(s.t.Context(), dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll})
+}
+
+func (s *loneShop) planStone(service *shoptest.Shop) *dealer.Plan {
+	label := dealer.Label{Stock: fmt.Sprint("A-", s.next())}
+	return must(service.Registry.PlanRegistration(s.t.Context(), registry.Registration{Goods: apitest.Stone(), Label: label}))
+}
+
+func (s *loneShop) registerStone(service *shoptest.Shop) dealer.Target {
+	return dealer.Target{Item: must(s.execute(service, s.planStone(service))).Results[0].Item}
+}
+
 func (s *loneShop) sell() {
-	ctx := s.t.Context()
 	s.run(func(service *shoptest.Shop) {
-		commit := func(p *dealer.Plan, err error) *dealer.Result {
-			return must(service.Execute(ctx, dealer.Operation{Plan: dealer.Planned(must(p, err)), Decide: dealer.AcceptAll})).Results[0]
-		}
-		label := dealer.Label{Stock: fmt.Sprint("A-", s.next())}
-		item := commit(service.Registry.PlanRegistration(ctx, registry.Registration{Goods: apitest.Stone(), Label: label})).Item
+		stone := s.registerStone(service)
 		sale := retail.Sale{Customer: fmt.Sprint("Customer ", s.serial), Price: money.Stored(fmt.Sprint(10_000+s.serial, " EUR"))}
-		commit(service.Retail.PlanSale(ctx, dealer.Target{Item: item}, sale))
+		must(s.execute(service, must(service.Retail.PlanSale(s.t.Context(), stone, sale))))
 	})
+}
+
+// buy registers a stone, and files its invoice.
+func (s *loneShop) buy() { s.buyWith(contentOf(fmt.Sprint("invoice ", s.next()))) }
+
+func (s *loneShop) buyWith(invoice []byte) {
+	s.run(func(service *shoptest.Shop) {
+		stone := s.registerStone(service)
+		file := book.File{Name: fmt.Sprintf("invoice-%d.txt", s.serial), Data: invoice}
+		sum := sha256.Sum256(invoice)
+		must(s.execute(service, must(service.Documents.PlanDocument(s.t.Context(), stone, origin.Document{
+			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:], File: &file,
+			Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(s.serial),
+		}))))
+	})
+}
+
+// pay notes a payment for the last sale. That changes only the book, and so needs no node.
+func (s *loneShop) pay() {
+	s.run(func(service *shoptest.Shop) {
+		sales := must(service.Book.Trades(book.Sales))
+		payment := book.Payment{At: service.Now(), Means: "card", Amount: money.Stored("10 EUR"), Note: fmt.Sprint("payment ", s.next())}
+		noError(service.Book.Update(func(tx *book.Tx) error {
+			tx.AddPayment(sales[len(sales)-1].Event, payment)
+			return nil
+		}))
+	})
+}
+
+// backupStatus returns the status as it is at the end of a command.
+func (s *loneShop) backupStatus() (status backup.Status) {
+	s.run(func(service *shoptest.Shop) {
+		service.BackUp(s.t.Context())
+		status = service.OwnBackup.Inspect()
+	})
+	return status
 }
 
 // plug leaves an empty mount point at times when it takes the drive away.
@@ -251,16 +301,33 @@ func (s *loneShop) settle(want fault.Code) {
 	}
 }
 
-// restore recovers from the folder, which must bring back all of its newest good backup.
-func (s *loneShop) restore() {
-	a := newAccount(s.home)
+func (s *loneShop) recoverFrom(path string) (*enroll.Recovered, error) {
+	a := s.account()
 	defer a.Close()
-	request := enroll.RecoveryRequest{Sheet: s.sheet, Backup: s.drive, Key: keyOptions}
-	result := must(must(enroll.PlanRecovery(s.t.Context(), a, request)).Commit(s.t.Context(), enroll.Approval{}))
-	good := s.goodBackups()
-	require(result.RestoredFrom == good[0].Path, "restored %s, want %s", result.RestoredFrom, good[0].Path)
+	request := enroll.RecoveryRequest{Sheet: s.sheet, Backup: path, Key: keyOptions, Today: a.Now().Format(time.DateOnly)}
+	plan, err := enroll.PlanRecovery(s.t.Context(), a, request)
+	if err != nil {
+		return nil, err
+	}
+	return plan.Commit(s.t.Context(), enroll.Approval{})
+}
+
+// restore recovers from the folder. That must bring back all of the last backup that is good and can be worked with,
+// and name whatever else the folder has.
+func (s *loneShop) restore() {
+	usable := filter(s.goodBackups(), func(g backup.Generation) bool { return !s.datedAhead[g.Made.UnixMilli()] })
+	result := must(s.recoverFrom(s.drive))
+	s.isLedgerAhead = false
+	require(result.RestoredFrom == usable[0].Path, "restored %s, but the last backup is %s", result.RestoredFrom, usable[0].Path)
 	s.run(func(service *shoptest.Shop) {
-		requireSame("the restored sales and the backup's", pricesIn(service.Book), s.salesIn(good[0]))
+		restored := recordsIn(service.Book)
+		for _, r := range s.recordsOf(usable[0]) {
+			require(slices.Contains(restored, r), "the %v of the backup is not restored", r)
+		}
+		named := namedIn(result)
+		for r := range s.restorable() {
+			require(slices.Contains(restored, r) || named.has(r), "the %v is neither restored nor named in %+v", r, named)
+		}
 	})
 	s.chooseFolder()
 	s.done["recovered"]++
@@ -288,47 +355,4 @@ func (s *loneShop) damageBackup() {
 	}
 	s.backedUp = s.restorable() // what only that file had is lost with it
 	s.loseComputer()
-}
-
-func (s *loneShop) goodBackups() []backup.Generation {
-	folder := s.drive
-	if s.unplugged {
-		folder += "-away"
-	}
-	return filter(must(backup.List(folder)), func(g backup.Generation) bool { return !g.Damaged })
-}
-
-func (s *loneShop) salesIn(g backup.Generation) []string {
-	if _, known := s.contents[g.Made]; !known {
-		dir := s.t.TempDir()
-		source := must(backup.OpenSource(g.Path, must(enroll.DecodePaperKey(s.sheet.Key))))
-		noError(source.Unpack(dir))
-		b := must(book.Open(filepath.Join(dir, source.Owner().FileName()), source.Owner()))
-		defer b.Close()
-		s.contents[g.Made] = pricesIn(b)
-	}
-	return s.contents[g.Made]
-}
-
-// restorable returns those of the backed-up sales that some good backup has.
-func (s *loneShop) restorable() map[string]bool {
-	found := map[string]bool{}
-	for _, g := range s.goodBackups() {
-		for _, price := range s.salesIn(g) {
-			if s.backedUp[price] {
-				found[price] = true
-			}
-		}
-		if len(found) == len(s.backedUp) {
-			break
-		}
-	}
-	return found
-}
-
-func (s *loneShop) checkBackups() {
-	restorable := s.restorable()
-	for _, price := range slices.Sorted(maps.Keys(s.backedUp)) {
-		require(restorable[price], "the sale at %s was in a good backup, and cannot be restored", price)
-	}
 }

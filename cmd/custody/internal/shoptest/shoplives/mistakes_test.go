@@ -33,7 +33,16 @@ var mistakes = []struct {
 		},
 	}},
 	{"any book counts as descended from a backup", "alone", `was in a good backup, and cannot be restored`, []mistaketest.Edit{
-		{File: "cmd/custody/internal/local/book/stamp.go", Old: `return value != "", err`, New: `return value != "" || true, err`},
+		{File: "cmd/custody/internal/local/book/stamp.go", Old: "return position, err", New: "return max(1, position), err"},
+		{File: "cmd/custody/internal/local/book/stamp.go", Old: "return b.isSet(stampName(at))", New: "return true, nil"},
+		{File: "cmd/custody/internal/local/backup/descent.go", Old: "if !taken {", New: "if taken {"}, // or no time would be free
+	}},
+	{"dates decide which backup is the latest", "alone", `but the last backup is`, []mistaketest.Edit{
+		{File: "cmd/custody/internal/local/backup/line.go", Old: "line.has(l.Made) && !s.isNamed(l)", New: "false"},
+		{File: "cmd/custody/internal/local/backup/line.go", Old: "return latestFirst(lines), nil", New: "return lines, nil"},
+	}},
+	{"a full drive loses backups although that makes too little room", "alone", `a backup that failed has cost`, []mistaketest.Edit{
+		{File: "cmd/custody/internal/local/backup/room.go", Old: "if room < needed {", New: "if false {"},
 	}},
 }
 

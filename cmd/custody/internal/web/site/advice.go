@@ -66,9 +66,14 @@ var NextSteps = map[fault.Code]string{
 	enroll.AlreadyStarted: "Choose it under All ways to start.",
 	backup.Failed:         "Plug in its drive or free some space there, or choose another folder.",
 	backup.TooLarge:       "Choose a folder on a drive in the format exFAT, NTFS or APFS.",
-	backup.Newer:          bringBackOrGoOn,
-	backup.BookOlder:      bringBackOrGoOn,
-	book.Missing:          bringBackOrGoOn,
+	backup.Deleted:        "Free some space there, or choose a folder on a larger drive.",
+	backup.Offloaded: "Choose Download Now for the backup folder in the Finder, and try again. " +
+		"To go on without those files, choose a backup file instead of the folder.",
+	account.DatedAhead: "If the clock is wrong, set it. If it is right, choose Bring back my backup under Change business or recover, " +
+		"with today's date and a folder that has a backup from before the wrong date.",
+	backup.Newer:     bringBackOrGoOn,
+	backup.BookOlder: bringBackOrGoOn,
+	book.Missing:     bringBackOrGoOn,
 	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
