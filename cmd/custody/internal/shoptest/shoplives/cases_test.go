@@ -1,6 +1,10 @@
 package shoplives
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+)
 
 // newCase returns a computer for a fixed case that needs a whole node.
 func newCase(t *testing.T) *computer {
@@ -19,5 +23,18 @@ func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
 	if losses := must(c.Recovery.Losses()); len(losses) > 0 {
 		t.Errorf("still lost: %v", losses)
 	}
+	c.checkBooks()
+}
+
+func TestSaleAfterALostDisputeIsRecordedAgain(t *testing.T) {
+	c := newCase(t)
+	c.loseDispute(dealer.Target{Item: c.register(100)})
+	c.look()
+	c.host.restore(false)
+	c.recordAgain()
+	if c.done[recordedAgain] != 2 {
+		t.Fatalf("%d entries were recorded again, want the registration and the dispute", c.done[recordedAgain])
+	}
+	c.sell()
 	c.checkBooks()
 }

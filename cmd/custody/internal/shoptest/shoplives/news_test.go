@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -40,12 +42,30 @@ func (c *computer) forgeReport(t dealer.Target) {
 
 func (c *computer) loseDispute(t dealer.Target) {
 	opened := c.commit(c.Oversight.PlanDispute(c.ctx, t, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
+	c.uphold(t.Item, opened.Receipt.Event[:])
+}
+
+// uphold has the association rule on a dispute.
+func (c *computer) uphold(item ledger.ItemID, dispute []byte) {
 	clerk := c.host.clerk()
 	defer clerk.Close()
 	session := must(clerk.Session())
 	must(session.Client.Append(c.ctx, must(session.Sign(&custodyv1.Ruling{
-		Item: t.Item[:], Dispute: opened.Receipt.Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD,
+		Item: item[:], Dispute: dispute, Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD,
 	}))))
+}
+
+// ruleAgain has the association repeat its ruling on a lost dispute that the shop has recorded again. The shop cannot
+// record the lost ruling itself, and the rules let nobody sell goods while their dispute is open.
+func (c *computer) ruleAgain(item ledger.ItemID) {
+	response, err := c.Client.GetItem(c.ctx, item, client.Linearizable)
+	if errors.Is(err, client.ErrRefused) { // the entry was about no item that the shop may read
+		return
+	}
+	for _, dispute := range must(response, err).GetItem().GetDisputes() {
+		c.uphold(item, dispute)
+		c.look()
+	}
 }
 
 // tradeStopped splits, sets and sells goods that have a stop, which must stay before and after each sync.

@@ -330,6 +330,9 @@ func (c *computer) recordLoss(l lostentries.Loss) bool {
 	if err == nil {
 		_, err = c.tryCommit(plan)
 	}
+	if err == nil && plan.Item != (ledger.ItemID{}) {
+		c.ruleAgain(plan.Item)
+	}
 	c.log("again: %s: %v", l.Text, err)
 	refused, ok := errors.AsType[*client.Refused](err)
 	byRules := ok && slices.Contains(ledger.Reasons, refused.Reason)
