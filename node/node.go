@@ -49,6 +49,8 @@ type Options struct {
 	RecallPatience time.Duration
 	// Private replaces all ports and sockets of a ledger's only node. Whoever it accepts is the operator.
 	Private net.Listener
+	// CheckWrite, if set, is called for each request to write. The node refuses the request with the error's text.
+	CheckWrite func() error
 	// LogFileBytes replaces the size of the write-ahead files of raft and the store, which take their disk space
 	// in advance. Tests that start many nodes lower it.
 	LogFileBytes int
@@ -100,7 +102,8 @@ type Node struct {
 	disk     *disk
 	private  net.Listener // see Options.Private
 
-	logFileBytes int // see Options.LogFileBytes
+	logFileBytes int          // see Options.LogFileBytes
+	checkWrite   func() error // see Options.CheckWrite
 	scrubbed     prometheus.Gauge
 	fatal        chan error  // capacity 1
 	failed       atomic.Bool // fatal has its error, or is about to
@@ -205,7 +208,7 @@ func newNode(config Config, options Options, name string, genesis *ledger.Genesi
 		config: config, name: name, logger: options.Logger.With("node", name), registry: prometheus.NewRegistry(),
 		id: ledger.GenesisID(file), genesis: genesis, fatal: make(chan error, 1),
 		disk:    &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
-		private: options.Private, logFileBytes: options.LogFileBytes,
+		private: options.Private, checkWrite: options.CheckWrite, logFileBytes: options.LogFileBytes,
 		shares: share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
@@ -482,7 +485,7 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares, Advisories: n.advisories,
-		Logger: n.logger, Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault,
+		Logger: n.logger, Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault, CheckWrite: n.checkWrite,
 	}
 }
 

@@ -309,7 +309,9 @@ func TestAloneForget(t *testing.T) {
 		t.Errorf("the name came back from %+v", restored)
 	}
 
-	c.run("sell", "D-102", "--to=Customer B", "--profile=corner-shop")
+	c.run("profile", "use", "corner-shop", "--instead")
+	c.run("sell", "D-102", "--to=Customer B")
+	c.run("profile", "use", "corner-shop-2", "--instead")
 	var forgotten struct {
 		OtherProfiles []string `json:"other_profiles"`
 	}

@@ -53,6 +53,10 @@ func TestEveryScreen(t *testing.T) {
 		first.Click("Back to my shop")
 		addSecondComputer(first, newClickedComputer(t, b))
 		recoverBySheet(newClickedComputer(t, b), sheet)
+		alone := newClickedComputer(t, b)
+		alone.doubleClick()
+		alone.startsAlone("Corner Shop")
+		alone.replacesSheet()
 		wantScreens(t, b.Audited(), true)
 	})
 	t.Run("shop", func(t *testing.T) {

@@ -110,6 +110,11 @@ func (g *guard) admit(ctx context.Context, m method, listed bool) (caller, *faul
 	if _, isCopy := g.reader.backend.(copied); isCopy && m.write {
 		return caller{}, readOnly()
 	}
+	if m.write && g.config.CheckWrite != nil {
+		if err := g.config.CheckWrite(); err != nil {
+			return caller{}, &fault{code: codes.FailedPrecondition, reason: contract.ReasonMethodClosed, message: printable(err.Error(), messageBytesMax)}
+		}
+	}
 	if m.followers {
 		return caller{}, g.admitFollower(ctx, m)
 	}

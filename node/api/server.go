@@ -146,6 +146,8 @@ type Config struct {
 	// WantFinal is told that somebody waits for a size to be final. It must not block.
 	// Default: nobody is told.
 	WantFinal func(size uint64)
+	// CheckWrite returns the reason why the node takes no writes just now, or nil. Default: it takes them.
+	CheckWrite func() error
 	// Signer signs for the node. Default: it signs nothing.
 	Signer Signer
 	// StatementSigner gathers statements of several nodes. Default: there are none, and no

@@ -4,23 +4,31 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 )
+
+// NewSheetAdvice is for a shop on its own that may have lost its recovery sheet.
+const NewSheetAdvice = "If your sheet is lost and you still know your passphrase, 'custody recover --new-sheet FILE' makes a new one."
 
 var aloneAdvice = advice{
 	account.ClockJumped:   "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
 	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
 	account.RecordsClosed: "If they are damaged, 'custody recover --backup FOLDER' brings your backup back.",
+	enroll.SheetReplaced:  NewSheetAdvice,
+	backup.SheetUnusable:  "'custody recover --new-sheet FILE' makes a new sheet, with your passphrase.",
 	enroll.AlreadyStarted: "'custody profile use $profile' has commands act for it.",
 	dealer.CarriedOver:    "Switch to it with 'custody profile use NAME'. If goods are missing there, run 'custody join --carry'.",
 }
 
 // aloneSteps take the place of the steps after an error that name an association.
 var aloneSteps = advice{
-	dealer.GoodsStopped: "Nothing was signed, because of --strict. Ask your supplier about these goods.",
-	retail.NoSale:       "If your records have it in stock, use 'custody sell', also for a sale that only another copy of them has.",
-	proof.NoSummary:     "The goods are not checked, because your records cannot be read just now. Try again later.",
+	dealer.GoodsStopped:    "Nothing was signed, because of --strict. Ask your supplier about these goods.",
+	enroll.SheetIncomplete: "Name a file with all of the sheet's text, or run this on a terminal to type it. " + NewSheetAdvice,
+	enroll.RecoveryRefused: "Check that this is the sheet of this shop. " + NewSheetAdvice,
+	retail.NoSale:          "If your records have it in stock, use 'custody sell', also for a sale that only another copy of them has.",
+	proof.NoSummary:        "The goods are not checked, because your records cannot be read just now. Try again later.",
 }
 
 // explainAlone words a failure to reach the ledger that this computer keeps.

@@ -38,6 +38,9 @@ var backupAdvice = advice{
 	backup.BookDamaged:           recoverBackup + " To go on with an empty book instead," + moveAway,
 	backup.BookDamaged + "/none": recoverCopy + " If not," + moveAway,
 
+	book.Replaced: "'custody profile use $profile' has commands act for it. To go back to the replaced records instead, " +
+		"run 'custody profile use NAME --instead' with their name.",
+
 	dealer.SalesMissing: "Enter each with 'custody sales --edit ITEM --to NAME --price AMOUNT'. " +
 		"If nothing else is wrong, 'custody book status --dismiss' takes this out of the inbox.",
 }

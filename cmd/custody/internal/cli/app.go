@@ -114,6 +114,9 @@ func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 		return Usage(cmd, "--output %q: expected text or json", a.Output)
 	}
 	if err := checkFlags(cmd); err != nil {
+		if a.ChooseProfile() == nil { // a shop on its own should not hunt for the flags of a command that it cannot use
+			return cmp.Or(a.checkNeedsOthers(cmd.CommandPath()), err)
+		}
 		return err
 	}
 	if err := checkLengths(cmd); err != nil {

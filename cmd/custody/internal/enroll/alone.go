@@ -91,12 +91,12 @@ func handOver(a *account.Account, folder string, save func(RecoverySheet) error)
 	return ForgetSheet(a)
 }
 
-// findAlone returns the self-kept profile of a business, or nil.
+// findAlone returns the self-kept profile that a business uses, or nil.
 func findAlone(a *account.Account, folder, name string) *account.Profile {
 	profiles, _ := account.ListProfiles(folder) // adding one reports the error
 	for _, p := range profiles {
 		other := a.Fork(account.NoPrompt)
-		if other.Use(p); other.OwnNode() != nil && strings.EqualFold(BusinessName(other), name) {
+		if other.Use(p); other.OwnNode() != nil && other.CheckInUse() == nil && strings.EqualFold(BusinessName(other), name) {
 			return p
 		}
 	}

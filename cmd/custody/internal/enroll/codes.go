@@ -27,6 +27,7 @@ const (
 
 // Codes of the errors of recovery.
 const (
+	SheetReplaced    fault.Code = "sheet-replaced"
 	SheetIncomplete  fault.Code = "sheet-incomplete"
 	PaperKeyMistyped fault.Code = "paper-key-mistyped"
 	SheetMistyped    fault.Code = "sheet-mistyped"

@@ -111,9 +111,13 @@ func Computers(ctx context.Context, a *account.Account) ([]Computer, error) {
 	if err != nil {
 		return nil, err
 	}
+	sheet, err := replacementSheet(a)
+	if err != nil {
+		return nil, err
+	}
 	var computers []Computer
 	for _, k := range party.GetKeys() {
-		if k.Recovery {
+		if k.Recovery || sheet.Has(k.Key) {
 			continue
 		}
 		c := Computer{Scopes: ledger.Scopes(k.Scopes)}

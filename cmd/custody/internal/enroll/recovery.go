@@ -66,16 +66,26 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	if r.NewLedger {
 		r.account.GenesisPath = ""
 	}
-	key, file, err := newKey(r.account, r.Party, keyfile.ReferenceSecretOf(r.key), r.request.Key)
-	if err != nil {
+	options := r.request.Key
+	var err error
+	if options.Passphrase, err = options.passphrase(r.account); err != nil { // before anything changes
 		return nil, err
 	}
-	result := &Recovered{Party: r.Party.String(), Key: ledger.KeyIDText(key.Private.Public().ID())}
+	result := &Recovered{Party: r.Party.String()}
+	secret := keyfile.ReferenceSecretOf(r.key)
 	if account.HasOwnNode(r.genesis) {
 		if err := r.useOwnRecords(ctx, result); err != nil {
 			return nil, err
 		}
+		if secret, err = r.ownReferenceSecret(); err != nil {
+			return nil, err
+		}
 	}
+	key, file, err := newKey(r.account, r.Party, secret, options)
+	if err != nil {
+		return nil, err
+	}
+	result.Key = ledger.KeyIDText(key.Private.Public().ID())
 	if r.client, err = r.connect(ctx, key.Private); err != nil {
 		return nil, err
 	}
@@ -91,7 +101,7 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 	r.keep = append(slices.Clip(r.request.Keep), result.Key)
 	view, _, err := r.lostKeys(ctx)
 	if err == nil {
-		err = r.install(view, file, result)
+		err = r.install(ctx, view, file, result)
 	}
 	if fault.CodeOf(err) == UnknownKeptKey {
 		return nil, err
@@ -253,7 +263,7 @@ func (r *RecoveryPlan) lostKeys(ctx context.Context) (view *custodyv1.PartyView,
 		copy(id[:], k.KeyId)
 		if slices.ContainsFunc(r.keep, func(typed string) bool { return matchesKey(typed, id) }) {
 			kept++
-		} else if !k.Recovery {
+		} else if !k.Recovery && !r.replacement.Has(k.Key) {
 			lost = append(lost, id)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
 // checkBackup takes the ledger and the party from the request's backup.
@@ -44,12 +45,19 @@ func (r *RecoveryPlan) findOwnRecords() error {
 	if r.own = r.profileOf(ledger.GenesisID(r.genesis).Fingerprint()); r.own == nil {
 		return errNoBackup
 	}
-	return r.checkDate(r.account.NodeIn(r.own.Dir).CheckClock(r.account.Now()))
+	node := r.account.NodeIn(r.own.Dir)
+	if err := node.CheckInUse(); err != nil {
+		return err
+	}
+	if _, err := checkSheet(node, r.key); err != nil {
+		return err
+	}
+	return r.checkDate(node.CheckClock(r.account.Now()))
 }
 
 var errNoBackup = fault.New(fault.Missing, "backup", "this shop keeps its records alone, and they are not on this computer; name its backup folder or file")
 
-// useOwnRecords switches the account to the self-kept records. A backup becomes a new profile, and replaces nothing.
+// useOwnRecords switches the account to the self-kept records. A backup becomes a new profile, and overwrites nothing.
 func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) error {
 	result.SelfKept = true
 	if r.backup == nil {
@@ -110,6 +118,24 @@ func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Cho
 			return choice, err
 		}
 	}
+}
+
+// ownReferenceSecret returns the secret of a shop on its own, whose records the account has by now.
+func (r *RecoveryPlan) ownReferenceSecret() ([]byte, error) {
+	node := r.account.OwnNode()
+	var err error
+	r.replacement, err = checkSheet(node, r.key)
+	if fault.CodeOf(err) == SheetReplaced && r.backup != nil {
+		// An earlier release encrypts to the first sheet even after a replacement. The sheet that opened the backup counts.
+		err = backup.RemoveSheet(node.Dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.replacement == nil {
+		return keyfile.ReferenceSecretOf(r.key), nil
+	}
+	return r.replacement.ReferenceSecret(r.key)
 }
 
 // unfinishedMark is in the folder of a restored profile until that has a key, and so can be used.

@@ -2,6 +2,7 @@ package enroll
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -34,7 +35,7 @@ func (r *RecoveryPlan) stage(keyFile []byte) (string, error) {
 }
 
 // install puts the key where commands will look for it, and sets the old file aside.
-func (r *RecoveryPlan) install(view *custodyv1.PartyView, keyFile []byte, result *Recovered) error {
+func (r *RecoveryPlan) install(ctx context.Context, view *custodyv1.PartyView, keyFile []byte, result *Recovered) error {
 	if err := r.choosePlace(view); err != nil {
 		return err
 	}
@@ -43,6 +44,11 @@ func (r *RecoveryPlan) install(view *custodyv1.PartyView, keyFile []byte, result
 	}
 	if err := account.SaveFile(r.account.KeyPath, keyFile); err != nil {
 		return err
+	}
+	if r.backup != nil {
+		if err := r.account.ReplaceOtherCopies(ctx); err != nil {
+			return err
+		}
 	}
 	if err := r.selectProfile(); err != nil {
 		return err

@@ -41,7 +41,8 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 		}
 		say(r.BackupProblem != "", "Your records could not be compared with the other copies: %s.", strings.TrimSuffix(r.BackupProblem, "."))
 		say(!r.BookKept, "Your private book is missing on this computer. Recover with your backup to get it back.")
-		say(r.EarlierProfile != "", "The records that this computer had before are kept, as %s.", r.EarlierProfile)
+		say(r.EarlierProfile != "", "The records that this computer had before are kept, as %s, but only for reading. "+
+			"Restart any server or other page that has them open, and give a server new tokens.", r.EarlierProfile)
 		lacking := lackText(r.EarlierSales, r.EarlierRecords)
 		say(lacking != "", "They have what the restored ones lack: %s. Look those up there, and enter them again.", lacking)
 		say(len(r.EarlierSales) > 0, "Until then, sold goods may show as in stock.")

@@ -61,12 +61,13 @@ type RecoveryPlan struct {
 	own     *account.Profile // keeps the ledger, if there is no backup
 
 	// Set by Commit.
-	earlier  *account.Profile // had the shop before its backup was restored
-	keep     []string         // with the new key
-	client   *client.Client
-	author   *client.Author     // with the recovery key
-	addition ledger.SignedEvent // of the new key
-	added    ledger.Receipt
+	earlier     *account.Profile // had the shop before its backup was restored
+	replacement *backup.Sheet    // of a shop on its own, unless the sheet is its first
+	keep        []string         // with the new key
+	client      *client.Client
+	author      *client.Author     // with the recovery key
+	addition    ledger.SignedEvent // of the new key
+	added       ledger.Receipt
 }
 
 // PlanRecovery checks a sheet and finds its ledger. It changes nothing. If the party id is missing, the error's
@@ -145,8 +146,9 @@ func (r *RecoveryPlan) genesisOfProfile(fingerprint string) []byte {
 	return file
 }
 
-// profileOf returns a profile on the ledger with a fingerprint, the chosen one if possible, or else nil.
-func (r *RecoveryPlan) profileOf(fingerprint string) *account.Profile {
+// profileOf returns a profile on the ledger with a fingerprint, or else nil. It prefers the chosen profile,
+// and takes replaced records only if the computer has no others.
+func (r *RecoveryPlan) profileOf(fingerprint string) (replaced *account.Profile) {
 	folder, err := r.account.Home()
 	if err != nil {
 		return nil
@@ -157,11 +159,15 @@ func (r *RecoveryPlan) profileOf(fingerprint string) *account.Profile {
 		profiles = slices.Insert(profiles, 0, chosen)
 	}
 	for _, p := range profiles {
-		if file, err := os.ReadFile(p.GenesisPath()); err == nil && ledger.GenesisID(file).Fingerprint() == fingerprint {
+		if file, err := os.ReadFile(p.GenesisPath()); err != nil || ledger.GenesisID(file).Fingerprint() != fingerprint {
+			continue
+		}
+		if r.account.NodeIn(p.Dir).CheckInUse() == nil {
 			return p
 		}
+		replaced = cmp.Or(replaced, p)
 	}
-	return nil
+	return replaced
 }
 
 // sheetError does not wrap its cause: a typing mistake must not read as a failure of the nodes.

@@ -33,7 +33,13 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if err != nil {
 		return sheet, err
 	}
-	isSheets := func(k *custodyv1.KeyView) bool { return k.Recovery && bytes.Equal(k.Key, r.key.Public().Bytes()) }
+	replacement, err := replacementSheet(r.account)
+	if err != nil {
+		return sheet, err
+	}
+	isSheets := func(k *custodyv1.KeyView) bool {
+		return replacement.IsCurrent(k) && bytes.Equal(k.Key, r.key.Public().Bytes())
+	}
 	if !slices.ContainsFunc(response.Party.Keys, isSheets) {
 		return sheet, fault.New(RecoveryRefused, "", "the key on this sheet is not the recovery key of your business")
 	}

@@ -43,7 +43,8 @@ type starter struct {
 	printing *printingJoin     // waits for its sheet to be printed
 	awaited  *admission
 	recovery *enroll.RecoveryRequest // waits for a new passphrase
-	notes    []string                // on the last recovery
+	newSheet sheetReplacement
+	notes    []string // on the last recovery
 }
 
 // startVisit is one request for a start page. Its exported fields are for the templates.
@@ -82,7 +83,12 @@ func startSteps() map[string]startStep {
 		"recover":   {plainStep("start-recover", "Recover with the sheet"), (*startVisit).readSheet},
 		"new-key":   {(*startVisit).showRecovery, (*startVisit).commitRecovery},
 		"recovered": {show: (*startVisit).showRecovered},
-		"":          {show: func(*startVisit) error { return site.ErrNoPage }},
+
+		"new-sheet":       {plainStep("start-new-sheet", "Replace a lost recovery sheet"), (*startVisit).planNewSheet},
+		"print-new-sheet": {(*startVisit).showNewSheet, (*startVisit).commitNewSheet},
+		"sheet-replaced":  {show: (*startVisit).showSheetReplaced},
+
+		"": {show: func(*startVisit) error { return site.ErrNoPage }},
 	}
 }
 
@@ -324,6 +330,7 @@ type businessChoice struct {
 	*account.Profile
 	Business string
 	Stop     site.Problem // why a shop on its own cannot sign
+	Replaced bool         // by a restore
 }
 
 func (v *startVisit) showWays() error {
@@ -334,7 +341,7 @@ func (v *startVisit) showWays() error {
 	var choices []businessChoice
 	for _, p := range profiles {
 		a := v.accountOf(p)
-		choices = append(choices, businessChoice{p, cmp.Or(enroll.BusinessName(a), p.Name), stopOf(a)})
+		choices = append(choices, businessChoice{p, cmp.Or(enroll.BusinessName(a), p.Name), stopOf(a), a.CheckInUse() != nil})
 		a.Close()
 	}
 	v.Problem, v.problem = cmp.Or(v.Problem, v.problem), site.Problem{}

@@ -91,7 +91,7 @@ func (v *startVisit) goOnWithNewBook() (string, error) {
 	return "", v.host.openPage(page.Account.Fork(account.NoPrompt))
 }
 
-// restoreAlone brings a shop back from its backup folder or file in one step, since that replaces nothing.
+// restoreAlone brings a shop back from its backup folder or file in one step, since that deletes nothing.
 func (v *startVisit) restoreAlone() (string, error) {
 	key, err := v.newKeyOptions()
 	if err := cmp.Or(err, v.host.mayLeave()); err != nil {

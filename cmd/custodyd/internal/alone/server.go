@@ -67,7 +67,7 @@ func (s Server) Run(ctx context.Context, ready func()) (err error) {
 		return err
 	}
 	defer g.Close()
-	n, err := node.Start(configOf(s.Dir), node.Options{Logger: logger, Clock: clock.now, Private: g})
+	n, err := node.Start(configOf(s.Dir), node.Options{Logger: logger, Clock: clock.now, Private: g, CheckWrite: s.Dir.CheckInUse})
 	if err != nil {
 		return s.forShop(logger, err)
 	}

@@ -48,7 +48,8 @@ func recoverCommand(a *cli.App) *cobra.Command {
 and countersigns the first, which gives notice. If nobody objects within 14 days, it
 countersigns the second, and your new key replaces all old ones.
 
-If you still have your recovery sheet, 'custody recover' works at once.`,
+If you still have your recovery sheet, 'custody recover' works at once.
+A shop on its own has no association to ask: it replaces a lost sheet with 'custody recover --new-sheet FILE'.`,
 		RunE: cli.On(a.Party, func(cmd *cobra.Command, party ledger.PartyID, _ []string) error {
 			return t.request(cmd, party)
 		}),

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -17,6 +18,7 @@ type profileResult struct {
 	Association string `json:"association,omitempty"`
 	Folder      string `json:"folder"`
 	Chosen      bool   `json:"chosen"`
+	Replaced    bool   `json:"replaced,omitzero"` // by a restore, so it can only be read
 }
 
 type profilesResult []profileResult
@@ -30,7 +32,11 @@ func (r profilesResult) Text(w io.Writer) {
 		if p.Chosen {
 			mark = "*"
 		}
-		fmt.Fprintf(w, "%s %s  %s  %s\n", mark, p.Name, p.Party, p.Association)
+		remark := p.Association
+		if p.Replaced {
+			remark = "(replaced; for reading only)"
+		}
+		fmt.Fprintf(w, "%s %s  %s  %s\n", mark, p.Name, p.Party, remark)
 	}
 }
 
@@ -50,17 +56,39 @@ func Profile(a *cli.App) *cobra.Command {
 					if p.Party != (ledger.PartyID{}) {
 						r.Party = p.Party.String()
 					}
+					r.Replaced = a.NodeIn(p.Dir).CheckInUse() != nil
 					result = append(result, r)
 				}
 				return a.Print(result)
 			}),
 		},
-		&cobra.Command{
-			Use: "use NAME", Short: "Choose the business that commands act for where they name none",
-			RunE: cli.With(a.Home, func(_ *cobra.Command, folder string, args []string) error {
-				return account.UseProfile(folder, args[0])
-			}),
-		},
+		useProfileCommand(a),
 	)
+	return cmd
+}
+
+func useProfileCommand(a *cli.App) *cobra.Command {
+	var instead bool
+	cmd := &cobra.Command{
+		Use: "use NAME", Short: "Choose the business that commands act for where they name none",
+		RunE: cli.With(a.Home, func(cmd *cobra.Command, folder string, args []string) error {
+			if !instead {
+				return account.UseProfile(folder, args[0])
+			}
+			profile, err := account.ChooseProfile(folder, args[0])
+			if err != nil {
+				return err
+			}
+			if profile == nil {
+				return fault.New(fault.Missing, "", "name the profile to go back to; 'custody profile list' shows them")
+			}
+			a.Use(profile)
+			if err := a.ReplaceOtherCopies(cmd.Context()); err != nil {
+				return err
+			}
+			return a.Say("You work with %s again. It lacks what you entered in other copies of your records, which can now only be read.", profile.Name)
+		}),
+	}
+	cmd.Flags().BoolVar(&instead, "instead", false, "for a shop on its own: go back to records that a restore replaced, and close the restored ones")
 	return cmd
 }

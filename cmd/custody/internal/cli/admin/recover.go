@@ -24,6 +24,7 @@ const sheetBytesMax = 64 << 10
 func Recover(a *cli.App) *cobra.Command {
 	var request enroll.RecoveryRequest
 	var reprint, list bool
+	var newSheet string
 	r := &revocation{}
 	cmd := &cobra.Command{
 		Use:   "recover [SHEET]",
@@ -36,10 +37,14 @@ The sheet stays valid. A separate party id has a sheet of its own: recover it se
 Your goods are on the ledger. The private book, with prices, names, sales, photos and documents,
 comes back from its encrypted backup at the nodes of your present and former associations.
 A shop on its own names its backup with --backup: a file, or the folder for the newest good one there.
-That replaces nothing on this computer.
+Records of the shop that are on this computer stay, but only for reading.
+If such a shop has lost its sheet and still knows its passphrase, --new-sheet makes another.
 
 ` + revocationHelp,
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("new-sheet") {
+				return replaceSheet(a, newSheet, args)
+			}
 			if list {
 				return listBackups(a, request.Backup, args)
 			}
@@ -58,7 +63,11 @@ That replaces nothing on this computer.
 	cmd.Flags().StringVar(&request.Backup, "backup", "", "for a shop on its own: the backup `folder` or file to bring back")
 	cmd.Flags().BoolVar(&list, "list", false, "change nothing; list and check the backups in the folder that --backup names; with SHEET, count their sales")
 	cmd.Flags().StringVar(&request.Today, "today", "", "for a shop on its own, after a long pause: today's `date`, such as 2026-03-01")
+	cmd.Flags().StringVar(&newSheet, "new-sheet", "", "for a shop on its own that has lost its sheet: write a new sheet to this `file`, and back up for it")
 	r.addFlags(cmd)
+	for _, other := range []string{"reprint", "backup", "list", "keep", "compromised", "today"} {
+		cmd.MarkFlagsMutuallyExclusive("new-sheet", other)
+	}
 	cmd.MarkFlagsMutuallyExclusive("reprint", "backup")
 	cmd.MarkFlagsMutuallyExclusive("reprint", "keep")
 	cmd.MarkFlagsMutuallyExclusive("reprint", "compromised")
@@ -161,6 +170,8 @@ func planRecovery(a *cli.App, request enroll.RecoveryRequest) (*enroll.RecoveryP
 		if a.Interactive() {
 			if !missing {
 				a.Warn(problem.Err)
+			} else if problem.Field == enroll.FieldRecoveryKey && a.IsSelfKept() {
+				fmt.Fprintln(a.Err, cli.NewSheetAdvice)
 			}
 			answer, err = a.Ask("From the sheet, the "+problem.Values["line"], answer)
 			if err != nil {

@@ -130,6 +130,13 @@ func (as Agents) Lock() (count int) {
 	return count
 }
 
+// lockKey ends the agent of one key, if it has one.
+func (as Agents) lockKey(key sign.PublicKey) {
+	if as.checkDir() == nil {
+		lock(as.socket(key))
+	}
+}
+
 // lock also removes the socket, which ends an agent that does not answer now.
 func lock(socket string) bool {
 	if strings.HasSuffix(socket, heldSuffix) {

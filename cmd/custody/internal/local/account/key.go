@@ -61,6 +61,9 @@ func (a *Account) OpenKey() (keyfile.Key, error) { return a.OpenKeyWith(a.Prompt
 
 // OpenKeyWith is like OpenKey with another prompt.
 func (a *Account) OpenKeyWith(prompt keyfile.Prompt) (keyfile.Key, error) {
+	if err := a.CheckInUse(); err != nil {
+		return keyfile.Key{}, err
+	}
 	file, err := a.KeyFile()
 	if err != nil {
 		return keyfile.Key{}, err
@@ -130,6 +133,9 @@ func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
 	passphrase, err := keyfile.Passphrase(a.PassphrasePath, prompt)
 	if err != nil {
 		return keyfile.Key{}, fmt.Errorf("passphrase of %s: %w", a.KeyPath, err)
+	}
+	if err := a.CheckInUse(); err != nil { // a restore may have ended while the prompt waited
+		return keyfile.Key{}, err
 	}
 	key, err := file.Open(passphrase)
 	if errors.Is(err, keyfile.ErrNotKeyFile) {

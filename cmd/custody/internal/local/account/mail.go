@@ -42,7 +42,7 @@ func (a *Account) Mail(c *client.Client) *mail.Box {
 		return decrypt()
 	}
 	return mail.New(mail.Config{Client: c, Party: party, Key: file.Public.ID(), Dir: path + mailSuffix, Signer: signer, Unlock: unlock,
-		Warn: a.Warn})
+		Warn: a.Warn, CheckInUse: a.CheckInUse})
 }
 
 // certifyMail creates this computer's mail keys while the signing key is open. If it fails, mail reports why

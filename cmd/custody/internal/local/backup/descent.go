@@ -24,7 +24,7 @@ const pageCheckInterval = time.Hour
 
 // Check returns the reason why nothing may be signed or backed up, or nil. That reason has the code book.Missing,
 // BookDamaged, BookOlder or Newer, and the value "backup" names the file or folder to recover with. Without any,
-// the value "variant" is "none". It accepts a nil Keeper.
+// the value "variant" is "none". Replaced records give book.Replaced instead. It accepts a nil Keeper.
 func (k *Keeper) Check() error {
 	if k == nil {
 		return nil
@@ -59,6 +59,9 @@ func (k *Keeper) unsavedSales(s state) []string {
 func (k *Keeper) checkBook(s state, allPages bool) error {
 	if k.sample {
 		return nil
+	}
+	if err := k.node.CheckInUse(); err != nil {
+		return err
 	}
 	err := k.book.Unusable()
 	if _, statErr := os.Stat(k.book.Path); err == nil && errors.Is(statErr, fs.ErrNotExist) {

@@ -201,7 +201,7 @@ func read(file *io.SectionReader, recovery sign.PrivateKey, each func(name strin
 	opened, err := age.Decrypt(message, mail.IdentityOf(recovery))
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
 		return h, fault.New(WrongSheet, "backup", "this sheet does not open the backup, which needs the one with the fingerprint %.29q; "+
-			"if that is this sheet, the file is damaged", h.Fingerprint)
+			"if this sheet has that fingerprint, the file is damaged, or needs the sheet that you had when it was written", h.Fingerprint)
 	}
 	if err != nil {
 		return h, errDamaged

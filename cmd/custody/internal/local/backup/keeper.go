@@ -321,17 +321,24 @@ func (k *Keeper) withBackup(ctx context.Context, s *state, all []Generation, use
 	return k.withCure(*s, err)
 }
 
-// recipients returns the business's recovery keys, so a backup needs no passphrase and this computer cannot open it.
+// recipients returns the key of the recovery sheet, so a backup needs no passphrase and this computer cannot open it.
 func (k *Keeper) recipients(ctx context.Context) (to []age.Recipient, err error) {
+	sheet, err := ReadSheet(k.node.Dir)
+	if err != nil {
+		return nil, err
+	}
 	own, err := k.client.GetParty(ctx, k.book.Party, client.Linearizable)
 	for _, view := range own.GetParty().GetKeys() {
-		if key, err := sign.ParsePublicKey(view.Key); err == nil && view.Recovery {
+		if key, err := sign.ParsePublicKey(view.Key); err == nil && sheet.IsCurrent(view) {
 			recipient, err := mail.RecipientOf(key)
 			if err != nil {
 				return nil, err
 			}
 			to = append(to, recipient)
 		}
+	}
+	if err == nil && len(to) == 0 {
+		return nil, fault.New(SheetUnusable, "", "the key of your recovery sheet was revoked, so it could not bring a backup back; make a new sheet")
 	}
 	return to, err
 }

@@ -9,6 +9,8 @@ const (
 	DamagedValue   fault.Code = "damaged-value"
 	BadBook        fault.Code = "bad-book"
 	Missing        fault.Code = "book-missing"
+	// Replaced is the code with which a Guard refuses changes to records that a restore has replaced.
+	Replaced fault.Code = "records-replaced"
 )
 
 // ErrMissing says that a business has no book, although nothing but a backup could fill a new one.

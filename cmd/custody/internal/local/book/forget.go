@@ -90,7 +90,7 @@ func names(text string, name []string) bool {
 // Forget deletes values, and overwrites them in the file. The ledger keeps salted hashes that
 // nobody can open any more.
 func (b *Book) Forget(mentions []Mention) error {
-	err := b.Update(func(t *Tx) error {
+	err := b.updateToForget(func(t *Tx) error {
 		for _, m := range mentions {
 			// Empty notes keep a merge from bringing the values back.
 			if m.note != "" {

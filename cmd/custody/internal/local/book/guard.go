@@ -5,10 +5,20 @@ import (
 
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // Guard has Update call check first. If that returns an error, so does any Update of a row that syncs.
 func (b *Book) Guard(check func() error) { b.guard.Store(&check) }
+
+// updateToForget is Update, except that it also changes replaced records: a customer's name must not outlast its deletion there.
+func (b *Book) updateToForget(change func(*Tx) error) error {
+	if check := b.guard.Load(); check != nil && fault.CodeOf((*check)()) == Replaced {
+		return b.Derive(change)
+	}
+	return b.Update(change)
+}
 
 // updateLocal returns refusal for a change to a row that syncs. Each such change writes to places; see track.
 func (b *Book) updateLocal(change func(*Tx) error, refusal error) error {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -26,6 +27,11 @@ func (l Log) Vet(ctx context.Context, node *client.Client, own *custodyv1.PartyV
 // vet also updates known.
 func (l Log) vet(ctx context.Context, node *client.Client, own *custodyv1.PartyView, known map[sign.KeyID]Change) error {
 	if own.GetAssociation() || len(l.Revocations()) == 0 {
+		return nil
+	}
+	// Only a ledger that goes back lets a revoked key sign. A self-kept ledger goes back only into a new profile with
+	// an empty log, and its node takes no login, which ownEntry needs.
+	if selfkept.Is(node.Genesis().Name) {
 		return nil
 	}
 	byAge := func(a, b *custodyv1.KeyView) int { return cmp.Compare(a.AddedIndex, b.AddedIndex) }

@@ -47,6 +47,8 @@ type Config struct {
 	Unlock func() (sign.PrivateKey, error)
 	// Warn is told when keys are taken on the word of one node of several. It may be nil.
 	Warn func(error)
+	// CheckInUse returns an error while the party's records on this computer may only be read. It may be nil.
+	CheckInUse func() error
 }
 
 // Box is a party's access to mail and to its book's store. It is safe for concurrent use.

@@ -72,10 +72,15 @@ func (b *Box) noteScopes(own *custodyv1.PartyView) {
 }
 
 // CheckWrite returns ReadOnly if this computer's key may only read. It asks a node if the key's scopes are unknown,
-// and returns nil if none answers or b is nil.
+// and returns nil if none answers or b is nil. An error of Config.CheckInUse comes first.
 func (b *Box) CheckWrite() error {
 	if b == nil {
 		return nil
+	}
+	if b.config.CheckInUse != nil {
+		if err := b.config.CheckInUse(); err != nil {
+			return err
+		}
 	}
 	b.scopes.load.Do(func() {
 		b.scopes.own.CompareAndSwap(0, uint32(savedScopes(b.config.Dir, b.config.Key)))

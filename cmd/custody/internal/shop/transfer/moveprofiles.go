@@ -13,7 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Profiles returns the self-kept profiles of a computer, and those of members.
+// Profiles returns the self-kept profiles of a computer, except replaced ones, and those of members.
 func Profiles(a *account.Account) (alone, members []*account.Profile, err error) {
 	home, err := a.Home()
 	if err != nil {
@@ -22,7 +22,9 @@ func Profiles(a *account.Account) (alone, members []*account.Profile, err error)
 	all, err := account.ListProfiles(home)
 	for _, p := range all {
 		if genesis, _ := os.ReadFile(p.GenesisPath()); account.HasOwnNode(genesis) {
-			alone = append(alone, p)
+			if a.NodeIn(p.Dir).CheckInUse() == nil {
+				alone = append(alone, p)
+			}
 		} else if p.DiscreetOf == "" {
 			members = append(members, p)
 		}

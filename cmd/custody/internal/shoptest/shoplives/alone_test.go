@@ -60,6 +60,8 @@ var loneActions = []struct {
 	{"put an older book back", 2, (*loneShop).rollBackBook},
 	{"put older settings back", 1, (*loneShop).rollBackSettings},
 	{"damage the newest backup", 1, (*loneShop).damageBackup},
+	{"restore while a server runs", 1, (*loneShop).restoreUnderServer},
+	{"replace the recovery sheet", 1, (*loneShop).replaceSheet},
 	{"lose the computer", 1, (*loneShop).loseComputer},
 }
 

@@ -32,6 +32,9 @@ var mistakes = []struct {
 			Old:  "if refusesItem(err) { // too large", New: "if errors.Is(err, &client.Refused{Reason: ledger.TooLarge}) { //",
 		},
 	}},
+	{"a restore leaves the earlier records in use", "alone", `replaced records still`, []mistaketest.Edit{
+		{File: "cmd/custody/internal/enroll/recoveryinstall.go", Old: "if r.backup != nil {", New: "if r.backup != nil && false {"},
+	}},
 	{"any book counts as descended from a backup", "alone", `was in a good backup, and cannot be restored`, []mistaketest.Edit{
 		{File: "cmd/custody/internal/local/book/stamp.go", Old: "return position, err", New: "return max(1, position), err"},
 		{File: "cmd/custody/internal/local/book/stamp.go", Old: "return b.isSet(stampName(at))", New: "return true, nil"},

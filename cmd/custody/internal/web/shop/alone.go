@@ -23,6 +23,9 @@ var aloneForms = []*form{
 	{Name: "go-on", Title: "Go on with the records as they are", Button: "Go on", run: goOn,
 		Note: "Do this only if you cannot bring back your backup. Sales and payments that this computer lacks stay missing, " +
 			"and sold goods may show as in stock. The backups that have them stay in your folder."},
+	{Name: "use-again", Title: "Go back to these records", Button: "Go back to them", run: useAgain,
+		Note: "Do this only if you brought back the wrong backup. These records lack what you have entered in the restored ones, " +
+			"which can then only be read."},
 	{Name: "today", Title: "Enter today's date", Button: "Go on", run: confirmToday,
 		Fields: []site.Field{{Name: "today", Label: "Today's date", Example: "2026-03-01", Required: true}},
 		Note:   "Take it from a calendar or your phone, not from this computer."},
@@ -60,6 +63,15 @@ func goOn(t *task) error {
 		t.Text = "You have a new, empty private book. Quit and open the program again. Then fill in Letterhead, and import your stock list."
 	}
 	t.Dealer.BackUp(t.Ctx)
+	t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
+	return nil
+}
+
+func useAgain(t *task) error {
+	if err := t.Account.ReplaceOtherCopies(t.Ctx); err != nil {
+		return err
+	}
+	t.Text = "You work with these records again."
 	t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
 	return nil
 }

@@ -74,6 +74,7 @@ var NextSteps = map[fault.Code]string{
 	backup.Newer:     bringBackOrGoOn,
 	backup.BookOlder: bringBackOrGoOn,
 	book.Missing:     bringBackOrGoOn,
+	book.Replaced:    "Choose that profile under Change business or recover.",
 	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",

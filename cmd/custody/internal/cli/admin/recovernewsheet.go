@@ -1,0 +1,49 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/node/keyfile"
+)
+
+// replaceSheet is 'custody recover --new-sheet'.
+func replaceSheet(a *cli.App, path string, args []string) error {
+	if path == "" || len(args) > 0 {
+		return fault.New(fault.Invalid, "new-sheet", "name one new file for the sheet; the old sheet is not needed")
+	}
+	if err := cli.MustBeNew(path); err != nil {
+		return err
+	}
+	plan, err := enroll.PlanNewSheet(a.Context(), &a.Account)
+	if err != nil {
+		return err
+	}
+	// The file comes first, so that no backup ever needs a sheet that nobody has.
+	if err := keyfile.WriteNew(path, []byte(businessSheetText(plan.Sheet)), 0o600); err != nil {
+		return fmt.Errorf("the new sheet cannot be written, so nothing was changed; name another place: %w", err)
+	}
+	result, err := plan.Commit(a.Context(), &a.Account)
+	if err != nil {
+		return errors.Join(err, os.Remove(path))
+	}
+	return a.Print(replacedSheet{Sheet: path, NewSheet: result})
+}
+
+type replacedSheet struct {
+	Sheet string `json:"sheet"`
+	*enroll.NewSheet
+}
+
+func (r replacedSheet) Text(w io.Writer) {
+	fmt.Fprintf(w, "Print your new recovery sheet, and then delete its file: %s\n", r.Sheet)
+	for _, note := range r.Notes() {
+		fmt.Fprintln(w, note)
+	}
+	fmt.Fprint(w, generationLines(r.NeedOldSheet))
+}

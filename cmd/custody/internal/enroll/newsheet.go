@@ -1,0 +1,202 @@
+package enroll
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// NewSheetPlan is a recovery sheet for a shop on its own that has lost its present one. The caller hands Sheet to the
+// person, and then calls Commit. Until then, nothing has changed.
+type NewSheetPlan struct {
+	Sheet RecoverySheet
+	KeyID string // of the sheet's key; it is no secret
+
+	record     *backup.Sheet
+	earlier    *backup.Sheet // nil while the shop has its first sheet
+	addition   ledger.SignedEvent
+	revocation *ledger.SignedEvent // of the earlier sheet's key, where the rules allow that
+}
+
+// PlanNewSheet makes a sheet, and signs what puts it in force. It always asks for the passphrase, because the sheet
+// outlasts an unlocked key.
+func PlanNewSheet(ctx context.Context, a *account.Account) (*NewSheetPlan, error) {
+	node := a.OwnNode()
+	if node == nil || a.Profile == nil || a.Profile.Sample {
+		return nil, fault.New(fault.Invalid, "", "only a shop that keeps its records alone, on this computer, makes its own new sheet; a member asks its association")
+	}
+	s, err := openShop(a)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	if err := s.OwnBackup.CheckDrive(); err != nil {
+		return nil, err
+	}
+	own, err := s.Client.GetParty(ctx, s.Party, client.Linearizable)
+	if err != nil {
+		return nil, err
+	}
+	working, err := a.DecryptKey()
+	if err != nil {
+		return nil, err
+	}
+	author, err := client.NewAuthor(client.AuthorConfig{
+		Ledger: s.Client.LedgerID(), Party: s.Party, Key: working.Private, Now: a.Now, Random: a.Random, NotAfter: account.NotAfter(s.Client),
+	})
+	if err != nil {
+		return nil, err
+	}
+	key, err := sign.GenerateKey(a.Random)
+	if err != nil {
+		return nil, err
+	}
+	p := &NewSheetPlan{KeyID: ledger.KeyIDText(key.Public().ID())}
+	p.Sheet = RecoverySheet{
+		Business: BusinessName(a), Key: EncodePaperKey(key), Party: s.Party.String(),
+		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(),
+	}
+	p.earlier, _ = backup.ReadSheet(node.Dir) // a new sheet is also the cure for a damaged file
+	if p.record, err = backup.NewSheet(key.Public(), working.ReferenceSecret); err != nil {
+		return nil, err
+	}
+	return p, p.sign(author, key, own.Party)
+}
+
+// sign adds the new sheet's key, and revokes that of an earlier replacement. Only the first sheet's key can revoke
+// itself, so that one stays on the ledger, and checkSheet refuses it.
+func (p *NewSheetPlan) sign(author *client.Author, key sign.PrivateKey, own *custodyv1.PartyView) error {
+	draft, err := author.KeyAdd(key.Public(), ledger.ScopeAdminister)
+	if err != nil {
+		return err
+	}
+	if p.addition, err = signLast(draft, key); err != nil {
+		return err
+	}
+	at := slices.IndexFunc(own.Keys, func(k *custodyv1.KeyView) bool { return p.earlier.Has(k.Key) })
+	if at < 0 {
+		return nil
+	}
+	revocation, err := author.KeyRevoke(sign.KeyID(own.Keys[at].KeyId), custodyv1.RevokeReason_REVOKE_REASON_LOST)
+	p.revocation = &revocation
+	return err
+}
+
+// NewSheet is the result of replacing a recovery sheet.
+type NewSheet struct {
+	// Backup is the first file that the new sheet opens. Without it, either no folder is chosen or BackupProblem says why.
+	Backup        string `json:"backup,omitempty"`
+	BackupProblem string `json:"backup_problem,omitempty"`
+	// NeedOldSheet are the backups in the folder that the new sheet does not open.
+	NeedOldSheet []backup.Generation `json:"need_old_sheet"`
+	// OldKeyRevoked says that the ledger has ended the old sheet's key too. The rules do not allow that for a first sheet.
+	OldKeyRevoked bool `json:"old_key_revoked"`
+}
+
+// Commit puts the sheet in force, and writes a backup that it opens. After an error, the old sheet is still in force.
+// The account must be for the same profile as the plan's, and needs no passphrase.
+func (p *NewSheetPlan) Commit(ctx context.Context, a *account.Account) (*NewSheet, error) {
+	s, err := openShop(a)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	if err := s.OwnBackup.CheckDrive(); err != nil {
+		return nil, err
+	}
+	node := a.OwnNode()
+	if now, _ := backup.ReadSheet(node.Dir); now != nil && !p.earlier.Has(now.Key) {
+		return nil, fault.New(SheetReplaced, "", "another new sheet was made meanwhile, and stays in force; destroy this one")
+	}
+
+	// The ledger learns of the key first, so that every backup for the sheet can be restored with it.
+	receipt, err := s.Client.Append(ctx, p.addition)
+	if err != nil {
+		return nil, err
+	}
+	a.Journal(s.Client, p.addition, receipt)
+	earlierBackups, err := s.OwnBackup.UseSheet(ctx, p.record)
+	if err != nil {
+		// The failure may have come after the records took the sheet.
+		if now, _ := backup.ReadSheet(node.Dir); !now.Has(p.record.Key) {
+			return nil, fmt.Errorf("the new sheet could not be put in force: %w", err)
+		}
+	}
+
+	// The sheet is in force now. No later failure may make the caller throw it away.
+	result := &NewSheet{}
+	if err := ForgetSheet(a); err != nil {
+		a.Warn(fmt.Errorf("the old sheet, which was never printed, could not be erased from this computer: %w", err))
+	}
+	if p.revocation != nil {
+		if receipt, err := s.Client.Append(ctx, *p.revocation); err == nil {
+			a.Journal(s.Client, *p.revocation, receipt)
+			result.OldKeyRevoked = true
+		}
+	}
+	if err := s.OwnBackup.Update(ctx); err != nil {
+		result.BackupProblem = err.Error()
+	} else {
+		result.Backup = s.OwnBackup.Status().File
+	}
+	result.NeedOldSheet = append([]backup.Generation{}, s.OwnBackup.Among(earlierBackups)...)
+	return result, nil
+}
+
+// Notes says what the new and the old sheet can do. The last note introduces NeedOldSheet, if that is not empty.
+func (r *NewSheet) Notes() []string {
+	var notes []string
+	switch {
+	case r.Backup != "":
+		notes = append(notes, "The new sheet opens the backup "+words.OneLine(r.Backup)+", and all later ones.")
+	case r.BackupProblem != "":
+		notes = append(notes, "The new sheet opens no backup yet, because writing one failed: "+words.OneLine(r.BackupProblem)+
+			". Put that right now, or choose another backup folder.")
+	default:
+		notes = append(notes, "The new sheet opens no backup yet. Choose a backup folder now.")
+	}
+	if r.OldKeyRevoked {
+		notes = append(notes, "The key of the old sheet is revoked.")
+	} else {
+		notes = append(notes, "This program no longer accepts the old sheet for these records. Its key is not revoked on the ledger, "+
+			"so somebody who has both that sheet and access to this computer could still use it with another program.")
+	}
+	notes = append(notes, "Every backup from before now still needs the sheet of its time, also on other drives. "+
+		"Whoever has both can read that backup and sign with a copy of your shop, so delete those backups if the old sheet may be in other hands.")
+	if len(r.NeedOldSheet) > 0 {
+		notes = append(notes, "Your backup folder has "+telling.Count(len(r.NeedOldSheet), "such backup")+":")
+	}
+	return notes
+}
+
+// checkSheet fails if the records have a replacement sheet, and key is not that sheet's. It returns nil for records
+// that still have their first sheet.
+func checkSheet(node *account.OwnNode, key sign.PrivateKey) (*backup.Sheet, error) {
+	sheet, err := backup.ReadSheet(node.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if sheet != nil && !sheet.Has(key.Public().Bytes()) {
+		return nil, fault.New(SheetReplaced, "", "this is not the newest recovery sheet of these records; use the one that you made last")
+	}
+	return sheet, nil
+}
+
+// replacementSheet returns nil unless the account is a shop on its own that has replaced its first sheet.
+func replacementSheet(a *account.Account) (*backup.Sheet, error) {
+	node := a.OwnNode()
+	if node == nil {
+		return nil, nil
+	}
+	return backup.ReadSheet(node.Dir)
+}

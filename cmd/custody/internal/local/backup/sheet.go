@@ -1,0 +1,133 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+
+	"filippo.io/age"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+	"github.com/custodyledger/custodyledger/ledger/durable"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// SheetUnusable is the code of records that do not show which recovery sheet could restore them.
+const SheetUnusable fault.Code = "sheet-unusable"
+
+// sheetFile has a Sheet. Every release copies the node's identity folder into its backups.
+const sheetFile = ownnode.IdentityFolder + "/sheet.json"
+
+// Sheet is what a shop's records keep of a recovery sheet that has replaced the first one. The rules let no key of a
+// shop appoint a recovery key, so the ledger knows the sheet's key only as one that may administer the shop's keys.
+type Sheet struct {
+	Key []byte `json:"key"` // public
+	// Secret is the shop's keyfile.Key.ReferenceSecret, encrypted to Key. It came from the first sheet's key, and
+	// must stay the same, or the ledger would no longer recognize the stock numbers.
+	Secret []byte `json:"secret"`
+}
+
+// NewSheet returns the Sheet of a key.
+func NewSheet(key sign.PublicKey, referenceSecret []byte) (*Sheet, error) {
+	recipient, err := mail.RecipientOf(key)
+	if err != nil {
+		return nil, err
+	}
+	var sealed bytes.Buffer
+	w, err := age.Encrypt(&sealed, recipient)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := w.Write(referenceSecret); err != nil {
+		return nil, err
+	}
+	if err := w.Close(); err != nil {
+		return nil, err
+	}
+	return &Sheet{Key: key.Bytes(), Secret: sealed.Bytes()}, nil
+}
+
+// ReadSheet returns nil if the shop still has its first sheet.
+func ReadSheet(d ownnode.Dir) (*Sheet, error) {
+	text, err := os.ReadFile(d.Path(sheetFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var sheet Sheet
+	if err := json.Unmarshal(text, &sheet); err != nil {
+		return nil, fault.New(SheetUnusable, "", "%s, which names your recovery sheet, is damaged; make a new sheet", d.Path(sheetFile))
+	}
+	return &sheet, nil
+}
+
+// RemoveSheet makes the first sheet that of the records again.
+func RemoveSheet(d ownnode.Dir) error { return durable.RemoveAll(d.Path(sheetFile)) }
+
+// Has reports whether key is the sheet's. It accepts a nil Sheet.
+func (s *Sheet) Has(key []byte) bool { return s != nil && bytes.Equal(s.Key, key) }
+
+// IsCurrent reports whether a key of the shop is that of its recovery sheet. A nil Sheet stands for the first one.
+func (s *Sheet) IsCurrent(key *custodyv1.KeyView) bool {
+	if s == nil {
+		return key.Recovery
+	}
+	return s.Has(key.Key)
+}
+
+// ReferenceSecret decrypts Secret with the sheet's key.
+func (s *Sheet) ReferenceSecret(key sign.PrivateKey) ([]byte, error) {
+	opened, err := age.Decrypt(bytes.NewReader(s.Secret), mail.IdentityOf(key))
+	if err != nil {
+		return nil, fault.New(SheetUnusable, "", "what your records keep of this sheet is damaged; bring back a backup")
+	}
+	return io.ReadAll(opened)
+}
+
+// CheckDrive fails unless Check passes and the backup folder, if one is chosen, is there.
+func (k *Keeper) CheckDrive() error {
+	if err := k.Check(); err != nil {
+		return err
+	}
+	if s := loadState(k.node.Dir); s.Folder != "" {
+		return s.checkDrive()
+	}
+	return nil
+}
+
+// UseSheet has all later backups encrypted to a new sheet alone, and makes the next Update write one. It returns the
+// times in the folder's backups so far, which that sheet does not open.
+func (k *Keeper) UseSheet(ctx context.Context, sheet *Sheet) (earlier []time.Time, err error) {
+	text, err := json.Marshal(sheet)
+	if err != nil {
+		return nil, err
+	}
+	// The lock keeps a backup from naming one sheet while it is encrypted to another.
+	lockedErr := k.locked(ctx, func(s *state) error {
+		for _, g := range k.generations(*s) {
+			earlier = append(earlier, g.Made)
+		}
+		s.Book = ""
+		return account.SaveFile(k.node.Path(sheetFile), text)
+	})
+	return earlier, lockedErr
+}
+
+// Among returns the shop's backups in its folder that have one of the times.
+func (k *Keeper) Among(times []time.Time) []Generation {
+	return slices.DeleteFunc(k.generations(loadState(k.node.Dir)), func(g Generation) bool {
+		return !slices.ContainsFunc(times, func(t time.Time) bool { return t.UnixMilli() == g.Made.UnixMilli() })
+	})
+}

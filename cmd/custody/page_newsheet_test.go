@@ -1,0 +1,64 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/ledger/report/browsertest"
+)
+
+// replacesSheet returns the key on the new recovery sheet of a shop on its own.
+func (c *clickedComputer) replacesSheet() string {
+	c.t.Helper()
+	c.Click("Backup", "Replace a lost recovery sheet")
+	c.Inspect("start-new-sheet")
+	c.enter("Your passphrase", "not the passphrase")
+	c.Click("Make a new sheet")
+	c.Shows("That is not the passphrase")
+	c.enter("Your passphrase", pagePassphrase)
+	c.Click("Make a new sheet")
+	c.Inspect("start-print-new-sheet")
+	key := c.textOf(".recovery code")
+	c.press("[name=printed]")
+	c.Click("Continue")
+	c.Inspect("start-sheet-replaced")
+	return key
+}
+
+func TestPageReplacesALostSheet(t *testing.T) {
+	t.Parallel()
+	shop := newClickedComputer(t, browsertest.New(t))
+	shop.doubleClick()
+	shop.startsAlone("Corner Shop")
+	drive := t.TempDir()
+	shop.comesTo("Choose a backup folder")
+	shop.Click("Choose a backup folder")
+	shop.enter("Folder", drive)
+	shop.Click("Back up there")
+
+	key := shop.replacesSheet()
+	all := sure(backup.List(drive))
+	shop.Shows(all[0].Path, all[1].Path)
+	if _, err := backup.OpenSource(all[0].Path, sure(enroll.DecodePaperKey(key))); err != nil {
+		t.Errorf("the new sheet does not open the newest backup: %v", err)
+	}
+	if found := shop.filesWith(key); found != nil {
+		t.Errorf("the recovery key is in %v", found)
+	}
+
+	// A restore by command closes the records of the running page, which can go back to them.
+	commands := &loneComputer{t, shop.home}
+	commands.write("passphrase", []byte(testPassphrase))
+	sheet := filepath.Join(t.TempDir(), "sheet.txt")
+	sure(0, os.WriteFile(sheet, []byte(key), 0o600))
+	commands.run("recover", sheet, "--backup", drive, "--work-factor=4")
+	shop.Click("Go to Backup")
+	shop.Shows("corner-shop-2")
+	shop.Click("Go back to these records", "Go back to them", "Backup")
+	shop.Hides("corner-shop-2")
+}
