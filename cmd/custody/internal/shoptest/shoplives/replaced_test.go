@@ -32,6 +32,7 @@ func (s *loneShop) restoreUnderServer() {
 	session := must(a.SessionWith(server.Client)) // as a long import keeps the open key
 
 	s.restore()
+	s.plug(false) // the restored records' first backup would stop the server for another reason
 
 	_, err := s.execute(server, plan)
 	require(fault.CodeOf(err) == book.Replaced, "replaced records still sign: %v", err)
@@ -43,6 +44,7 @@ func (s *loneShop) restoreUnderServer() {
 	require(fault.CodeOf(err) == book.Replaced, "replaced records still write backups: %v", err)
 	_, err = session.Client.Append(ctx, must(session.Sign(apitest.Stone())))
 	require(errors.Is(err, client.ErrRefused), "replaced records still take an entry at their node: %v", err)
+	s.plug(true)
 	s.sell()
 }
 
