@@ -19,16 +19,10 @@ func freeBytes(folder string) (int64, error) {
 
 // withUncachedFile is like withFile, but what use reads comes from the drive.
 func withUncachedFile(path string, use func(*io.SectionReader) error) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
-		return err
-	}
-	// A file system that cannot do this is read as usual, which is still worth more than no check.
-	_ = dropFromCache(file, info.Size())
-	return use(io.NewSectionReader(file, 0, info.Size()))
+	return withFile(path, func(content *io.SectionReader) error {
+		file, _, size := content.Outer()
+		// A file system that cannot do this is read as usual, which is still worth more than no check.
+		_ = dropFromCache(file.(*os.File), size)
+		return use(content)
+	})
 }
