@@ -328,6 +328,15 @@ func (r *reading) readPieces() {
 	if count > 1 {
 		r.Register.Form, r.Register.Count = custodyv1.Form_FORM_COUNTED_PARCEL, count
 	}
+	_, report := r.cell("report")
+	_, inscription := r.cell("inscription")
+	if count == 0 && report+inscription == "" {
+		if text := r.cellOfSeveral(); text != "" {
+			r.Register.Form = bulk
+			r.warn("a cell speaks of several stones, so the weight is their total and their number is unknown; "+
+				"to count them, add a column pieces", quoted(text))
+		}
+	}
 }
 
 func (r *reading) readMeasurements() {

@@ -273,19 +273,26 @@ func (r *reading) checkRow() {
 	}
 }
 
-// checkSingle warns of a pair or parcel that would be registered as one stone.
+// checkSingle warns of a pair or parcel that is registered as one stone, because its row has a count of 1 or a report.
 func (r *reading) checkSingle() {
-	if r.Register.Count > 1 {
+	if r.Register.Count > 1 || r.Register.Form == bulk {
 		return
 	}
+	if text := r.cellOfSeveral(); text != "" {
+		r.warn("read as one stone, but a cell speaks of several; a pair or parcel needs a column pieces", quoted(text))
+	}
+}
+
+// cellOfSeveral returns the first cell of the row that speaks of more than one stone, or "".
+func (r *reading) cellOfSeveral() string {
 	for _, c := range r.columns {
 		text := r.cells.Cell(c.index)
 		if len(text) >= nameBytesMax || c.ignored || c.field != nil && c.field.name != "name" && c.field.name != "carat" {
 			continue
 		}
 		if several, _ := c.several.read(text, func(text string) (bool, error) { return parse.Several(text), nil }); several {
-			r.warn("read as one stone, but a cell speaks of several; a pair or parcel needs a column pieces", quoted(text))
-			return
+			return text
 		}
 	}
+	return ""
 }

@@ -247,6 +247,29 @@ func TestWords(t *testing.T) {
 	})
 }
 
+func TestUncountedParcelIsNotOneStone(t *testing.T) {
+	for list, want := range map[string]custodyv1.Form{
+		"ct,Name\n4.2,Melee parcel":                      bulk,
+		"ct,shape\n1.40tcw,round":                        bulk,
+		"ct,Name,pieces\n4.2,Melee parcel,80":            parcel,
+		"ct,Name,pieces\n1,Matched pair,1":               single,
+		"ct,Name,lab,report\n1,Of a pair,GIA,2300000017": single,
+		"ct,Name\n1,Round brilliant":                     single,
+	} {
+		l, err := read(list)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var forms []custodyv1.Form
+		for row := range l.Rows() {
+			forms = append(forms, row.Register.Form)
+		}
+		if len(forms) != 1 || forms[0] != want {
+			t.Errorf("%q has the forms %v, want %v", list, forms, want)
+		}
+	}
+}
+
 func TestAssumptionsYieldToTheRow(t *testing.T) {
 	checkAll(t, []expectation{
 		{"ct,Name\n1,Matched pair", "1.00", "speaks of several"},
