@@ -106,14 +106,22 @@ func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, erro
 		if err != nil {
 			return nil, err
 		}
-		for item, goods := range summaries {
+		for _, item := range heirs[place.Item] {
+			goods := summaries[item]
+			if goods == nil { // a part of a lot that was split off by its sale, so the book has no row for it
+				for _, answer := range answers {
+					answer.Material = ""
+					add(item, answer)
+				}
+				continue
+			}
 			parts := goods.partsFrom(heirs[place.Item], place.Line, numbers)
 			for _, answer := range goods.placeAnswers(answers, parts) {
 				add(item, answer)
 
 				// The record of a customer's piece does not say which item a repair has set in it. Only the book does.
 				if repair, wasSet := repairs.byPart[item]; wasSet && !repair.Removed && len(goods.Parts) == 1 {
-					answer.Material = summary.MaterialOf(goods.Parts[0].Matter)
+					answer.Material = repairMaterial(goods.Parts[0].Matter)
 					add(repair.Piece, answer)
 				}
 			}

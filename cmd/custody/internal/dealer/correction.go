@@ -92,7 +92,11 @@ func (s *Service) findCorrections() (found corrections, err error) {
 	settled := map[value]bool{} // true if corrected, false if confirmed
 	for source, list := range kept {
 		for _, c := range list {
-			for _, item := range having(source, c.Change) {
+			items := having(source, c.Change)
+			if slices.Contains(items, source) { // a part of a lot that was split off by its sale has no row
+				items = append(items, slices.DeleteFunc(slices.Clone(heirs[source]), func(item ledger.ItemID) bool { return rows[item] != nil })...)
+			}
+			for _, item := range items {
 				isSame := func(own book.Correction) bool { return own.Of == c.Of && own.Field == c.Field && own.Was == c.Was }
 				if item != source && slices.ContainsFunc(kept[item], isSame) { // the word on the item overrides that on its lot
 					continue

@@ -92,7 +92,7 @@ func sectionOf(l *Line, news summary.Concerns) Kind {
 	case l.SaleWaits && slices.ContainsFunc(news, summary.Concern.Unsettled): // here the owner can report a theft
 		return ToCall
 	case l.State == Gone && !l.left && slices.ContainsFunc(news, needsCall),
-		l.State == Gone && l.toTell != nil && slices.ContainsFunc(news, summary.Concern.Corrects):
+		l.State == Gone && l.toTell != nil && slices.ContainsFunc(news, isNewsToMembers):
 		return ToCall
 	case l.State == Gone && !l.left && len(news) > 0:
 		return Remarked

@@ -70,7 +70,7 @@ type Line struct {
 	worded  wordedGoods      // as they were copied, if nothing is set in them
 	home    string           // the business's country, if the goods are Waiting
 	left    bool             // see hasLeft
-	toTell  []ledger.PartyID // see membersToTell; only if the book corrects the record
+	toTell  []ledger.PartyID // see membersToTell; only if the book corrects or contradicts the record
 }
 
 // MayWork reports whether the shop may set or change the goods: they are its own, or with it for service.
@@ -185,8 +185,10 @@ func (n Namer) addConcerns(l *Line) {
 		repairs, _ := n.repaired() // likewise
 		n.addRepairConcerns(l, repairs, noted)
 	}
-	if slices.ContainsFunc(l.Concerns, summary.Concern.Corrects) {
+	if slices.ContainsFunc(l.Concerns, isNewsToMembers) {
 		l.toTell = n.membersToTell(l)
+	}
+	if slices.ContainsFunc(l.Concerns, summary.Concern.Corrects) {
 		n.addFigures(l)
 	}
 }

@@ -61,6 +61,9 @@ func (l *Line) NewsKey() string {
 	return digest(keys, l.Advisories.All())
 }
 
+// isNewsToMembers reports whether a concern says that the record is or may be wrong, while the ledger does not show it.
+func isNewsToMembers(c summary.Concern) bool { return c.Corrects() || c.IsContraryAnswer() }
+
 // keyOf identifies a concern of these goods. A second theft, hold or dispute has another key than the first.
 func (l *Line) keyOf(c summary.Concern) string {
 	switch {
@@ -75,7 +78,7 @@ func (l *Line) keyOf(c summary.Concern) string {
 		return digest(l.ID, c.Code, l.View.GetDisputes())
 	}
 	c.Part = 0
-	if c.Corrects() && l.toTell != nil { // a further member is news
+	if isNewsToMembers(c) && l.toTell != nil { // a further member is news
 		return digest(l.ID, book.JSONText(c), l.toTell)
 	}
 	return digest(l.ID, book.JSONText(c))

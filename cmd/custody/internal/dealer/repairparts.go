@@ -1,11 +1,13 @@
 package dealer
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -47,16 +49,21 @@ func (s *Service) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found b
 	return p.Piece, found
 }
 
-// addRepairConcerns gives a piece the stops and warnings of the parts that repairs have set in it, as of the last sync.
-func (s *Service) addRepairConcerns(l *Line, repairs repairParts, noted map[ledger.ItemID]summary.Concerns) {
-	parts := repairs.inPiece[l.ID]
+// repairMaterial names a part that a repair has set. The name differs from that of the piece's own parts, so that a
+// concern of the new stone does not dispute the stones that the piece was sold with.
+func repairMaterial(m rules.Matter) string { return summary.MaterialOf(m) + " added in a repair" }
+
+// repairConcerns returns the stops and warnings of the parts that repairs have set in a piece, as of the last sync.
+func (s *Service) repairConcerns(
+	piece ledger.ItemID, repairs repairParts, noted map[ledger.ItemID]summary.Concerns,
+) (concerns summary.Concerns, _ error) {
+	parts := repairs.inPiece[piece]
 	if len(parts) == 0 {
-		return
+		return nil, nil
 	}
 	rows, err := s.Book.Rows(book.WithID(parts...).At(book.Gone))
 	if err != nil {
-		l.MarkUnchecked()
-		return
+		return nil, err
 	}
 	for _, row := range rows {
 		material := proof.MatterOf(row.ID, row.View.GetMatter())
@@ -67,10 +74,46 @@ func (s *Service) addRepairConcerns(l *Line, repairs repairParts, noted map[ledg
 				continue
 			}
 			c.Part = 0
-			c.Material = summary.MaterialOf(material)
-			l.Concerns = l.Concerns.With(c)
+			c.Material = repairMaterial(material)
+			concerns = concerns.With(c)
 		}
 	}
+	return concerns, nil
+}
+
+// addRepairConcerns gives a piece its repairConcerns.
+func (s *Service) addRepairConcerns(l *Line, repairs repairParts, noted map[ledger.ItemID]summary.Concerns) {
+	concerns, err := s.repairConcerns(l.ID, repairs, noted)
+	if err != nil {
+		l.MarkUnchecked()
+	} else if len(concerns) > 0 {
+		l.Concerns = l.Concerns.With(concerns...)
+	}
+}
+
+// ConcernsBeyondRecord returns, by item, all that speaks against goods and that their own record lacks: the
+// NotedConcerns, and the concerns of the parts that repairs have set. It asks no node.
+func (s *Service) ConcernsBeyondRecord() (map[ledger.ItemID]summary.Concerns, error) {
+	noted, err := s.NotedConcerns()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := s.repairParts()
+	if err != nil || len(repairs.inPiece) == 0 {
+		return noted, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, noted)
+	for piece := range repairs.inPiece {
+		concerns, err := s.repairConcerns(piece, repairs, noted)
+		if err != nil {
+			return nil, err
+		}
+		if len(concerns) > 0 {
+			all[piece] = all[piece].With(concerns...)
+		}
+	}
+	return all, nil
 }
 
 // piecesOf returns the pieces that still have one of some parts.

@@ -77,6 +77,7 @@ verify --bundle'.`,
 			if err != nil {
 				return err
 			}
+			warnOfUnsignedNews(a, items)
 			var file []byte
 			var report *bundle.Report
 			beyond := 0
@@ -154,6 +155,26 @@ verify --bundle'.`,
 	cmd.Flags().BoolVar(&governance, "governance", false, "no item: the changes of the policy alone")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "say in JSON what was written")
 	return cmd
+}
+
+// warnOfUnsignedNews names what the sender's book has against the record of items, because a proof file has only the record.
+func warnOfUnsignedNews(a *cli.App, items []ledger.ItemID) {
+	if len(items) == 0 || a.BookPath() == "" {
+		return
+	}
+	s, err := a.Shop()
+	var concerns []papers.Unprinted
+	if err == nil {
+		concerns, err = s.Papers.PrivateConcerns(a.Context(), papers.PrivateQuery{Items: items, Offline: true})
+	}
+	if err != nil {
+		a.Warn(fmt.Errorf("your book could not be checked for corrections and suppliers' answers: %w", err))
+	}
+	for _, c := range concerns {
+		if c.Corrects() || c.IsContraryAnswer() {
+			a.Warn(fmt.Errorf("%s: %s The file lacks this. Send a declaration of origin with it", words.OneLine(c.Name), c.Ranked()))
+		}
+	}
 }
 
 // bundleWritten says what is in a file that was written.

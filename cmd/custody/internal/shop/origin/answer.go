@@ -96,6 +96,8 @@ type Statement struct {
 	origin inquiry.Origin
 	file   [sha256.Size]byte
 	plan   *dealer.Plan
+
+	unlisted bool // it follows from the answer on an invoice, and the request did not list the material
 }
 
 // Withheld is a statement that is not recorded, or not all of it.
@@ -158,9 +160,12 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 			}
 			continue
 		}
-		if a.AsFindings {
+		switch {
+		case a.AsFindings:
 			a.weighFinding(*st, m)
-		} else {
+		case st.unlisted:
+			a.weighUnlisted(*st, m)
+		default:
 			a.weigh(*st, m, s.recordsPast())
 		}
 	}

@@ -106,6 +106,7 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	reader.spread(s.newStanding(supplier, r.file), sha256.Sum256(r.file.Data))
 	reader.followSplits(materials)
 	reader.coverGone(materials, sha256.Sum256(r.file.Data))
+	reader.coverUnlisted(materials, sha256.Sum256(r.file.Data))
 	if err := reader.compare(ctx, s, materials); err != nil {
 		return nil, err
 	}

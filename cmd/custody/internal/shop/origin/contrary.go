@@ -42,11 +42,15 @@ func (s *Suppliers) keptAnswers() (keptAnswers, error) {
 	return kept, nil
 }
 
-// about returns the answers on a material, and on each lot that the material was split off.
+// about returns the answers on a material, and on each lot that the material was split off. It has each answer once.
 func (k keptAnswers) about(m *Material) []book.ContraryAnswer {
 	answers := slices.Clone(k[m.id()])
 	for _, split := range m.splits {
-		answers = append(answers, k[dealer.PartPlace{Item: split.From, Line: m.stableLine}]...)
+		for _, answer := range k[dealer.PartPlace{Item: split.From, Line: m.stableLine}] {
+			if !slices.ContainsFunc(answers, func(other book.ContraryAnswer) bool { return sayTheSame(other, answer) }) {
+				answers = append(answers, answer)
+			}
+		}
 	}
 	return answers
 }

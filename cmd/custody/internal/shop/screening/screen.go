@@ -187,7 +187,7 @@ func (s *Service) screenSummaries(
 		q.Goods = append(q.Goods, l.Copy)
 	}
 	partners, partnersErr := s.partnersOf(ctx, with, q.Goods)
-	noted, notedErr := s.core.NotedConcerns()
+	noted, notedErr := s.core.ConcernsBeyondRecord()
 	confidentialFrom, err := s.core.Client.Confidential(ctx)
 	if err := cmp.Or(partnersErr, notedErr, err); err != nil {
 		return nil, err
@@ -252,7 +252,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 			partners, err = s.partnersOf(ctx, with, []book.Copy{{ID: item, View: view}})
 		}
 	}
-	noted, notedErr := s.core.NotedConcerns()
+	noted, notedErr := s.core.ConcernsBeyondRecord()
 	result := partners[item].screen(with, r, noted[item])
 	result.Include(noted[item].With(news...))
 	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)

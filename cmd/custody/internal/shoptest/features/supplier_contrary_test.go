@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
@@ -80,6 +81,44 @@ func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
+	onOpenAndConfidential(t, func(cutter *bench) {
+		t, shop := cutter.t, cutter.join("Corner Shop")
+		cutter.buy("LOT", Castings, diamond+"count=40 mass=60ct origin=BW")
+		sold := cutter.sellPart(shop, "LOT", "15ct/10")
+		cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+		rest := cutter.item("LOT").Item
+		WantEqual(t, "on the rest", cutter.contraryCountries(rest), "[[RU]]")
+		WantEqual(t, "on the sold part", cutter.contraryCountries(sold), "[[RU]]")
+
+		notices := Must(cutter.Fresh().Inbox())
+		namesBuyer := func(n dealer.Notice) bool { return strings.Contains(n.Text, cutter.PartyName(shop.Book.Party)) }
+		WantEqual(t, "the inbox names the buyer", slices.ContainsFunc(notices, namesBuyer), true)
+
+		cutter.fileFindings()
+		WantEqual(t, "the buyer's warning", shop.freshConcerns(sold).Has(summary.OriginFound), true)
+		WantEqual(t, "the seller's warning", cutter.freshConcerns(rest).Has(summary.OriginFound), true)
+		WantEqual(t, "answers in the book afterward", len(Must(cutter.Fresh().ContraryAnswers())), 0)
+	})
+}
+
+func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	known := b.buy("D-1", Castings, botswanaStone).Item
+	vague := b.buy("D-2", Castings, diamond+"mass=1.2ct").Item
+	other := b.buy("D-3", Castings, botswanaStone).Item
+	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{known, vague}, origin.Bought{Supplier: Castings, Invoice: "K-560"}))
+	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{other}, origin.Bought{Supplier: Castings, Invoice: "K-561"}))
+	q := Must(b.Supplier.PlanInquiry(Must(b.Fresh().Supplier.GapsWithSold(t.Context(), Castings)), ""))
+	Must(0, b.Supplier.KeepInquiries(q))
+
+	a := b.RecordAnswer(b.PlanTable(fillIn(q.Draft, map[string]string{"diamond": "Russia"})))
+	WantEqual(t, "recorded and kept", fmt.Sprint(a.Recorded, a.Contrary), "1 1")
+	WantEqual(t, "the stone that was asked about", originsOf(b.summaryOf(vague)), "[RU]")
+	WantEqual(t, "the other stone of the invoice", b.contraryCountries(known), "[[RU]]")
+	WantEqual(t, "the stone of another invoice", b.contraryCountries(other), "[]")
 }
 
 func TestContraryAnswerEnds(t *testing.T) {

@@ -7,10 +7,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -48,6 +50,10 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 	WantEqual(t, "warning on the ring's page", looked.Concerns.Has(summary.CountryListed), true)
 	WantEqual(t, "warning to whoever prints", Must(b.CachedPrivateConcerns([]ledger.ItemID{ring}))[ring].Has(summary.CountryListed), true)
 
+	with := Must(b.Screening.Screener(screening.ScreenOptions{}))
+	screened := Must(b.Screening.ScreenItem(t.Context(), with, ring, false))
+	WantEqual(t, "the verdict of a screening", screened.Verdict, screen.Undetermined)
+
 	var buyers []string
 	for _, found := range Must(b.Oversight.Trace(t.Context(), client.TraceFrom{Item: parcel})) {
 		if found.Buyer != nil {
@@ -55,6 +61,26 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 		}
 	}
 	WantEqual(t, "buyers in a trace", strings.Join(buyers, ","), Order.Customer)
+}
+
+func TestAnswerOnAStoneOfARepairLeavesTheOtherStonesAlone(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	b.buy("LOT", Castings, diamond+"count=40 mass=4ct origin=BW")
+	ring := b.SetInPiece(b.buy("D-1", "Example Gems", botswanaStone), "gold 18k 4g")
+	b.do(b.Retail.PlanSale(t.Context(), ring, Order))
+	b.do(b.Workshop.PlanRepair(t.Context(), ring, workshop.Repair{}))
+	b.do(b.Workshop.PlanAddition(t.Context(), ring, b.pick("LOT=1")))
+	b.do(b.Workshop.PlanRepair(t.Context(), ring, workshop.Repair{HandBack: true}))
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
+
+	goods := b.summaryOf(ring.Item).WithAnswers(Must(b.Fresh().ContraryAnswers())[ring.Item])
+	WantEqual(t, "the ring has the answer", goods.Concerns.Has(summary.AnswerUnrecorded), true)
+	WantEqual(t, "answers in a list", len(Must(b.Item(ring.Item)).Concerns.Filter(summary.Concern.IsContraryAnswer)), 1)
+	for i, part := range goods.Parts {
+		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {
+			t.Errorf("part %d is disputed", i+1)
+		}
+	}
 }
 
 func TestWarningLeavesARepairedPieceWithItsStone(t *testing.T) {
