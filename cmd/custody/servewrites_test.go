@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 func TestAPIRefusesTextThatIsNotUTF8(t *testing.T) {
@@ -68,6 +69,32 @@ func TestAPIFindsALotThatCommandsSellFrom(t *testing.T) {
 	soldOrSplit := 3*len(requests) + 3 + 3
 	s.refuses(fault.Invalid, s.token, "/sales", object{"item": "B-1", "count": 100 - soldOrSplit + 1})
 	ask[api.Result](s, "/sales", object{"item": "B-1", "count": 100 - soldOrSplit})
+}
+
+func TestAPIFilesAContraryAnswer(t *testing.T) {
+	t.Parallel()
+	s, _ := serveAlone(t)
+	stone := diamond("D-1", "Botswana")
+	stone["supplier"] = "Example Gems"
+	ask[api.Result](s, "/items", stone)
+	has := func(code summary.Code) bool {
+		return slices.ContainsFunc(ask[api.Item](s, "/items/D-1", nil).Concerns, func(c api.Concern) bool { return c.Code == string(code) })
+	}
+
+	s.refuses(origin.NoContraryAnswer, s.token, "/answers", object{"supplier": "Example Gems", "file_finding": true})
+	s.refuses(fault.Invalid, s.token, "/answers", object{"supplier": "Example Gems", "file_finding": true, "countries": "RU"})
+	ask[api.AnswerResult](s, "/answers", object{"supplier": "Example Gems", "material": "diamond", "items": []string{"D-1"}, "countries": "RU", "by_phone": true})
+	if !has(summary.AnswerUnrecorded) || has(summary.OriginFound) {
+		t.Error("the answer is not in the book alone")
+	}
+
+	filing := object{"supplier": "Example Gems", "file_finding": true}
+	s.refuses(api.NotAccepted, s.token, "/answers", filing)
+	filing["accept"] = []fault.Code{origin.ContraryFinding}
+	ask[api.AnswerResult](s, "/answers", filing)
+	if has(summary.AnswerUnrecorded) || !has(summary.OriginFound) {
+		t.Error("the filed answer is not on the ledger alone")
+	}
 }
 
 func TestAPIStopsAtAContradictingAnswer(t *testing.T) {

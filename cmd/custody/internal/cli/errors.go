@@ -80,6 +80,10 @@ func (a *App) reportOf(err error) errorReport {
 		f.Sentence = reader.Sentence(refused.Reason)
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
 			f.Happened = told.Error()
+			if told.Fault.Code == account.DatedAhead { // the ledger's own words advise signing again, which cannot help
+				f.Sentence = f.Happened
+				f.Message = f.Happened
+			}
 		}
 		if hint := missingDocumentHints[refused.Field]; refused.Reason == ledger.MissingField && hint != "" {
 			f.Hint = hint
