@@ -1,0 +1,50 @@
+package backup
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/json"
+	"testing"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
+	"github.com/custodyledger/custodyledger/ledger/sign"
+)
+
+// A damaged file is refused, and never gives another secret. The ledger would not recognize the stock numbers with that.
+func FuzzReadSheet(f *testing.F) {
+	key, err := sign.GenerateKey(rand.Reader)
+	if err != nil {
+		f.Fatal(err)
+	}
+	secret := []byte("a made-up reference secret")
+	sheet, err := NewSheet(key.Public(), secret)
+	if err != nil {
+		f.Fatal(err)
+	}
+	sound, err := json.Marshal(sheet)
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, seed := range [][]byte{sound, sound[:len(sound)/2], []byte("null"), []byte(`{"key": "", "secret": "AA=="}`)} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		dir := ownnode.Dir(t.TempDir())
+		if err := account.SaveFile(dir.Path(sheetFile), text); err != nil {
+			t.Fatal(err)
+		}
+		read, err := ReadSheet(dir)
+		if err != nil {
+			if fault.CodeOf(err) != SheetUnusable || bytes.Equal(text, sound) {
+				t.Fatalf("ReadSheet: %v", err)
+			}
+			return
+		}
+		got, err := read.ReferenceSecret(key)
+		if err == nil && !bytes.Equal(got, secret) || err != nil && bytes.Equal(text, sound) {
+			t.Fatalf("the secret is %q, with the error %v", got, err)
+		}
+	})
+}
