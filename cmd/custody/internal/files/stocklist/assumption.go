@@ -80,7 +80,10 @@ func (r *reading) assumeOfStones() {
 	if r.Register.Treatments == nil {
 		r.assume(KeyTreatment, "treatment not known", "none is recorded, and neither is \"untreated\"", nil)
 	}
-	if cmp.Or(r.column("pieces"), r.column("quantity"), r.column("in-stock")) == nil {
+	switch {
+	case r.Register.Form == bulk:
+		r.assume("pieces", "stones not counted", "a cell speaks of several", nil)
+	case cmp.Or(r.column("pieces"), r.column("quantity"), r.column("in-stock")) == nil:
 		r.assume("pieces", "one stone a line", unsaid, nil)
 	}
 }

@@ -229,6 +229,7 @@ type ImportRow struct {
 	Bought   string `json:"purchase_date,omitempty"`
 
 	shortBill, species string // with the list's names of gems
+	uncounted          bool   // stones whose weight is a total
 }
 
 // rowFacts are the keys of an ImportRow's goods.
@@ -257,7 +258,7 @@ func importRows(all iter.Seq[*stocklist.Row], limit int) (rows []ImportRow) {
 		shown := ImportRow{
 			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
 			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(named, telling.WeightUnknown),
-			species: named.Description.GetSpecies(),
+			species: named.Description.GetSpecies(), uncounted: telling.IsUncounted(telling.MatterOf(row.Register)),
 		}
 		if day := row.Purchase.Day; !day.IsZero() {
 			shown.Bought = day.Format(time.DateOnly)
@@ -288,7 +289,11 @@ func (r ImportRow) Stone() string {
 		what := cmp.Or(goodsNames[g["form"]], "metal")
 		return words.Join(", ", words.OneLine(r.Name), words.Join(" ", times(g["pieces"]), what), weightText(g["gross weight (g)"]))
 	}
-	return words.Join(" ", strings.TrimPrefix(g["stage"], "polished"), g["nature"], cmp.Or(r.species, g["species"], g["material"]), g["carat"], "ct")
+	weight := g["carat"] + " ct"
+	if r.uncounted {
+		weight += " " + telling.TotalWeight
+	}
+	return words.Join(" ", strings.TrimPrefix(g["stage"], "polished"), g["nature"], cmp.Or(r.species, g["species"], g["material"]), weight)
 }
 
 var goodsNames = map[string]string{"piece": "piece", "part": "finding", "bulk": "loose metal"}
