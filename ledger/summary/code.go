@@ -99,6 +99,12 @@ const (
 // dealer's book can raise it, but it is not private: that dealer's papers give it. Its Ground is OtherOrigin or OtherNature.
 const AnswerUnrecorded Code = "answer-unrecorded"
 
+// RepairPartUnrecorded is the warning that a part which a repair has set in a piece has bad news or a listed country in
+// its own record. The record of the piece lacks that, so the repairer's papers give it from the book, like
+// AnswerUnrecorded. Its Ground is OtherOrigin or OtherNature with Found, or none for any other stop or warning.
+// No check page meets it, so it is not among Codes.
+const RepairPartUnrecorded Code = "repair-part-unrecorded"
+
 // Private warnings that a dealer's book raises against the record itself, each with one of Changes. The dealer's papers
 // give them as its own word. No check page meets them, so they are not among Codes.
 const (

@@ -23,11 +23,15 @@ const (
 // IsContraryAnswer reports whether the concern is a supplier's answer that only a private book has.
 func (c Concern) IsContraryAnswer() bool { return c.Code == AnswerUnrecorded }
 
+// IsUnrecorded reports whether the concern is bad news that only a dealer's book has, and that the dealer's papers give.
+func (c Concern) IsUnrecorded() bool { return c.IsContraryAnswer() || c.Code == RepairPartUnrecorded }
+
 // WithAnswers returns the summary as it would be if the contrary answers among concerns were on the record. Each answer
 // becomes a concern, disputes the origin that it is about, and adds its countries and names to those that screening
-// judges. Other concerns are ignored, and so are answers that the record already has. The receiver is not changed.
+// judges. It also adds RepairPartUnrecorded. Other concerns are ignored, and so are answers that the record already has.
+// The receiver is not changed.
 func (s *Summary) WithAnswers(concerns Concerns) *Summary {
-	answers := concerns.Filter(func(c Concern) bool { return c.IsContraryAnswer() && !s.HasAnswer(c) })
+	answers := concerns.Filter(func(c Concern) bool { return c.IsUnrecorded() && !s.HasAnswer(c) })
 	if len(answers) == 0 {
 		return s
 	}

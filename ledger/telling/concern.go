@@ -143,6 +143,10 @@ var wordings = map[summary.Code]wording{
 		summary.OtherOrigin: "a supplier gives a different origin than the record: {found}",
 		summary.OtherNature: "a supplier says that it is {found}, and the record does not",
 	}},
+	summary.RepairPartUnrecorded: {"part of a repair", "its own record has a stop or a warning, which the record of the piece lacks", map[string]string{
+		summary.OtherOrigin: "its own record names {found}, and the record of the piece does not",
+		summary.OtherNature: "a document finds that it is {found}, and the record of the piece does not say so",
+	}},
 	summary.OriginMisread:   {label: "origin misread", text: "the recorded origin was misread from your list[: {correction}]"},
 	summary.CorrectedInBook: {label: "corrected in your book", text: "your book corrects the record[: {correction}]"},
 

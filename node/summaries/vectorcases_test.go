@@ -150,7 +150,7 @@ func (f features) wantAll(t *testing.T) {
 			wanted = append(wanted, string(values.Get(n).FullName()))
 		}
 	}
-	neverSigned := []summary.Code{summary.InTransit, summary.ClaimedFirst, summary.NumberContested, summary.NotChecked}
+	neverSigned := []summary.Code{summary.InTransit, summary.ClaimedFirst, summary.NumberContested, summary.NotChecked, summary.AnswerUnrecorded}
 	for _, code := range summary.Codes() {
 		if !slices.Contains(neverSigned, code) && !(summary.Concern{Code: code}).Private() {
 			wanted = append(wanted, string(code))

@@ -236,7 +236,7 @@ func testSummaryFiles(t *testing.T, b *browsertest.Browser) {
 	answer.DocumentSha256 = hash[:]
 	w.Do(shop, answer)
 	b.Choose("Proof file", "band.summary", summaryFile(w, band))
-	b.Shows(calm, "20 diamonds 1.00 ct, and 1 more diamond", "0.05 ct natural diamond Mined in Canada", "never left")
+	b.Shows(calm, "20 diamonds 1.00 ct total weight, and 1 more diamond", "0.05 ct natural diamond Mined in Canada", "never left")
 	b.Hides("rivate customer", "outside the ledger")
 	b.Choose(documentField, "answer.pdf", []byte("answer"))
 	b.Shows("On record.")

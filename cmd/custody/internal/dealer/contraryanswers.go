@@ -12,13 +12,14 @@ import (
 )
 
 // ContraryAnswers returns, by item, the concerns of the suppliers' answers that contradict the record and that only
-// the book has. Every output that gives an origin passes them to summary.Summary.WithAnswers. It asks no node.
+// the book has, and the news of parts that repairs have set. Every output that gives an origin passes them to
+// summary.Summary.WithAnswers. It asks no node, and the result is shared.
 func (s *Service) ContraryAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 	setup, err := s.screeningSetup()
 	if err != nil {
 		return nil, err
 	}
-	return setup.answers()
+	return setup.unrecorded()
 }
 
 // ParsePartPlace is the reverse of PartPlace.String.
@@ -62,6 +63,9 @@ func readObjections(b *book.Book) (map[PartPlace]summary.Concerns, error) {
 	return objections, nil
 }
 
+// labGrown is how a summary.Finding names the nature, and the kind of origin, of laboratory-grown stones.
+const labGrown = "lab-grown"
+
 // ConcernOfAnswer returns the concern that a contrary answer raises, without its part.
 func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 	said := rules.Source{Kind: a.Kind, Countries: strings.Join(a.Countries, " "), Producer: a.Producer, Refiner: a.Refiner}
@@ -71,7 +75,7 @@ func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 	if a.Grown {
 		c.Ground = summary.OtherNature
 		c.Found.Kind = ""
-		c.Found.Nature = "lab-grown"
+		c.Found.Nature = labGrown
 	}
 	return c
 }

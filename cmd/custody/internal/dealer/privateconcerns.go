@@ -94,6 +94,7 @@ type screeningSetup struct {
 	members     map[ledger.PartyID]string      // the listed ones in the address book
 	objections  map[PartPlace]summary.Concerns // see readObjections
 	answers     func() (map[ledger.ItemID]summary.Concerns, error)
+	unrecorded  func() (map[ledger.ItemID]summary.Concerns, error)
 	screener    func() (*screen.Screener, error)
 	corrections func() (corrections, error)
 	repairParts func() (repairParts, error)
@@ -157,6 +158,7 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 	setup.corrections = sync.OnceValues(s.findCorrections)
 	setup.noted = sync.OnceValues(setup.findNoted)
 	setup.answers = sync.OnceValues(setup.findAnswers)
+	setup.unrecorded = sync.OnceValues(setup.findUnrecorded)
 	if setup.objections, err = readObjections(s.Book); err != nil {
 		return nil, err
 	}

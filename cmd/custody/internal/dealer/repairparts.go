@@ -3,9 +3,11 @@ package dealer
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/deploy/policies"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -51,7 +53,71 @@ func (s *Service) RepairedWith(item ledger.ItemID) (piece ledger.ItemID, found b
 
 // repairMaterial names a part that a repair has set. The name differs from that of the piece's own parts, so that a
 // concern of the new stone does not dispute the stones that the piece was sold with.
-func repairMaterial(m rules.Matter) string { return summary.MaterialOf(m) + " added in a repair" }
+func repairMaterial(m rules.Matter) string { return summary.MaterialOf(m) + addedInRepair }
+
+const addedInRepair = " added in a repair"
+
+// IsOfRepairPart reports whether a piece has a concern from a part that a repair has set in it.
+func IsOfRepairPart(c summary.Concern) bool { return strings.HasSuffix(c.Material, addedInRepair) }
+
+// findUnrecorded adds to the contrary answers what the records of the parts of repairs say against the pieces.
+func (p *screeningSetup) findUnrecorded() (map[ledger.ItemID]summary.Concerns, error) {
+	answers, err := p.answers()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := p.repairParts()
+	if err != nil || len(repairs.inPiece) == 0 {
+		return answers, err
+	}
+	parts, err := p.service.Summaries(slices.Concat(slices.Collect(maps.Values(repairs.inPiece))...)...)
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, answers)
+	for item, goods := range parts {
+		if news := newsOfRepairPart(goods.Summary); len(news) > 0 {
+			piece := repairs.byPart[item].Piece
+			all[piece] = summary.List(slices.Concat(all[piece], news)...)
+		}
+	}
+	return all, nil
+}
+
+// newsOfRepairPart returns the concerns summary.RepairPartUnrecorded that a part gives to the piece that it was set in.
+func newsOfRepairPart(goods *summary.Summary) (news summary.Concerns) {
+	if len(goods.Parts) == 0 {
+		return nil
+	}
+	add := func(ground string, found summary.Finding) {
+		news = append(news, summary.Concern{
+			Code: summary.RepairPartUnrecorded, Material: repairMaterial(goods.Parts[0].Matter), Ground: ground, Found: found,
+		})
+	}
+	var countries []string
+	for _, part := range goods.Parts {
+		countries = append(countries, policies.Listed(part)...)
+	}
+	for _, c := range goods.Concerns {
+		switch {
+		case !c.Unsettled() || !IsChecked(c) || c.Private():
+		case c.Found.Nature != "":
+			add(summary.OtherNature, summary.Finding{Nature: c.Found.Nature})
+		case c.Found.Kind == labGrown:
+			add(summary.OtherNature, summary.Finding{Nature: labGrown})
+		case len(c.Found.Countries) > 0:
+			countries = append(countries, c.Found.Countries...)
+		default:
+			add("", summary.Finding{})
+		}
+	}
+	if len(countries) > 0 {
+		slices.Sort(countries)
+		add(summary.OtherOrigin, summary.Finding{Countries: slices.Compact(countries)})
+	}
+	return news
+}
 
 // repairConcerns returns the stops and warnings of the parts that repairs have set in a piece, as of the last sync.
 func (s *Service) repairConcerns(
@@ -102,6 +168,10 @@ func (s *Service) ConcernsBeyondRecord() (map[ledger.ItemID]summary.Concerns, er
 	if err != nil || len(repairs.inPiece) == 0 {
 		return noted, err
 	}
+	unrecorded, err := s.ContraryAnswers()
+	if err != nil {
+		return nil, err
+	}
 	all := map[ledger.ItemID]summary.Concerns{}
 	maps.Copy(all, noted)
 	for piece := range repairs.inPiece {
@@ -109,6 +179,7 @@ func (s *Service) ConcernsBeyondRecord() (map[ledger.ItemID]summary.Concerns, er
 		if err != nil {
 			return nil, err
 		}
+		concerns = concerns.With(unrecorded[piece]...)
 		if len(concerns) > 0 {
 			all[piece] = all[piece].With(concerns...)
 		}

@@ -171,7 +171,7 @@ func warnOfUnsignedNews(a *cli.App, items []ledger.ItemID) {
 		a.Warn(fmt.Errorf("your book could not be checked for corrections and suppliers' answers: %w", err))
 	}
 	for _, c := range concerns {
-		if c.Corrects() || c.IsContraryAnswer() {
+		if c.Corrects() || c.IsContraryAnswer() || dealer.IsOfRepairPart(c.Concern.Concern) {
 			a.Warn(fmt.Errorf("%s: %s The file lacks this. Send a declaration of origin with it", words.OneLine(c.Name), c.Ranked()))
 		}
 	}

@@ -197,5 +197,6 @@ func (r *answerResult) advice(g origin.AnswerGroup) string {
 	case g.NatureUnknown():
 		return fmt.Sprintf("If that is right, record it for each item: custody fill-in %s --line '%d nature=lab-grown'", item, m.Line)
 	}
-	return "Do not sell them as natural. Have them tested; if the supplier is right, for each item: custody correct " + target + " --nature lab-grown"
+	return "Do not sell them as natural. Have them tested; if the supplier is right, for each item: custody correct " + target + " --nature lab-grown\n" +
+		"  For goods that you have sold or set, file the answer as a finding: custody answer " + words.Quote(r.Supplier) + " --file-finding"
 }

@@ -226,7 +226,8 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		return nil, err
 	}
 	for id, list := range private {
-		unfiled[id] = unfiled[id].With(list...)
+		isInFiles := func(c summary.Concern) bool { return dealer.IsOfRepairPart(c) && !c.Private() }
+		unfiled[id] = unfiled[id].With(slices.DeleteFunc(list, isInFiles)...)
 	}
 	d.Private, d.AllConcerns = d.ForSigner(unfiled)
 	d.Private = slices.DeleteFunc(d.Private, func(c *declaration.Cause) bool { // the files have these

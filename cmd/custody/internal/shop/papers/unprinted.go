@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -24,6 +25,8 @@ func (u Unprinted) String() string {
 		text += " New papers give this, but the record itself is unchanged."
 	case u.IsContraryAnswer():
 		text += " New papers give this. Earlier links and proof files do not, until you file the answer as a finding."
+	case dealer.IsOfRepairPart(u.Concern.Concern):
+		text += " New papers give what the part's own record says. Links and proof files of the piece do not."
 	case u.Code == summary.CountryListed:
 		text += " Buyers see the country, but not this warning."
 	case u.Private():

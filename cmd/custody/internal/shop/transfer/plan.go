@@ -269,12 +269,16 @@ func declaredGoods(item *declaration.Item) *summary.Summary {
 // asFindings turns the answers that a declarant only reports into the findings that filing them would have raised.
 // The buyer files what it imports, so its own record has no answer that is unrecorded.
 func asFindings(concerns summary.Concerns) summary.Concerns {
-	if !concerns.Has(summary.AnswerUnrecorded) {
+	if !slices.ContainsFunc(concerns, summary.Concern.IsUnrecorded) {
 		return concerns
 	}
 	concerns = slices.Clone(concerns)
 	for i, c := range concerns {
-		if !c.IsContraryAnswer() {
+		if !c.IsUnrecorded() {
+			continue
+		}
+		if c.Code == summary.RepairPartUnrecorded && c.Ground == "" {
+			concerns[i] = summary.Concern{Code: summary.OtherWarning, Material: c.Material}
 			continue
 		}
 		code := summary.OriginFound

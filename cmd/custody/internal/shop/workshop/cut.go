@@ -120,7 +120,7 @@ func (j *job) cut(ctx context.Context, spool *goods, c Cut, label dealer.Label) 
 // openSpool returns a spool from which the rules let metal go, and the chain on it. Loose metal is both, and is split.
 // Neither a line of a bill nor a finding can be split, so such chain becomes, once, the only item set in a piece.
 func (j *job) openSpool(ctx context.Context, g *goods, found []string) (spool, chain *goods, err error) {
-	notMetal := fault.New(fault.Invalid, "", "%s is not of one metal alone, so no length can be cut off", g.line.Title())
+	notMetal := fault.New(fault.Invalid, "", "%s is not of one metal alone, so no length can be cut off; to take a weight of other goods, split them first", g.line.Title())
 	chain = g
 	switch {
 	case g.Count > 1:

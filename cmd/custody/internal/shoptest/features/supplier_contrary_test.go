@@ -88,14 +88,19 @@ func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, diamond+"count=40 mass=60ct origin=BW")
 		sold := cutter.sellPart(shop, "LOT", "15ct/10")
+		second := cutter.join("South Gems")
+		cutter.sellPart(second, "LOT", "15ct/10")
 		cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 		rest := cutter.item("LOT").Item
 		WantEqual(t, "on the rest", cutter.contraryCountries(rest), "[[RU]]")
 		WantEqual(t, "on the sold part", cutter.contraryCountries(sold), "[[RU]]")
 
 		notices := Must(cutter.Fresh().Inbox())
-		namesBuyer := func(n dealer.Notice) bool { return strings.Contains(n.Text, cutter.PartyName(shop.Book.Party)) }
-		WantEqual(t, "the inbox names the buyer", slices.ContainsFunc(notices, namesBuyer), true)
+		for _, buyer := range []*bench{shop, second} {
+			name := cutter.PartyName(buyer.Book.Party)
+			namesBuyer := func(n dealer.Notice) bool { return strings.Contains(n.Text, name) }
+			WantEqual(t, "the inbox names "+name, slices.ContainsFunc(notices, namesBuyer), true)
+		}
 
 		cutter.fileFindings()
 		WantEqual(t, "the buyer's warning", shop.freshConcerns(sold).Has(summary.OriginFound), true)

@@ -1,19 +1,24 @@
 package features
 
 import (
+	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -80,6 +85,44 @@ func TestAnswerOnAStoneOfARepairLeavesTheOtherStonesAlone(t *testing.T) {
 		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {
 			t.Errorf("part %d is disputed", i+1)
 		}
+	}
+
+	b.fileFindings()
+	WantEqual(t, "the ring's papers after the answer is filed", b.repairNewsOnPapers(ring.Item), "[RU] true true")
+}
+
+// repairNewsOnPapers returns the countries that the book has against a repaired piece, and whether its certificate and
+// its declaration for the US have that warning.
+func (b *bench) repairNewsOnPapers(piece ledger.ItemID) string {
+	isNews := func(c summary.Concern) bool { return c.Code == summary.RepairPartUnrecorded }
+	var countries []string
+	for _, c := range Must(b.Fresh().ContraryAnswers())[piece].Filter(isNews) {
+		countries = append(countries, c.Found.Countries...)
+	}
+	paper, _, err := b.Papers.Certificate(b.t.Context(), papers.CertificateRequest{
+		Item: piece, LinkTerms: papers.LinkTerms{Until: b.Now().AddDate(1, 0, 0), Site: "check.example.org"},
+	})
+	Must(0, err)
+	var page bytes.Buffer
+	declared := Must(b.Papers.Declare(b.t.Context(), papers.DeclareRequest{Items: []ledger.ItemID{piece}, For: declaration.US}))
+	Must(0, declared.Write(&page, declaration.DocumentFile))
+	return fmt.Sprint(countries,
+		slices.ContainsFunc(paper.Concerns, func(c telling.Concern) bool { return isNews(c.Concern) }),
+		bytes.Contains(page.Bytes(), []byte(`data-concern="`+summary.RepairPartUnrecorded+`"`)))
+}
+
+func TestPapersOfARepairedPieceNameTheListedCountryOfItsNewStone(t *testing.T) {
+	for country, want := range map[string]string{"RU": "[RU] true true", "CA": "[] false false"} {
+		t.Run(country, func(t *testing.T) {
+			b := newBench(t, ledgertest.OnVersion4)
+			b.buy("LOT", Castings, diamond+"count=40 mass=40ct origin="+country)
+			ring := b.SetInPiece(b.buy("D-1", "Example Gems", botswanaStone), "gold 18k 4g")
+			b.do(b.Retail.PlanSale(t.Context(), ring, Order))
+			b.do(b.Workshop.PlanRepair(t.Context(), ring, workshop.Repair{}))
+			b.do(b.Workshop.PlanAddition(t.Context(), ring, b.pick("LOT=1")))
+			b.do(b.Workshop.PlanRepair(t.Context(), ring, workshop.Repair{HandBack: true}))
+			WantEqual(t, "with a stone from "+country, b.repairNewsOnPapers(ring.Item), want)
+		})
 	}
 }
 

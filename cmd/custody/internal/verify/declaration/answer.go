@@ -19,11 +19,16 @@ type Answer struct {
 	Said   summary.Finding `json:"said,omitzero"`
 	// Recorded has the countries that the answer was compared with.
 	Recorded []string `json:"recorded,omitempty"`
+	// OfRepair means that it is not a supplier's answer, but what the record of a part says that a repair has set.
+	OfRepair bool `json:"of_repair,omitempty"`
 }
 
-// AnswerOf returns the declarant's report of a concern summary.AnswerUnrecorded.
+// AnswerOf returns the declarant's report of a concern that is summary.Concern.IsUnrecorded.
 func AnswerOf(c summary.Concern) Answer {
-	return Answer{Part: c.Part, Material: c.Material, Ground: c.Ground, Said: c.Found, Recorded: c.Was.Countries}
+	return Answer{
+		Part: c.Part, Material: c.Material, Ground: c.Ground, Said: c.Found, Recorded: c.Was.Countries,
+		OfRepair: c.Code == summary.RepairPartUnrecorded,
+	}
 }
 
 // concern is the reverse of AnswerOf, for text that nobody has checked.
@@ -38,6 +43,9 @@ func (a Answer) concern() summary.Concern {
 	}
 	if a.Ground == summary.OtherOrigin || a.Ground == summary.OtherNature {
 		c.Ground = a.Ground
+	}
+	if a.OfRepair {
+		c.Code = summary.RepairPartUnrecorded
 	}
 	return c
 }
