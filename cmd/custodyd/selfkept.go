@@ -41,6 +41,7 @@ func selfKeptCommand() *cobra.Command {
 		return alone.Found(d, args[0], args[1], governance)
 	})
 	add("restore DIR", func(ctx context.Context, d ownnode.Dir, _ []string, _ func()) error { return alone.Restore(ctx, d) })
+	add("check-time DIR", func(_ context.Context, d ownnode.Dir, _ []string, _ func()) error { return alone.CheckSnapshotTime(d) })
 	add("run DIR", func(ctx context.Context, d ownnode.Dir, _ []string, ready func()) error {
 		relaxTimers()
 		go ownnode.TrimMemory(ctx)

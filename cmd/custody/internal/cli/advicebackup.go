@@ -28,7 +28,11 @@ var backupAdvice = advice{
 		"brings back the last backup from before the wrong date, and names what you must enter again.",
 	account.DatedAhead + "/none": setClock + "you need a backup from before the wrong date. " +
 		"'custody recover --backup FOLDER --today YYYY-MM-DD' brings it back.",
-	account.DatedAhead + "/restore": setClock + "name a folder that has a backup from before the wrong date.",
+	account.DatedAhead + "/restore": setClock + "name a folder that has a backup from before the wrong date. " +
+		"Without such a backup, you can still read the records: set the clock to the date of that entry, and recover with that date as --today. " +
+		"Then set the clock right, and run 'custody start --today YYYY-MM-DD'.",
+	dealer.GoodsDatedAhead: "If the clock is wrong, set it, and run 'custody start --today YYYY-MM-DD' with today's date. " +
+		"If it is right, try again after that time; other goods can be sold and changed now.",
 
 	backup.Newer:                 recoverBackup + goOnWithout,
 	backup.BookOlder:             recoverBackup + goOnWithout,

@@ -80,7 +80,8 @@ func (a *App) reportOf(err error) errorReport {
 		f.Sentence = reader.Sentence(refused.Reason)
 		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
 			f.Happened = told.Error()
-			if told.Fault.Code == account.DatedAhead { // the ledger's own words advise signing again, which cannot help
+			// The ledger's own words name no cure for a wrong date.
+			if code := told.Fault.Code; code == account.DatedAhead || code == dealer.GoodsDatedAhead {
 				f.Sentence = f.Happened
 				f.Message = f.Happened
 			}

@@ -321,7 +321,7 @@ func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 
 // explainFailure adds to a refusal what happened to the item at fault.
 func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) error {
-	if explained := s.explainExpiry(ctx, err); explained != nil {
+	if explained := s.explainWrongDate(ctx, err); explained != nil {
 		return explained
 	}
 	refused, ok := errors.AsType[*client.Refused](err)

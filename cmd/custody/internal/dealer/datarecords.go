@@ -36,7 +36,7 @@ func (r Records) ScansCount() (int, error) { return r.book.ScansCount() }
 func (r Records) Sales() (backup.Sales, error) { return backup.SalesOf(r.book) }
 
 // Lacks names those of the sales that the book does not have.
-func (r Records) Lacks(sales backup.Sales) ([]string, error) { return sales.NotIn(r.book) }
+func (r Records) Lacks(sales backup.Sales) (backup.SalesLack, error) { return sales.NotIn(r.book) }
 
 // Inventory returns all else in the form in which backups are compared.
 func (r Records) Inventory() (book.Inventory, error) { return r.book.Inventory() }

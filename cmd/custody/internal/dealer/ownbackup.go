@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -19,6 +20,11 @@ import (
 
 // SalesMissing is the code of the warning about sales that only the ledger has.
 const SalesMissing fault.Code = "sales-missing"
+
+// GoodsDatedAhead is the code of a refusal, in a shop on its own, for goods whose last entry is dated after the clock.
+const GoodsDatedAhead fault.Code = "goods-dated-ahead"
+
+const backupMomentLayout = "2006-01-02 15:04"
 
 // OwnBackupWarnings returns what is wrong with the book or the backup of a shop on its own.
 func (s *Service) OwnBackupWarnings() []Warning {
@@ -40,32 +46,41 @@ func DeletionWarnings(deleted backup.Deletion) []Warning {
 	if deleted.Count == 0 {
 		return nil
 	}
-	const layout = "2006-01-02 15:04"
-	dates := deleted.Earliest.Local().Format(layout)
+	dates := deleted.Earliest.Local().Format(backupMomentLayout)
+	when := "on "
 	if deleted.Count > 1 {
-		dates += " to " + deleted.Latest.Local().Format(layout)
+		dates += " to " + deleted.Latest.Local().Format(backupMomentLayout)
+		when = "most recently on "
 	}
-	return []Warning{{Code: backup.Deleted, Message: "Your backup drive was full. Deleted to make room: " +
-		telling.Count(deleted.Count, "older backup") + ", from " + dates + "."}}
+	return []Warning{{Code: backup.Deleted, Message: "Your backup drive was full earlier, " + when + deleted.At.Local().Format(backupMomentLayout) +
+		". Deleted to make room so far: " + telling.Count(deleted.Count, "older backup") + ", from " + dates + "."}}
 }
 
-// explainExpiry returns a Refusal if err says that an event came too late for a self-kept ledger that is dated
-// ahead, where signing it again cannot help. Otherwise it returns nil.
-func (s *Service) explainExpiry(ctx context.Context, err error) error {
+// explainWrongDate returns a Refusal if a self-kept ledger refused an event because it has entries that are dated
+// after the clock, where signing the event again cannot help. Otherwise it returns nil.
+func (s *Service) explainWrongDate(ctx context.Context, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
-	if !ok || refused.Reason != ledger.EventExpired || s.OwnBackup == nil {
+	if !ok || s.OwnBackup == nil {
+		return nil
+	}
+	if refused.Reason != ledger.EventExpired && refused.Reason != ledger.OccurredBehind {
 		return nil
 	}
 	status, err := s.Client.Status(ctx)
 	if err != nil {
 		return nil
 	}
-	ahead := s.OwnBackup.CheckLedgerTime(status.LedgerTimeMs)
-	if ahead == nil {
+	if ahead := s.OwnBackup.CheckLedgerTime(status.LedgerTimeMs); ahead != nil {
+		ahead.Err = errors.New(telling.Capital(ahead.Error()) + ".")
+		return &Refusal{refused, ahead}
+	}
+	latest, now := time.UnixMilli(int64(status.LedgerTimeMs)), s.Now()
+	if refused.Reason != ledger.OccurredBehind || !latest.After(now) {
 		return nil
 	}
-	ahead.Err = errors.New(telling.Capital(ahead.Error()) + ".")
-	return &Refusal{refused, ahead}
+	return NewRefusal(refused, GoodsDatedAhead, "This computer's clock says "+now.Local().Format(backupMomentLayout)+
+		", but these goods have a later entry, and dates in your records never go back. Your records go up to "+
+		latest.Local().Format(backupMomentLayout)+".")
 }
 
 func problemWarnings(status backup.Status) []Warning {

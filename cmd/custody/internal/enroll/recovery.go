@@ -50,6 +50,8 @@ type Recovered struct {
 	// The restored book lacks these sales. Its own ledger has the first, and EarlierProfile the second.
 	MissingSales []string `json:"missing_sales,omitempty"`
 	EarlierSales []string `json:"earlier_sales,omitempty"`
+	// EarlierEnteredAgain are the sales that both have, as separate entries. See backup.SalesLack.
+	EarlierEnteredAgain []string `json:"earlier_entered_again,omitempty"`
 	// EarlierRecords is what else EarlierProfile has that the restored book lacks.
 	EarlierRecords backup.Lack `json:"earlier_records,omitzero"`
 	// Unread and Offloaded are backups that may have later records, but could not be compared. See backup.Choice.

@@ -35,7 +35,7 @@ func (r *RecoveryPlan) checkDate(jump error) error {
 		return r.account.CheckToday(r.request.Today)
 	}
 	if _, ok := errors.AsType[*ownnode.ClockJump](jump); ok {
-		return fault.New(fault.Missing, "today", "%v, so give today's date", jump)
+		return fault.New(fault.Missing, "today", "%v. If the clock is wrong, set the clock and try again. If it is right, give today's date", jump)
 	}
 	return nil
 }
@@ -100,7 +100,7 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 // has entries from the future: the file's own date says nothing about that.
 func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Choice, error) {
 	for {
-		choice, err := r.backup.Choose(s.dir)
+		choice, err := r.backup.Choose(ctx, r.account, s.dir)
 		if err != nil {
 			return choice, err
 		}

@@ -2,13 +2,18 @@ package enroll
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
+
+const enteredAgainNote = "The sales of %s were entered in both copies, with the same customer, price and invoice, so do not enter them again. " +
+	"Check any other changes that you made to those goods."
 
 // Notes says what came back of the private book, what did not, and what the sheet lacks. layout formats a time.
 func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
@@ -32,9 +37,11 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 				words.OneLine(l.File), l.Made.Local().Format(layout), telling.Count(l.SalesCount, "sale"))
 			say(l.DatedAhead, "It was passed over, because it has entries that are dated in the future.")
 			if lacking := lackText(l.NotRestored, l.AlsoNotRestored); lacking != "" {
-				say(l.DatedAhead, "Your records lack these from it: %s. Enter those again.", lacking)
-				say(!l.DatedAhead, "Your records lack these from it: %s. Enter those again, or bring back that file instead.", lacking)
+				say(l.DatedAhead, "Your records lack these entries from it: %s. Enter those again, unless you already have.", lacking)
+				say(!l.DatedAhead, "Your records lack these entries from it: %s. Enter those again, unless you already have, "+
+					"or bring back that file instead.", lacking)
 			}
+			say(len(l.EnteredAgain) > 0, enteredAgainNote, someNames(l.EnteredAgain))
 		}
 		for _, w := range dealer.MissingSalesWarnings(r.MissingSales) {
 			notes = append(notes, w.Message)
@@ -44,8 +51,10 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 		say(r.EarlierProfile != "", "The records that this computer had before are kept, as %s, but only for reading. "+
 			"Restart any server or other page that has them open, and give a server new tokens.", r.EarlierProfile)
 		lacking := lackText(r.EarlierSales, r.EarlierRecords)
-		say(lacking != "", "They have what the restored ones lack: %s. Look those up there, and enter them again.", lacking)
+		say(lacking != "", "They have entries that the restored ones lack: %s. Look those up there, and enter them again, "+
+			"unless you already have.", lacking)
 		say(len(r.EarlierSales) > 0, "Until then, sold goods may show as in stock.")
+		say(len(r.EarlierEnteredAgain) > 0, enteredAgainNote, someNames(r.EarlierEnteredAgain))
 		say(r.EarlierProfile != "" && lacking == "", "They may have later changes.")
 		return notes
 	}
@@ -87,8 +96,40 @@ func lackText(sales []string, lack backup.Lack) string {
 	add("the documents", lack.Documents)
 	add("payments for", lack.Payments)
 	add("other changes to", lack.Changed)
-	add("notes on", lack.Notes)
-	return strings.Join(parts, "; ")
+	return strings.Join(append(parts, noteTopics(lack.Notes)...), "; ")
+}
+
+// topicOfNote has an owner's words for the kinds of notes that people enter themselves.
+var topicOfNote = map[book.Kind]string{
+	book.PartyName:       "contact details",
+	book.Address:         "contact details",
+	book.Telephone:       "contact details",
+	book.Country:         "contact details",
+	book.SupplierEmail:   "suppliers' email addresses",
+	book.SupplierRequest: "requests to suppliers",
+	book.StandingAnswer:  "suppliers' answers",
+	book.SupplierSaid:    "suppliers' answers",
+	book.ContraryAnswers: "suppliers' answers",
+	book.SanctionsList:   "sanctions lists",
+	book.MatchDecision:   "decisions on names in sanctions lists",
+	book.Manifest:        "shipments",
+}
+
+// noteTopics words the kinds of lacking notes, whose own names mean nothing to an owner.
+func noteTopics(kinds []string) (topics []string) {
+	hasOthers := false
+	for _, kind := range kinds {
+		topic, known := topicOfNote[book.Kind(kind)]
+		if !known {
+			hasOthers = true
+		} else if !slices.Contains(topics, topic) {
+			topics = append(topics, topic)
+		}
+	}
+	if hasOthers {
+		topics = append(topics, "some details that the program keeps with your entries")
+	}
+	return topics
 }
 
 func someNames(names []string) string {

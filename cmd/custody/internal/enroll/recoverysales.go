@@ -30,7 +30,12 @@ func BackupLines(ctx context.Context, a *account.Account, sheet RecoverySheet, f
 		return nil, err
 	}
 	defer s.close()
-	return source.Lines(s.dir)
+	lines, err := source.Lines(s.dir)
+	if err != nil {
+		return nil, err
+	}
+	source.MarkDatedAhead(ctx, a, s.dir, lines)
+	return lines, nil
 }
 
 // compareCopies notes what a restored book lacks, and its own ledger, another line or the earlier profile has.
@@ -43,9 +48,12 @@ func (r *RecoveryPlan) compareCopies(ctx context.Context, result *Recovered) err
 	}
 	defer restored.Close()
 	for i, line := range result.OtherLines {
-		if result.OtherLines[i].NotRestored, err = restored.Records.Lacks(line.Sales); err != nil {
+		lack, err := restored.Records.Lacks(line.Sales)
+		if err != nil {
 			return err
 		}
+		result.OtherLines[i].NotRestored = lack.Missing
+		result.OtherLines[i].EnteredAgain = lack.EnteredAgain
 	}
 
 	// A backup's book may be behind its ledger, and would then seem to lack what it is about to copy.
@@ -90,24 +98,26 @@ func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Servic
 	}
 	defer earlier.Close()
 	_ = earlier.SyncLedger(ctx)
-	result.EarlierSales = earlierSales(earlier, restored)
+	sales := earlierSales(earlier, restored)
+	result.EarlierSales = sales.Missing
+	result.EarlierEnteredAgain = sales.EnteredAgain
 	inventory, _ := earlier.Records.Inventory()
 	result.EarlierRecords, err = lackOf(ctx, r.client, restored, inventory)
 	return err
 }
 
 // earlierSales names the sales that only the earlier profile has, in its book or its ledger.
-func earlierSales(earlier, restored *shop.Service) []string {
+func earlierSales(earlier, restored *shop.Service) backup.SalesLack {
 	sales, _ := earlier.Records.Sales()
-	names, _ := restored.Records.Lacks(sales)
+	lack, _ := restored.Records.Lacks(sales)
 	unbooked, _ := earlier.MissingSales()
 	for _, sold := range unbooked {
 		if now, err := restored.Item(sold.ID); err != nil {
-			names = append(names, sold.Label)
+			lack.Missing = append(lack.Missing, sold.Label)
 		} else if now.View.GetCustody().GetOutside() == nil {
-			names = append(names, cmp.Or(now.Stock, sold.Label))
+			lack.Missing = append(lack.Missing, cmp.Or(now.Stock, sold.Label))
 		}
 	}
-	slices.Sort(names)
-	return names
+	slices.Sort(lack.Missing)
+	return lack
 }

@@ -66,7 +66,7 @@ func Found(d ownnode.Dir, name, country string, governance sign.PublicKey) error
 // Restore verifies the folder's snapshot, and makes it the node's data.
 func Restore(ctx context.Context, d ownnode.Dir) error {
 	from := d.Path(ownnode.SnapshotFolder)
-	if err := checkLedgerTime(from); err != nil {
+	if err := CheckSnapshotTime(d); err != nil {
 		return err
 	}
 	// No key is left that could record a loss.
@@ -76,9 +76,9 @@ func Restore(ctx context.Context, d ownnode.Dir) error {
 	return ownnode.RemoveTree(from)
 }
 
-// checkLedgerTime refuses a snapshot whose ledger would take no events, not even the one that adds a new key.
-func checkLedgerTime(folder string) error {
-	stored, err := backup.Open(folder)
+// CheckSnapshotTime refuses a snapshot whose ledger would take no events, not even the one that adds a new key.
+func CheckSnapshotTime(d ownnode.Dir) error {
+	stored, err := backup.Open(d.Path(ownnode.SnapshotFolder))
 	if err != nil {
 		return err
 	}

@@ -175,6 +175,8 @@ func generationLines(all []backup.Generation) string {
 		note := ""
 		if g.Damaged {
 			note = "  (damaged)"
+		} else if g.InFuture {
+			note = "  (dated in the future)"
 		}
 		fmt.Fprintf(&lines, "  %s  %s%s\n", g.Made.Local().Format(momentLayout), words.OneLine(g.Path), note)
 	}

@@ -90,11 +90,16 @@ func (l backupList) Text(w io.Writer) {
 		fmt.Fprintf(w, "They are from %d copies of your records that went separate ways, or from an earlier release. The newest of each:\n", len(l.Lines))
 	}
 	for _, line := range l.Lines {
-		fmt.Fprintf(w, "  %s  %s: %s\n", line.Made.Local().Format(momentLayout), telling.Count(line.SalesCount, "sale"), commandToRestore(line))
+		step := commandToRestore(line)
+		if line.DatedAhead {
+			step = words.OneLine(line.File) + " has entries that are dated in the future, so a restore passes over it"
+		}
+		fmt.Fprintf(w, "  %s  %s: %s\n", line.Made.Local().Format(momentLayout), telling.Count(line.SalesCount, "sale"), step)
 	}
 	if series := backup.NewestOfEachSeries(l.Generations); l.Lines == nil && len(series) > 1 {
 		fmt.Fprintf(w, "Several copies of records wrote them, so the newest may lack sales that another has. The newest of each:\n%s"+
-			"Add a file with your sheet's text to count their sales. 'custody recover --backup FILE' brings one back.\n", generationLines(series))
+			"Add a file with your sheet's text to count their sales, and to see which can be brought back with 'custody recover --backup FILE'.\n",
+			generationLines(series))
 	}
 }
 
@@ -107,6 +112,7 @@ func listBackups(a *cli.App, folder string, args []string) error {
 		return fault.New(fault.Missing, "backup", "name the folder to list")
 	}
 	all, err := backup.List(folder)
+	all = backup.OrderByClock(all, a.Now())
 	result := backupList{Generations: append([]backup.Generation{}, all...), Offloaded: backup.OffloadedIn(folder)}
 	if err != nil || len(args) == 0 || len(all) == 0 {
 		return a.Show(result, err)

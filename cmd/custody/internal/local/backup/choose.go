@@ -1,8 +1,11 @@
 package backup
 
 import (
+	"context"
 	"slices"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 )
 
 // Choice is what a restore leaves aside.
@@ -17,7 +20,7 @@ type Choice struct {
 
 // Choose settles which backup Unpack takes. For a folder, it fails with the code Offloaded if a later backup may be
 // in the cloud only.
-func (s *Source) Choose(scratch string) (choice Choice, err error) {
+func (s *Source) Choose(ctx context.Context, a *account.Account, scratch string) (choice Choice, err error) {
 	lines, err := s.Lines(scratch)
 	if err != nil {
 		return choice, err
@@ -33,6 +36,7 @@ func (s *Source) Choose(scratch string) (choice Choice, err error) {
 	}
 	chosen := lines[at]
 	choice.Others = slices.Delete(lines, at, at+1)
+	s.MarkDatedAhead(ctx, a, scratch, choice.Others)
 
 	for _, g := range s.all {
 		if g.Damaged && s.mayBeOwn(g) && !chosen.follows(g.Made) {
@@ -106,9 +110,10 @@ func (s *Source) acceptedBeside(chosen Line, choice Choice) (accepted []time.Tim
 		return accepted
 	}
 	// A person may have named a file by mistake. So its descendants stop the book, as does a later line with more sales.
+	// A line that is dated ahead does not, because it could not be restored instead.
 	for _, l := range choice.Others {
 		mayBeBetter := l.SalesCount > chosen.SalesCount && l.Made.After(chosen.Made)
-		if !l.has(chosen.Made) && !mayBeBetter {
+		if l.DatedAhead || !l.has(chosen.Made) && !mayBeBetter {
 			accepted = append(accepted, l.members...)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 )
 
 // Generation is one backup file in a folder.
@@ -14,9 +16,13 @@ type Generation struct {
 	Made    time.Time `json:"made"`
 	Bytes   int64     `json:"bytes"`
 	Damaged bool      `json:"damaged,omitzero"` // it was read, and that failed
+	// InFuture says that Made is well after the clock. Only OrderByClock sets it.
+	InFuture bool `json:"in_future,omitzero"`
 
 	fingerprint string // of its ledger; empty if the header was not read
 	position    int64  // of its stamp in the keeper's book; 0 unless that book descends from it
+	// precedesJump protects the file from thinning and from deletion for room. See markJumps.
+	precedesJump bool
 }
 
 func (g Generation) isAncestor() bool { return g.position > 0 }
@@ -46,6 +52,29 @@ func list(folder string, identify func(*Generation)) (all []Generation, err erro
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Generation) int { return b.Made.Compare(a.Made) })
+	putNewestOfSeriesFirst(all)
+	return all, err
+}
+
+// OrderByClock marks the backups that are dated after the clock, and moves them behind the others, since their dates
+// say nothing about how recent they are. The newest file of a series still comes before the rest of that series.
+func OrderByClock(all []Generation, now time.Time) []Generation {
+	var past, future []Generation
+	for _, g := range all {
+		g.InFuture = g.Made.After(now.Add(ownnode.BehindMax))
+		if g.InFuture {
+			future = append(future, g)
+		} else {
+			past = append(past, g)
+		}
+	}
+	slices.SortStableFunc(past, func(a, b Generation) int { return b.Made.Compare(a.Made) })
+	ordered := slices.Concat(past, future)
+	putNewestOfSeriesFirst(ordered)
+	return ordered
+}
+
+func putNewestOfSeriesFirst(all []Generation) {
 	for i, g := range all {
 		if own := seriesOf(g.Path); g.Path == own.path() {
 			first := slices.IndexFunc(all, func(other Generation) bool { return seriesOf(other.Path) == own })
@@ -53,7 +82,6 @@ func list(folder string, identify func(*Generation)) (all []Generation, err erro
 			all[first] = g
 		}
 	}
-	return all, err
 }
 
 func (g *Generation) readHeader() {
@@ -70,7 +98,7 @@ func (g *Generation) readHeader() {
 const olderBytesMax = 2e9
 
 // tiers keep the last generation of so many periods that have one. Counting periods instead of age makes a long pause
-// harmless. A period that the clock comes back to counts again, so the last backup before a wrong date stays.
+// harmless. A period that the clock comes back to counts again.
 // Within the size limit, earlier tiers come first.
 var tiers = []struct {
 	count  int
@@ -84,6 +112,7 @@ var tiers = []struct {
 }
 
 // expired returns the generations that no tier keeps. older is in the order of descent, latest first.
+// The last generation before a jump never expires, whatever its size.
 func expired(older []Generation) []Generation {
 	kept := map[string]bool{}
 	var bytes int64
@@ -102,5 +131,5 @@ func expired(older []Generation) []Generation {
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(older), func(g Generation) bool { return kept[g.Path] })
+	return slices.DeleteFunc(slices.Clone(older), func(g Generation) bool { return kept[g.Path] || g.precedesJump })
 }

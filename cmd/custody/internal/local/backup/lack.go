@@ -52,6 +52,7 @@ func LackOf(restored, other book.Inventory, isRecorded func(ledger.EventID) (boo
 			lack.Payments = append(lack.Payments, nameOf(record.Item))
 		case id.Kind == book.EventRecord:
 			events[id.Key] = record.Item
+		case record.Topic == string(book.DocumentKind): // it comes with the document, which is named
 		case record.Item != "":
 			changed[record.Item] = true
 		default:

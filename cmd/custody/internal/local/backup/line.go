@@ -18,11 +18,13 @@ type Line struct {
 	File       string    `json:"file"`
 	Made       time.Time `json:"made"`
 	SalesCount int       `json:"sales"`
-	// DatedAhead says that a restore passed over the line, because its ledger has entries from the future.
+	// DatedAhead says that the line cannot be restored, because its ledger has entries from the future.
 	DatedAhead bool `json:"dated_ahead,omitzero"`
 	// NotRestored names its sales that a restored book lacks, and AlsoNotRestored the rest. The caller of Choose sets both.
 	NotRestored     []string `json:"not_restored,omitempty"`
 	AlsoNotRestored Lack     `json:"also_not_restored,omitzero"`
+	// EnteredAgain names its sales that the restored book has as entries of its own. See SalesLack.
+	EnteredAgain []string `json:"entered_again,omitempty"`
 
 	Sales     Sales          `json:"-"`
 	Inventory book.Inventory `json:"-"`

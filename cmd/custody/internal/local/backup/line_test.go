@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -45,5 +46,37 @@ func TestLatestLineIsTheOneThatSawTheOthers(t *testing.T) {
 	}
 	if !slices.Equal(order, []string{"third", "second", "first"}) {
 		t.Errorf("the order is %q", order)
+	}
+}
+
+func TestSalesThatWereEnteredAgain(t *testing.T) {
+	whole := sale{item: ledger.ItemID{1}, stock: "D-1", terms: terms{customer: "Customer A"}}
+	newID := sale{item: ledger.ItemID{2}, stock: "D-1", terms: whole.terms}
+	otherGoods := sale{item: ledger.ItemID{2}, stock: "D-2", terms: whole.terms}
+	otherCustomer := sale{item: whole.item, stock: "D-1", terms: terms{customer: "Customer B"}}
+	part := sale{item: whole.item, terms: terms{part: 5}}
+	invoicedPart := sale{item: whole.item, terms: terms{part: 5, invoice: "1"}}
+	for name, c := range map[string]struct {
+		first, second sale
+		want          int
+	}{
+		"the same sale":             {whole, whole, 1},
+		"goods that got a new id":   {whole, newID, 1},
+		"other goods":               {whole, otherGoods, 0},
+		"another customer":          {whole, otherCustomer, 0},
+		"a part without an invoice": {part, part, 0},
+		"a part with an invoice":    {invoicedPart, invoicedPart, 1},
+	} {
+		twice := Sales{ledger.EventID{1}: c.first, ledger.EventID{2}: c.first}
+		if got := len(twice.repeatedIn(Sales{ledger.EventID{3}: c.second})); got != c.want {
+			t.Errorf("%s: %d sales count as entered again, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestKindOfADocumentIsNoLack(t *testing.T) {
+	other := book.Inventory{{Kind: book.NoteRecord, Key: "a"}: {Topic: string(book.DocumentKind), Value: "invoice"}}
+	if lack := must(LackOf(book.Inventory{}, other, nil)); !lack.IsZero() {
+		t.Errorf("the lack is %+v", lack)
 	}
 }

@@ -2,10 +2,12 @@ package backup
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -38,6 +40,7 @@ func (d *Deletion) add(deleted []Generation, now time.Time) {
 }
 
 // makeRoom deletes the oldest generations after a backup has found its drive full, but only if the backup then fits.
+// It spares the last generation before a jump in the dates.
 // older begins with the latest generation. taken is how many bytes the failed attempt wrote.
 func makeRoom(drive Drive, folder string, older []Generation, taken int64, fill func(io.Writer) error) (deleted []Generation, err error) {
 	// The size of a backup is known only once all of it is packed.
@@ -55,16 +58,20 @@ func makeRoom(drive Drive, folder string, older []Generation, taken int64, fill 
 	room := min(free, taken)
 
 	var chosen []Generation
+	var spared []string
 	for _, g := range slices.Backward(older) {
 		if room >= needed {
 			break
+		}
+		if g.precedesJump {
+			spared = append(spared, g.Path)
+			continue
 		}
 		chosen = append(chosen, g)
 		room += g.Bytes
 	}
 	if room < needed {
-		return nil, fault.New(Failed, "", "the drive of %s is full. The backup needs %.1f MB, and deleting your older backups "+
-			"would not make enough room, so they are all kept", folder, float64(needed)/1e6)
+		return nil, noRoomError(folder, needed, spared)
 	}
 
 	for _, g := range chosen {
@@ -74,6 +81,16 @@ func makeRoom(drive Drive, folder string, older []Generation, taken int64, fill 
 		deleted = append(deleted, g)
 	}
 	return deleted, nil
+}
+
+// noRoomError is the error for a backup that does not fit. spared are the paths of the backups from before jumps.
+func noRoomError(folder string, needed int64, spared []string) error {
+	problem := fmt.Sprintf("the drive of %s is full. The backup needs %.1f MB", folder, float64(needed)/1e6)
+	if len(spared) == 0 {
+		return fault.New(Failed, "", "%s, and deleting your older backups would not make enough room, so none was deleted this time", problem)
+	}
+	return fault.New(Failed, "", "%s. The last backup before a long gap in the dates (%s) is kept in case the later date is wrong. "+
+		"Deleting your other older backups would not make enough room, so none was deleted this time", problem, strings.Join(spared, ", "))
 }
 
 func isFull(err error) bool {

@@ -77,6 +77,7 @@ func (s series) isOffloaded() bool {
 // Even with an error, it returns the generations that it deleted because the drive was full.
 func (s series) add(drive Drive, made time.Time, all []Generation, fill func(io.Writer) error) (deleted []Generation, err error) {
 	s.removePartial()
+	all = markJumps(all, made)
 	older := slices.DeleteFunc(slices.Clone(all), func(g Generation) bool {
 		_, dated := s.dateOf(g.Path)
 		return !dated || !g.isAncestor()
@@ -89,7 +90,7 @@ func (s series) add(drive Drive, made time.Time, all []Generation, fill func(io.
 		if deleted, err = makeRoom(drive, s.Folder, older, taken, fill); err != nil {
 			return deleted, err
 		}
-		older = older[:len(older)-len(deleted)]
+		older = slices.DeleteFunc(older, func(g Generation) bool { return slices.Contains(deleted, g) })
 		_, err = writeChecked(drive, fresh, fill)
 	}
 	if err != nil {

@@ -282,3 +282,80 @@ func FuzzDateOf(f *testing.F) {
 		}
 	})
 }
+
+func TestLastBackupBeforeAJumpStays(t *testing.T) {
+	const size = 200_000
+	// begin returns a series with three backups, and the path that the third gets once the clock has jumped.
+	begin := func(t *testing.T) (*testSeries, string) {
+		s := newSeries(t)
+		s.grow(size)
+		for range 3 {
+			must(0, s.addNext(s.whole))
+		}
+		cure := s.datedPath(s.now)
+		s.now = firstDay.AddDate(3, 0, 0)
+		return s, cure
+	}
+	wantKept := func(t *testing.T, s *testSeries, cure string) {
+		if !slices.Contains(s.names(), cure) {
+			t.Errorf("%s is gone; the folder has %q", cure, s.names())
+		}
+	}
+
+	t.Run("later backups make room", func(t *testing.T) {
+		s, cure := begin(t)
+		s.capacity = 5*size + size/2
+		for range 13 {
+			must(0, s.addNext(s.whole))
+		}
+		wantKept(t, s, cure)
+	})
+	t.Run("nothing else could make room", func(t *testing.T) {
+		s, cure := begin(t)
+		s.capacity = 3*size + size/2
+		must(0, s.addNext(s.whole))
+		s.grow(2 * size)
+		if err := s.addNext(s.whole); fault.CodeOf(err) != Failed || len(s.deleted) > 0 {
+			t.Errorf("%v, after deleting %d backups", err, len(s.deleted))
+		}
+		wantKept(t, s, cure)
+	})
+	t.Run("all periods are used up", func(t *testing.T) {
+		s, cure := begin(t)
+		for range 35 {
+			s.now = s.now.AddDate(0, 1, 0)
+			must(0, s.addNext(s.whole))
+		}
+		wantKept(t, s, cure)
+	})
+}
+
+func TestOnlyTheLastJumpsAreProtected(t *testing.T) {
+	var all []Generation
+	for i := range jumpsMax + 2 {
+		all = append(all, Generation{Made: firstDay.AddDate(i, 0, 0), position: int64(i + 1)})
+	}
+	for _, g := range markJumps(all, firstDay.AddDate(10, 0, 0)) {
+		if want := g.position > 2; g.precedesJump != want {
+			t.Errorf("the backup of %v is protected: %v, want %v", g.Made, g.precedesJump, want)
+		}
+	}
+}
+
+func TestOrderByClock(t *testing.T) {
+	givenUp, current := series{"folder", "shop-aaaaaa" + extension}, series{"folder", "shop-bbbbbb" + extension}
+	wrong, later := firstDay.AddDate(3, 0, 0), firstDay.Add(time.Hour)
+	latest := Generation{Path: current.path(), Made: later}
+	wrongNewest := Generation{Path: givenUp.path(), Made: wrong.Add(time.Hour), InFuture: true}
+	wrongOlder := Generation{Path: givenUp.datedPath(wrong), Made: wrong, InFuture: true}
+	beforeJump := Generation{Path: givenUp.datedPath(firstDay), Made: firstDay}
+
+	byDate := []Generation{wrongNewest, wrongOlder, latest, beforeJump}
+	for i := range byDate {
+		byDate[i].InFuture = false
+	}
+	want := []Generation{latest, wrongNewest, beforeJump, wrongOlder}
+	if got := OrderByClock(byDate, later); !slices.Equal(got, want) {
+		t.Errorf("the order is %+v, want %+v", got, want)
+	}
+}

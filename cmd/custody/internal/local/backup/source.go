@@ -30,9 +30,10 @@ type Source struct {
 	all       []Generation // of the folder, in the order of list; a file that was named comes first
 	offloaded []string
 
-	remembered []Line          // see lineOf
-	datedAhead map[string]bool // the paths that PassOver has given up
-	passedOver error           // the last reason for that
+	remembered []Line           // see lineOf
+	datedAhead map[string]bool  // the paths that PassOver has given up
+	passedOver error            // the last reason for that
+	timeChecks map[string]error // the outcomes of checkLedgerTime, by path
 
 	// Choose sets these.
 	accepted    []time.Time
@@ -42,7 +43,7 @@ type Source struct {
 // OpenSource reads all of a backup, and writes nothing. In a folder it passes over what the key does not open, and
 // leaves it to Choose to find the latest backup.
 func OpenSource(path string, recovery sign.PrivateKey) (*Source, error) {
-	s := &Source{recovery: recovery, datedAhead: map[string]bool{}}
+	s := &Source{recovery: recovery, datedAhead: map[string]bool{}, timeChecks: map[string]error{}}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return s, s.openFolder(path)
 	}

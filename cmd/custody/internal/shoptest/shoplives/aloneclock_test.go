@@ -24,7 +24,7 @@ const (
 // wrongClocks are all refused until a person confirms the date.
 var wrongClocks = []time.Duration{threeYears, 40 * day, -2 * day, -threeYears}
 
-// shiftFile, in a node's folder, has the duration that the node of these tests adds to the clock.
+// shiftFile, in the settings folder, has the duration that the node of these tests adds to the clock.
 const shiftFile = "clock-shift"
 
 var buildShiftableNode sync.Once
@@ -32,14 +32,20 @@ var buildShiftableNode sync.Once
 // useShiftableNode puts a custodyd that obeys shiftFile first on the PATH. The released program has no such setting.
 func useShiftableNode(t *testing.T) {
 	buildShiftableNode.Do(func() {
-		const source = "cmd/custodyd/selfkept.go"
-		overlay := mistaketest.Overlay(t,
-			mistaketest.Edit{File: source, Old: `"os/signal"`, New: `"os"; "os/signal"`},
-			mistaketest.Edit{File: source, Old: "Clock: time.Now,", New: `Clock: func() time.Time {
-				text, _ := os.ReadFile(d.Path("` + shiftFile + `"))
+		const run, restore = "cmd/custodyd/selfkept.go", "cmd/custodyd/internal/alone/found.go"
+		// clock returns the source of a shifted clock. settings is an expression for the settings folder.
+		clock := func(settings string) string {
+			return `func() time.Time {
+				text, _ := os.ReadFile(` + settings + ` + "/` + shiftFile + `")
 				shift, _ := time.ParseDuration(string(text))
 				return time.Now().Add(shift)
-			},`})
+			}`
+		}
+		overlay := mistaketest.Overlay(t,
+			mistaketest.Edit{File: run, Old: `"os/signal"`, New: `"os"; "os/signal"`},
+			mistaketest.Edit{File: run, Old: "Clock: time.Now,", New: "Clock: " + clock(`string(d) + "/../../.."`) + ","},
+			mistaketest.Edit{File: restore, Old: `"os"`, New: `"os"; "strings"`},
+			mistaketest.Edit{File: restore, Old: "RecordedAt, time.Now())", New: "RecordedAt, " + clock(`strings.Split(string(d), "/starting/")[0]`) + "())"})
 		folder := filepath.Join(programtest.Dir(t), "shiftable") + string(filepath.Separator)
 		build := exec.Command("go", "build", overlay, "-ldflags=-w", "-o", folder, "./cmd/custodyd")
 		build.Dir = mistaketest.Root(t)
@@ -66,9 +72,7 @@ func (s *loneShop) setClock(shift time.Duration) {
 	s.stopNodes()
 	s.shift = shift
 	s.steps = append(s.steps, "     the clock is off by "+shift.String())
-	for _, dir := range must(filepath.Glob(account.ProfileDir(s.home, "*/"+account.NodeFolder))) {
-		noError(os.WriteFile(filepath.Join(dir, shiftFile), []byte(shift.String()), 0o600))
-	}
+	noError(os.WriteFile(filepath.Join(s.home, shiftFile), []byte(shift.String()), 0o600))
 }
 
 func (s *loneShop) setClockAndConfirm(shift time.Duration) {

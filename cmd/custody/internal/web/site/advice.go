@@ -70,11 +70,13 @@ var NextSteps = map[fault.Code]string{
 	backup.Offloaded: "Choose Download Now for the backup folder in the Finder, and try again. " +
 		"To go on without those files, choose a backup file instead of the folder.",
 	account.DatedAhead: "If the clock is wrong, set it. If it is right, choose Bring back my backup under Change business or recover, " +
-		"with today's date and a folder that has a backup from before the wrong date.",
-	backup.Newer:     bringBackOrGoOn,
-	backup.BookOlder: bringBackOrGoOn,
-	book.Missing:     bringBackOrGoOn,
-	book.Replaced:    "Choose that profile under Change business or recover.",
+		"with today's date and a folder that has a backup from before the wrong date. " +
+		"Without such a backup, a new computer can still read the records: set its clock to the date of that entry while you bring them back.",
+	dealer.GoodsDatedAhead: "If the clock is wrong, set it. If it is right, try again after that time; other goods can be sold and changed now.",
+	backup.Newer:           bringBackOrGoOn,
+	backup.BookOlder:       bringBackOrGoOn,
+	book.Missing:           bringBackOrGoOn,
+	book.Replaced:          "Choose that profile under Change business or recover.",
 	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
