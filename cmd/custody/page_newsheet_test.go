@@ -58,7 +58,21 @@ func TestPageReplacesALostSheet(t *testing.T) {
 	sure(0, os.WriteFile(sheet, []byte(key), 0o600))
 	commands.run("recover", sheet, "--backup", drive, "--work-factor=4")
 	shop.Click("Go to Backup")
-	shop.Shows("corner-shop-2")
-	shop.Click("Go back to these records", "Go back to them", "Backup")
-	shop.Hides("corner-shop-2")
+	shop.Click("Today")
+	shop.Shows("Choose the restored records")
+	shop.Hides("Add goods", "Import a list", "Next step", "Join an association", "profile")
+	shop.Click("Go back to these records", "Go back to them", "Today")
+	shop.Hides("Choose the restored records")
+	shop.Shows("Add goods")
+}
+
+func TestPageChecksTypedPassphraseDespiteFile(t *testing.T) {
+	t.Parallel()
+	shop := newClickedComputer(t, browsertest.New(t))
+	file := filepath.Join(t.TempDir(), "passphrase")
+	sure(0, os.WriteFile(file, []byte(pagePassphrase), 0o600))
+	shop.env = append(shop.env, "CUSTODY_PASSPHRASE_FILE="+file)
+	shop.doubleClick()
+	shop.startsAlone("Corner Shop")
+	shop.replacesSheet()
 }

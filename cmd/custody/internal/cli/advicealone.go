@@ -13,10 +13,13 @@ import (
 const NewSheetAdvice = "If your sheet is lost and you still know your passphrase, 'custody recover --new-sheet FILE' makes a new one."
 
 var aloneAdvice = advice{
-	account.ClockJumped:   "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
-	account.NoRoom:        "Your records are safe. Free 300 MB or more, and try again.",
-	account.RecordsClosed: "If they are damaged, 'custody recover --backup FOLDER' brings your backup back.",
-	enroll.SheetReplaced:  NewSheetAdvice,
+	account.ClockJumped:      "If the clock is wrong, set it. If it is right, run 'custody start --today YYYY-MM-DD' with today's date.",
+	account.NoRoom:           "Your records are safe. Free 300 MB or more, and try again.",
+	account.RecordsClosed:    "If they are damaged, 'custody recover --backup FOLDER' brings your backup back.",
+	enroll.SheetReplaced:     NewSheetAdvice,
+	enroll.SheetDateDoubtful: "Nothing was changed. If the clock is wrong, set it. If it is right, add --yes.",
+	enroll.SheetDatedAhead: setClock + "find that sheet, and run 'custody recover --backup FILE --today YYYY-MM-DD' with it. " +
+		"Without that sheet, no restore helps: the computer that has the records can still read them, and 'custody start' with another name begins new ones.",
 	backup.SheetUnusable:  "'custody recover --new-sheet FILE' makes a new sheet, with your passphrase.",
 	enroll.AlreadyStarted: "'custody profile use $profile' has commands act for it.",
 	dealer.CarriedOver:    "Switch to it with 'custody profile use NAME'. If goods are missing there, run 'custody join --carry'.",

@@ -28,6 +28,7 @@ const (
 // Codes of the errors of recovery.
 const (
 	SheetReplaced    fault.Code = "sheet-replaced"
+	SheetDatedAhead  fault.Code = "sheet-dated-ahead"
 	SheetIncomplete  fault.Code = "sheet-incomplete"
 	PaperKeyMistyped fault.Code = "paper-key-mistyped"
 	SheetMistyped    fault.Code = "sheet-mistyped"

@@ -68,6 +68,11 @@ func (plan *JoinPlan) renew(p *pendingJoin, folder string, applicant Applicant) 
 	a := plan.account.Fork(prompt)
 	a.Use(plan.lost)
 	defer a.Close()
+	if typed := applicant.Key.Passphrase; typed != nil { // an agent or a passphrase file would let a wrong one pass
+		if _, err := a.DecryptKeyWith(slices.Clone(typed)); err != nil {
+			return err
+		}
+	}
 	key, err := a.OpenKey()
 	if err != nil {
 		return err

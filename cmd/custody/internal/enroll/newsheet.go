@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -13,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -21,6 +24,8 @@ import (
 type NewSheetPlan struct {
 	Sheet RecoverySheet
 	KeyID string // of the sheet's key; it is no secret
+	// Warnings are to be shown before the sheet. Commit needs their approval.
+	Warnings []dealer.Warning
 
 	record     *backup.Sheet
 	earlier    *backup.Sheet // nil while the shop has its first sheet
@@ -28,9 +33,9 @@ type NewSheetPlan struct {
 	revocation *ledger.SignedEvent // of the earlier sheet's key, where the rules allow that
 }
 
-// PlanNewSheet makes a sheet, and signs what puts it in force. It always asks for the passphrase, because the sheet
-// outlasts an unlocked key.
-func PlanNewSheet(ctx context.Context, a *account.Account) (*NewSheetPlan, error) {
+// PlanNewSheet makes a sheet, and signs what puts it in force. It always needs the passphrase, because the sheet
+// outlasts an unlocked key. If passphrase is nil, the account's passphrase file or prompt gives it.
+func PlanNewSheet(ctx context.Context, a *account.Account, passphrase []byte) (*NewSheetPlan, error) {
 	node := a.OwnNode()
 	if node == nil || a.Profile == nil || a.Profile.Sample {
 		return nil, fault.New(fault.Invalid, "", "only a shop that keeps its records alone, on this computer, makes its own new sheet; a member asks its association")
@@ -47,7 +52,16 @@ func PlanNewSheet(ctx context.Context, a *account.Account) (*NewSheetPlan, error
 	if err != nil {
 		return nil, err
 	}
-	working, err := a.DecryptKey()
+	warnings, err := dateWarnings(ctx, s.Client, s.OwnBackup, a.Now())
+	if err != nil {
+		return nil, err
+	}
+	var working keyfile.Key
+	if passphrase != nil {
+		working, err = a.DecryptKeyWith(passphrase)
+	} else {
+		working, err = a.DecryptKey()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -61,16 +75,36 @@ func PlanNewSheet(ctx context.Context, a *account.Account) (*NewSheetPlan, error
 	if err != nil {
 		return nil, err
 	}
-	p := &NewSheetPlan{KeyID: ledger.KeyIDText(key.Public().ID())}
+	p := &NewSheetPlan{KeyID: ledger.KeyIDText(key.Public().ID()), Warnings: warnings}
 	p.Sheet = RecoverySheet{
 		Business: BusinessName(a), Key: EncodePaperKey(key), Party: s.Party.String(),
-		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(),
+		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(), Made: a.Now(),
 	}
 	p.earlier, _ = backup.ReadSheet(node.Dir) // a new sheet is also the cure for a damaged file
 	if p.record, err = backup.NewSheet(key.Public(), working.ReferenceSecret); err != nil {
 		return nil, err
 	}
+	p.record.Made = p.Sheet.Made
+	p.record.Succeed(p.earlier)
 	return p, p.sign(author, key, own.Party)
+}
+
+// dateWarnings warns of a clock that may be far ahead. A restore undoes other entries with a wrong date, but the
+// backups from before a new sheet need the sheet that was lost.
+func dateWarnings(ctx context.Context, c *client.Client, keeper *backup.Keeper, now time.Time) ([]dealer.Warning, error) {
+	status, err := c.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	last, paused := keeper.LastUseBeforePause(time.UnixMilli(int64(status.LedgerTimeMs)))
+	if !paused {
+		return nil, nil
+	}
+	const layout = "January 2, 2006"
+	message := fmt.Sprintf("This computer says that today is %s, but your records show a long pause after %s. Check the date on a calendar. "+
+		"If you make a sheet under a date in the future, nothing can be signed until shortly before that date, and only the old sheet could undo that.",
+		now.Format(layout), last.In(now.Location()).Format(layout))
+	return []dealer.Warning{{Code: SheetDateDoubtful, Message: message}}, nil
 }
 
 // sign adds the new sheet's key, and revokes that of an earlier replacement. Only the first sheet's key can revoke
@@ -105,7 +139,10 @@ type NewSheet struct {
 
 // Commit puts the sheet in force, and writes a backup that it opens. After an error, the old sheet is still in force.
 // The account must be for the same profile as the plan's, and needs no passphrase.
-func (p *NewSheetPlan) Commit(ctx context.Context, a *account.Account) (*NewSheet, error) {
+func (p *NewSheetPlan) Commit(ctx context.Context, a *account.Account, approval Approval) (*NewSheet, error) {
+	if err := approval.check(p.Warnings); err != nil {
+		return nil, err
+	}
 	s, err := openShop(a)
 	if err != nil {
 		return nil, err
@@ -168,7 +205,8 @@ func (r *NewSheet) Notes() []string {
 	if r.OldKeyRevoked {
 		notes = append(notes, "The key of the old sheet is revoked.")
 	} else {
-		notes = append(notes, "This program no longer accepts the old sheet for these records. Its key is not revoked on the ledger, "+
+		notes = append(notes, "This program no longer accepts the old sheet for these records, unless you name an older backup file to go back to. "+
+			"Its key is not revoked on the ledger, "+
 			"so somebody who has both that sheet and access to this computer could still use it with another program.")
 	}
 	notes = append(notes, "Every backup from before now still needs the sheet of its time, also on other drives. "+

@@ -57,6 +57,10 @@ type Recovered struct {
 	// Unread and Offloaded are backups that may have later records, but could not be compared. See backup.Choice.
 	Unread    []backup.Generation `json:"unread,omitempty"`
 	Offloaded []string            `json:"offloaded,omitempty"`
+	// NeedOtherSheet are undamaged backups that may have later records, but were written for another sheet of the shop.
+	NeedOtherSheet []backup.Generation `json:"need_other_sheet,omitempty"`
+	// NewerSheetVoid says that the restore went back behind the sheet that was in force. That sheet opens no later backup.
+	NewerSheetVoid bool `json:"newer_sheet_void,omitzero"`
 }
 
 // Commit saves the new key, adds it to the party, installs it, and revokes the others last, so it may stop anywhere.
@@ -79,7 +83,7 @@ func (r *RecoveryPlan) Commit(ctx context.Context, approval Approval) (*Recovere
 		if err := r.useOwnRecords(ctx, result); err != nil {
 			return nil, err
 		}
-		if secret, err = r.ownReferenceSecret(); err != nil {
+		if secret, err = r.ownReferenceSecret(result); err != nil {
 			return nil, err
 		}
 	}

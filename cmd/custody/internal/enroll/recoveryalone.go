@@ -21,7 +21,7 @@ import (
 func (r *RecoveryPlan) checkBackup() error {
 	source, err := backup.OpenSource(r.request.Backup, r.key)
 	if err != nil {
-		return err
+		return r.explainWrongSheet(err)
 	}
 	r.backup = source
 	r.genesis = source.Genesis
@@ -74,8 +74,11 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 		return err
 	}
 	result.OtherLines = choice.Others
-	result.Unread = choice.Unread
+	result.NeedOtherSheet, result.Unread = r.splitUnread(choice.Unread)
 	result.Offloaded = choice.Offloaded
+	if result.NewerSheetVoid, err = r.checkSheetInForce(s.node); err != nil {
+		return err
+	}
 	if err := account.SaveFile(filepath.Join(s.dir, unfinishedMark), nil); err != nil {
 		return err
 	}
@@ -88,6 +91,9 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 	result.RestoredAsOf = r.backup.Made
 	result.RestoredFrom = r.backup.Path
 	result.Generations = r.backup.Generations()
+	for i, g := range result.Generations {
+		result.Generations[i].Damaged = g.Damaged && !r.backup.NeedsOtherSheet(g)
+	}
 	s.PartyText = r.Party.String() // there is no key yet
 	if err := s.addProfile(ctx, cmp.Or(BusinessName(s.Account), r.Business, r.backup.ProfileName(), result.EarlierProfile)); err != nil {
 		return err
@@ -101,6 +107,9 @@ func (r *RecoveryPlan) useOwnRecords(ctx context.Context, result *Recovered) err
 func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Choice, error) {
 	for {
 		choice, err := r.backup.Choose(ctx, r.account, s.dir)
+		if fault.CodeOf(err) == account.DatedAhead {
+			return choice, r.explainDatedAhead(err)
+		}
 		if err != nil {
 			return choice, err
 		}
@@ -110,6 +119,9 @@ func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Cho
 		err = s.createNode(ctx, r.Party, "restore")
 		if fault.CodeOf(err) != account.DatedAhead {
 			return choice, err
+		}
+		if sheet, _ := backup.ReadSheet(s.node.Dir); r.isFromTheFuture(sheet) { // then so are all of its backups
+			return choice, r.errSheetDatedAhead(err)
 		}
 		if err := r.backup.PassOver(err); err != nil {
 			return choice, err
@@ -121,12 +133,13 @@ func (r *RecoveryPlan) unpackLatest(ctx context.Context, s *staging) (backup.Cho
 }
 
 // ownReferenceSecret returns the secret of a shop on its own, whose records the account has by now.
-func (r *RecoveryPlan) ownReferenceSecret() ([]byte, error) {
+func (r *RecoveryPlan) ownReferenceSecret(result *Recovered) ([]byte, error) {
 	node := r.account.OwnNode()
 	var err error
 	r.replacement, err = checkSheet(node, r.key)
 	if fault.CodeOf(err) == SheetReplaced && r.backup != nil {
 		// An earlier release encrypts to the first sheet even after a replacement. The sheet that opened the backup counts.
+		result.NewerSheetVoid = true
 		err = backup.RemoveSheet(node.Dir)
 	}
 	if err != nil {

@@ -23,6 +23,7 @@ func (r *Recovered) Notes(layout string, compromised bool) (notes []string) {
 		}
 	}
 	if r.SelfKept {
+		notes = r.sheetNotes(layout)
 		for _, g := range r.Unread {
 			say(true, "The backup %s, from %s, may have later records, but is damaged or does not open with this sheet.",
 				words.OneLine(g.Path), g.Made.Local().Format(layout))

@@ -52,5 +52,8 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	if err != nil {
 		return sheet, err
 	}
+	if replacement != nil {
+		sheet.Made = replacement.Made
+	}
 	return sheet, s.Settings.NoteSheetPrinted(members)
 }

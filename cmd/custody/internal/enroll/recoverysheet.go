@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -20,14 +21,29 @@ type RecoverySheet struct {
 	Ledger, Fingerprint  string
 	Association          string
 	Nodes                []string // host:port
+	// Made is set only on a sheet that replaces earlier ones. It is for people, so ParseRecoverySheet leaves it out.
+	Made time.Time `json:",omitzero"`
 }
+
+// MadeText returns Made as it is printed, or "" for a first sheet. The time tells apart two sheets of one day.
+func (s RecoverySheet) MadeText() string {
+	if s.Made.IsZero() {
+		return ""
+	}
+	return s.Made.Format(sheetDateLayout)
+}
+
+const sheetDateLayout = "2006-01-02 15:04:05"
 
 // SelfKept reports whether the sheet needs a backup file in place of a node.
 func (s RecoverySheet) SelfKept() bool { return selfkept.Is(s.Ledger) }
 
 // NewRecoverySheet fills one in. Nodes are tried before those of the members.
 func NewRecoverySheet(r *Request, key, ledgerName string, members client.Members, association string, nodes ...string) RecoverySheet {
-	return RecoverySheet{r.LegalName.Value, key, r.Party.String(), ledgerName, r.Ledger.Fingerprint(), association, withNodesOf(members, nodes)}
+	return RecoverySheet{
+		Business: r.LegalName.Value, Key: key, Party: r.Party.String(), Ledger: ledgerName, Fingerprint: r.Ledger.Fingerprint(),
+		Association: association, Nodes: withNodesOf(members, nodes),
+	}
 }
 
 func withNodesOf(members client.Members, nodes []string) []string {

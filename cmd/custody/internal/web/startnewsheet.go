@@ -23,10 +23,9 @@ func (v *startVisit) planNewSheet() (string, error) {
 	if passphrase == "" {
 		return "", fault.New(fault.Missing, "passphrase", "type your passphrase")
 	}
-	a := page.Account.Fork(func(string) ([]byte, error) { return []byte(passphrase), nil })
+	a := page.Account.Fork(account.NoPrompt)
 	defer a.Close()
-	a.PassphrasePath = ""
-	plan, err := enroll.PlanNewSheet(v.r.Context(), a)
+	plan, err := enroll.PlanNewSheet(v.r.Context(), a, []byte(passphrase))
 	if err != nil {
 		return "", err
 	}
@@ -50,9 +49,10 @@ func (v *startVisit) commitNewSheet() (string, error) {
 	if v.Value("printed") != plan.KeyID { // an old tab cannot confirm a sheet that it does not show
 		return "", fault.New(enroll.SheetNotShown, "printed", "print this sheet or copy it by hand, then check the box")
 	}
+	approval := enroll.Accept(fault.Code(v.Value("accepted")))
 	a := v.accountOf(v.newSheet.profile)
 	defer a.Close()
-	result, err := plan.Commit(v.host.ctx, a) // a closed tab does not stop it halfway
+	result, err := plan.Commit(v.host.ctx, a, approval) // a closed tab does not stop it halfway
 	if err != nil {
 		return "", err
 	}

@@ -3,10 +3,12 @@ package admin
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -67,6 +69,11 @@ func Profile(a *cli.App) *cobra.Command {
 	return cmd
 }
 
+type wentBack struct {
+	cli.Said
+	*enroll.WentBack
+}
+
 func useProfileCommand(a *cli.App) *cobra.Command {
 	var instead bool
 	cmd := &cobra.Command{
@@ -83,10 +90,16 @@ func useProfileCommand(a *cli.App) *cobra.Command {
 				return fault.New(fault.Missing, "", "name the profile to go back to; 'custody profile list' shows them")
 			}
 			a.Use(profile)
-			if err := a.ReplaceOtherCopies(cmd.Context()); err != nil {
+			result, err := enroll.GoBack(cmd.Context(), &a.Account)
+			if err != nil {
 				return err
 			}
-			return a.Say("You work with %s again. It lacks what you entered in other copies of your records, which can now only be read.", profile.Name)
+			lines := []string{"You work with " + profile.Name + " again. It lacks what you entered in other copies of your records, which can now only be read."}
+			lines = append(lines, result.Notes()...)
+			if result.NewerBackup {
+				lines = append(lines, "To confirm that, run 'custody book status --dismiss'.")
+			}
+			return a.Print(wentBack{cli.Said{Done: strings.Join(lines, "\n")}, result})
 		}),
 	}
 	cmd.Flags().BoolVar(&instead, "instead", false, "for a shop on its own: go back to records that a restore replaced, and close the restored ones")

@@ -43,7 +43,7 @@ If such a shop has lost its sheet and still knows its passphrase, --new-sheet ma
 ` + revocationHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("new-sheet") {
-				return replaceSheet(a, newSheet, args)
+				return replaceSheet(a, newSheet, r.yes, args)
 			}
 			if list {
 				return listBackups(a, request.Backup, args)

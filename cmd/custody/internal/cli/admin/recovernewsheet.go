@@ -13,22 +13,34 @@ import (
 )
 
 // replaceSheet is 'custody recover --new-sheet'.
-func replaceSheet(a *cli.App, path string, args []string) error {
+func replaceSheet(a *cli.App, path string, yes bool, args []string) error {
 	if path == "" || len(args) > 0 {
 		return fault.New(fault.Invalid, "new-sheet", "name one new file for the sheet; the old sheet is not needed")
 	}
 	if err := cli.MustBeNew(path); err != nil {
 		return err
 	}
-	plan, err := enroll.PlanNewSheet(a.Context(), &a.Account)
+	plan, err := enroll.PlanNewSheet(a.Context(), &a.Account, nil)
 	if err != nil {
 		return err
+	}
+	for _, w := range plan.Warnings {
+		if !yes && !a.Interactive() {
+			return fault.New(w.Code, "", "%s", w.Message)
+		}
+		fmt.Fprintln(a.Err, "Attention:", w.Message)
+		if yes {
+			continue
+		}
+		if err := a.Confirm("Is that today's date?"); err != nil {
+			return err
+		}
 	}
 	// The file comes first, so that no backup ever needs a sheet that nobody has.
 	if err := keyfile.WriteNew(path, []byte(businessSheetText(plan.Sheet)), 0o600); err != nil {
 		return fmt.Errorf("the new sheet cannot be written, so nothing was changed; name another place: %w", err)
 	}
-	result, err := plan.Commit(a.Context(), &a.Account)
+	result, err := plan.Commit(a.Context(), &a.Account, enroll.Accept(enroll.SheetDateDoubtful))
 	if err != nil {
 		return errors.Join(err, os.Remove(path))
 	}

@@ -17,15 +17,26 @@ a forgotten passphrase, and nothing else opens your backup. Show it to nobody.
   party id       %s
   ledger         %s
   fingerprint    %s
-
+%s
 For a new passphrase, type 'custody recover', and answer from this sheet.
 On a new computer you need your backup too: type 'custody recover --backup FOLDER'.
+`
+
+// replacementLines go on a sheet that is not the shop's first. No line may begin like one that a release parses.
+const replacementLines = `  made on        %s
+
+This sheet replaces all earlier sheets of this shop. Backups from before that date
+still need the sheet of their time.
 `
 
 // businessSheetText returns a recovery sheet as it is printed and saved.
 func businessSheetText(s enroll.RecoverySheet) string {
 	if s.SelfKept() {
-		return fmt.Sprintf(ownSheet, s.Business, s.Key, s.Party, s.Ledger, s.Fingerprint)
+		replacement := ""
+		if made := s.MadeText(); made != "" {
+			replacement = fmt.Sprintf(replacementLines, made)
+		}
+		return fmt.Sprintf(ownSheet, s.Business, s.Key, s.Party, s.Ledger, s.Fingerprint, replacement)
 	}
 	return fmt.Sprintf(`RECOVERY SHEET
 

@@ -126,13 +126,21 @@ func (a *Account) closeKey() {
 func (a *Account) DecryptKey() (keyfile.Key, error) { return a.decrypt(a.Prompt) }
 
 func (a *Account) decrypt(prompt keyfile.Prompt) (keyfile.Key, error) {
-	file, err := a.KeyFile()
-	if err != nil {
+	if _, err := a.KeyFile(); err != nil { // before anybody is asked
 		return keyfile.Key{}, err
 	}
 	passphrase, err := keyfile.Passphrase(a.PassphrasePath, prompt)
 	if err != nil {
 		return keyfile.Key{}, fmt.Errorf("passphrase of %s: %w", a.KeyPath, err)
+	}
+	return a.DecryptKeyWith(passphrase)
+}
+
+// DecryptKeyWith opens the key file with a passphrase that a person has typed. It ignores any passphrase file.
+func (a *Account) DecryptKeyWith(passphrase []byte) (keyfile.Key, error) {
+	file, err := a.KeyFile()
+	if err != nil {
+		return keyfile.Key{}, err
 	}
 	if err := a.CheckInUse(); err != nil { // a restore may have ended while the prompt waited
 		return keyfile.Key{}, err

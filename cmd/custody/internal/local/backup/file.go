@@ -200,8 +200,8 @@ func read(file *io.SectionReader, recovery sign.PrivateKey, each func(name strin
 	}
 	opened, err := age.Decrypt(message, mail.IdentityOf(recovery))
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
-		return h, fault.New(WrongSheet, "backup", "this sheet does not open the backup, which needs the one with the fingerprint %.29q; "+
-			"if this sheet has that fingerprint, the file is damaged, or needs the sheet that you had when it was written", h.Fingerprint)
+		return h, fault.New(WrongSheet, "backup", "this sheet does not open the backup, which needs the sheet that its shop had when it was written, "+
+			"or is damaged; all sheets of that shop have the fingerprint %.29q", h.Fingerprint).With("fingerprint", h.Fingerprint)
 	}
 	if err != nil {
 		return h, errDamaged

@@ -35,6 +35,10 @@ type Sheet struct {
 	// Secret is the shop's keyfile.Key.ReferenceSecret, encrypted to Key. It came from the first sheet's key, and
 	// must stay the same, or the ledger would no longer recognize the stock numbers.
 	Secret []byte `json:"secret"`
+	// Made is the date that is printed on the sheet.
+	Made time.Time `json:"made,omitzero"`
+	// Earlier are the public keys of the replacement sheets that came before this one.
+	Earlier [][]byte `json:"earlier,omitempty"`
 }
 
 // NewSheet returns the Sheet of a key.
@@ -78,6 +82,21 @@ func RemoveSheet(d ownnode.Dir) error { return durable.RemoveAll(d.Path(sheetFil
 
 // Has reports whether key is the sheet's. It accepts a nil Sheet.
 func (s *Sheet) Has(key []byte) bool { return s != nil && bytes.Equal(s.Key, key) }
+
+// Succeed records that the sheet takes the place of another. A nil Sheet stands for the first one.
+func (s *Sheet) Succeed(earlier *Sheet) {
+	if earlier != nil {
+		s.Earlier = append(slices.Clone(earlier.Earlier), earlier.Key)
+	}
+}
+
+// Follows reports whether the sheet is the other sheet or one of its successors. A nil Sheet stands for the first one.
+func (s *Sheet) Follows(other *Sheet) bool {
+	if other == nil {
+		return true
+	}
+	return s != nil && (other.Has(s.Key) || slices.ContainsFunc(s.Earlier, other.Has))
+}
 
 // IsCurrent reports whether a key of the shop is that of its recovery sheet. A nil Sheet stands for the first one.
 func (s *Sheet) IsCurrent(key *custodyv1.KeyView) bool {
@@ -123,6 +142,38 @@ func (k *Keeper) UseSheet(ctx context.Context, sheet *Sheet) (earlier []time.Tim
 		return account.SaveFile(k.node.Path(sheetFile), text)
 	})
 	return earlier, lockedErr
+}
+
+// LastUseBeforePause looks for a sign that the clock is far ahead: a long pause in the records that has ended
+// only now or lately. It returns the time at which that pause began. ledgerTime is that of the last entry.
+func (k *Keeper) LastUseBeforePause(ledgerTime time.Time) (last time.Time, found bool) {
+	now := k.now()
+	if now.Sub(ledgerTime) > ownnode.NotAfter {
+		return ledgerTime, true
+	}
+	// An entry under the wrong date has moved the ledger's time too, but the backups still show the pause.
+	dates := []time.Time{now, ledgerTime}
+	for _, g := range k.generations(loadState(k.node.Dir)) {
+		dates = append(dates, g.Made)
+	}
+	dates = slices.DeleteFunc(dates, now.Before)
+	slices.SortFunc(dates, func(a, b time.Time) int { return b.Compare(a) })
+	for i := 1; i < len(dates) && now.Sub(dates[i-1]) <= ownnode.AheadMax; i++ {
+		if dates[i-1].Sub(dates[i]) > ownnode.NotAfter {
+			return dates[i], true
+		}
+	}
+	return time.Time{}, false
+}
+
+// IsFolder reports whether a folder was named, and not one file.
+func (s *Source) IsFolder() bool { return s.isFolder }
+
+// NeedsOtherSheet reports whether a backup is undamaged, but was written for another sheet.
+func (s *Source) NeedsOtherSheet(g Generation) bool {
+	// Version 1 has no checksum that would rule out damage, and is older than replacement sheets.
+	h, err := readFile(g.Path, s.recovery, func(string, io.Reader) error { return nil })
+	return fault.CodeOf(err) == WrongSheet && h.format != formatV1
 }
 
 // Among returns the shop's backups in its folder that have one of the times.

@@ -56,8 +56,8 @@ func (s *loneShop) replaceSheet() {
 	a := newAccount(s.home)
 	defer a.Close()
 	noError(a.ChooseProfile())
-	plan := must(enroll.PlanNewSheet(ctx, a))
-	result := must(plan.Commit(ctx, a))
+	plan := must(enroll.PlanNewSheet(ctx, a, nil))
+	result := must(plan.Commit(ctx, a, enroll.Accept(enroll.SheetDateDoubtful)))
 	require(result.Backup != "", "a new sheet comes without a backup: %+v", result)
 
 	lost := s.sheet

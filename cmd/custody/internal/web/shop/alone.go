@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -68,10 +69,15 @@ func goOn(t *task) error {
 }
 
 func useAgain(t *task) error {
-	if err := t.Account.ReplaceOtherCopies(t.Ctx); err != nil {
+	result, err := enroll.GoBack(t.Ctx, t.Account)
+	if err != nil {
 		return err
 	}
-	t.Text = "You work with these records again."
+	sentences := append([]string{"You work with these records again."}, result.Notes()...)
+	if result.NewerBackup {
+		sentences = append(sentences, "To confirm that, choose Go on with the records as they are, under Backup.")
+	}
+	t.Text = strings.Join(sentences, " ")
 	t.server.Sync(site.NodePatience) // Today shows the warnings of the last sync
 	return nil
 }

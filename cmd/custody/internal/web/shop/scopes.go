@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -54,17 +56,23 @@ func forReaders(name string) bool {
 type offer struct {
 	scopes   ledger.Scopes
 	selfKept bool
+	replaced bool // by a restore, so the records can only be read
 }
 
 // formsWithOthers take somebody else on the ledger.
 const formsWithOthers = "share contact notices countersign close-draft open-shipment answer-shipment receive decline " +
 	"invite-computer admit-computer remove-computer"
 
-func (s *server) offer() offer { return offer{s.scopes(), s.Dealer.IsSelfKept()} }
+func (s *server) offer() offer {
+	return offer{scopes: s.scopes(), selfKept: s.Dealer.IsSelfKept(), replaced: s.Account.CheckInUse() != nil}
+}
 
 func (o offer) check(form string) error {
 	if o.selfKept && slices.Contains(strings.Fields(formsWithOthers), form) {
 		return dealer.ErrSelfKept
+	}
+	if o.replaced && !forReaders(form) && form != "use-again" {
+		return fault.New(book.Replaced, "", "a restore has replaced these records")
 	}
 	return checkForm(o.scopes, form)
 }
@@ -74,6 +82,7 @@ func scopeFuncs(o offer) template.FuncMap {
 	return template.FuncMap{
 		"may":      func(name string) bool { return o.check(name) == nil },
 		"selfKept": func() bool { return o.selfKept },
+		"replaced": func() bool { return o.replaced },
 		"notice":   func() string { return selfkept.Notice },
 		"actions": func(l *dealer.Line) []*form {
 			return slices.DeleteFunc(actionsFor(l), func(f *form) bool { return o.check(f.Name) != nil })

@@ -21,6 +21,7 @@ import (
 
 const (
 	bringBackOrGoOn = "Choose Backup under Settings to bring back your backup, or to go on without it."
+	recordsReplaced = "A restore has replaced these records. You can only read them."
 	checkTheStone   = "Check the stone against its report."
 )
 
@@ -72,11 +73,14 @@ var NextSteps = map[fault.Code]string{
 	account.DatedAhead: "If the clock is wrong, set it. If it is right, choose Bring back my backup under Change business or recover, " +
 		"with today's date and a folder that has a backup from before the wrong date. " +
 		"Without such a backup, a new computer can still read the records: set its clock to the date of that entry while you bring them back.",
-	dealer.GoodsDatedAhead: "If the clock is wrong, set it. If it is right, try again after that time; other goods can be sold and changed now.",
-	backup.Newer:           bringBackOrGoOn,
-	backup.BookOlder:       bringBackOrGoOn,
-	book.Missing:           bringBackOrGoOn,
-	book.Replaced:          "Choose that profile under Change business or recover.",
+	dealer.GoodsDatedAhead:   "If the clock is wrong, set it. If it is right, try again after that time; other goods can be sold and changed now.",
+	backup.Newer:             bringBackOrGoOn,
+	backup.BookOlder:         bringBackOrGoOn,
+	book.Missing:             bringBackOrGoOn,
+	book.Replaced:            "Choose the restored records under Change business or recover.",
+	enroll.SheetDateDoubtful: "If the clock is wrong, set it, and make the sheet again. If it is right, check the box for the date.",
+	enroll.SheetDatedAhead: "If the clock is wrong, set it. If it is right, find that sheet, and choose a backup file from before the wrong date. " +
+		"Without that sheet, no restore helps: the computer that has the records can still read them, and Start on my own begins new ones under another name.",
 	backup.BookDamaged: "Choose Bring back my backup, on the first screen or under Backup. " +
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",

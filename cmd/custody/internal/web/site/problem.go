@@ -69,6 +69,8 @@ func ProblemOf(reader words.Reader, err error) Problem {
 		return Problem{Text: "Too few associations answer just now.", Next: "Your connection works. Try again later. If it stays so, call your association."}
 	case errors.Is(err, client.ErrUnreachable):
 		return unreachable[reader]
+	case fault.CodeOf(err) == book.Replaced:
+		return Problem{Text: recordsReplaced, Next: NextSteps[book.Replaced]}
 	case book.IsFull(err):
 		return Problem{Text: "The disk is full or failing.", Next: "Your book is as it was; free some space and try again."}
 	case book.IsBusy(err):
