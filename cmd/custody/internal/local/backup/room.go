@@ -87,7 +87,8 @@ func makeRoom(drive Drive, folder string, older []Generation, taken int64, fill 
 func noRoomError(folder string, needed int64, spared []string) error {
 	problem := fmt.Sprintf("the drive of %s is full. The backup needs %.1f MB", folder, float64(needed)/1e6)
 	if len(spared) == 0 {
-		return fault.New(Failed, "", "%s, and deleting your older backups would not make enough room, so none was deleted this time", problem)
+		return fault.New(Failed, "", "%s, and deleting the older backups that this copy of your records has written "+
+			"would not make enough room, so none was deleted this time", problem)
 	}
 	return fault.New(Failed, "", "%s. The last backup before a long gap in the dates (%s) is kept in case the later date is wrong. "+
 		"Deleting your other older backups would not make enough room, so none was deleted this time", problem, strings.Join(spared, ", "))
