@@ -1,6 +1,7 @@
 package dealer
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,7 +81,29 @@ func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
 	return c
 }
 
-// findAnswers follows each contrary answer to the goods that have its material today.
+// HeirsOfLots is like HeirsOf, but begins at the lot that each source was split off. The rest of a lot keeps the lot's
+// number, so an answer that names the lot is kept on that rest. It is also about the parts that were sold or set earlier.
+func (s *Service) HeirsOfLots(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	lotOf := map[ledger.ItemID]ledger.ItemID{}
+	for _, source := range sources {
+		lotOf[source] = splits.LotOf(source)
+	}
+	ofLots, err := s.HeirsOf(slices.Collect(maps.Values(lotOf)))
+	if err != nil {
+		return nil, err
+	}
+	heirs := map[ledger.ItemID][]ledger.ItemID{}
+	for source, lot := range lotOf {
+		heirs[source] = ofLots[lot]
+	}
+	return heirs, nil
+}
+
+// findAnswers follows each contrary answer to the goods that have material of its lot today.
 func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 	if len(p.objections) == 0 {
 		return nil, nil
@@ -89,7 +112,7 @@ func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, erro
 	for place := range p.objections {
 		sources = append(sources, place.Item)
 	}
-	heirs, err := p.service.HeirsOf(sources)
+	heirs, err := p.service.HeirsOfLots(sources)
 	if err != nil {
 		return nil, err
 	}

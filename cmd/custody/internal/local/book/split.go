@@ -88,6 +88,14 @@ func (all Splits) Of(item ledger.ItemID) (chain []Split) {
 	return chain
 }
 
+// LotOf returns the first item of the splits that led to an item, or the item itself.
+func (all Splits) LotOf(item ledger.ItemID) ledger.ItemID {
+	if chain := all.Of(item); len(chain) > 0 {
+		return chain[len(chain)-1].From
+	}
+	return item
+}
+
 // From returns an item and all that was split off it, in no order.
 func (all Splits) From(item ledger.ItemID) []ledger.ItemID {
 	parts := map[ledger.ItemID][]ledger.ItemID{}

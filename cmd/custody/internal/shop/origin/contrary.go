@@ -3,6 +3,7 @@ package origin
 import (
 	"context"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"strings"
 
@@ -42,17 +43,19 @@ func (s *Suppliers) keptAnswers() (keptAnswers, error) {
 	return kept, nil
 }
 
-// about returns the answers on a material, and on each lot that the material was split off. It has each answer once.
-func (k keptAnswers) about(m *Material) []book.ContraryAnswer {
-	answers := slices.Clone(k[m.id()])
-	for _, split := range m.splits {
-		for _, answer := range k[dealer.PartPlace{Item: split.From, Line: m.stableLine}] {
-			if !slices.ContainsFunc(answers, func(other book.ContraryAnswer) bool { return sayTheSame(other, answer) }) {
-				answers = append(answers, answer)
+// byLot returns the answers by the lot that their goods were split off. It has each answer once for a lot.
+func (k keptAnswers) byLot(splits book.Splits) keptAnswers {
+	byText := func(a, b dealer.PartPlace) int { return strings.Compare(a.String(), b.String()) }
+	lots := keptAnswers{}
+	for _, place := range slices.SortedFunc(maps.Keys(k), byText) {
+		lot := dealer.PartPlace{Item: splits.LotOf(place.Item), Line: place.Line}
+		for _, answer := range k[place] {
+			if !slices.ContainsFunc(lots[lot], func(other book.ContraryAnswer) bool { return sayTheSame(other, answer) }) {
+				lots[lot] = append(lots[lot], answer)
 			}
 		}
 	}
-	return answers
+	return lots
 }
 
 // asKept returns a statement in the form in which the book keeps it.
@@ -131,6 +134,11 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 	if err != nil {
 		return nil, err
 	}
+	splits, err := s.book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	onLots := kept.byLot(splits)
 	a := newAnswer(supplier)
 	a.old = true
 	a.AsFindings = true
@@ -138,7 +146,7 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 		if len(items) > 0 && !slices.ContainsFunc(items, m.isIn) {
 			continue
 		}
-		for _, answer := range kept.about(m) {
+		for _, answer := range onLots[dealer.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
 			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
 				Kind: answer.Kind, Countries: answer.Countries, Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,
 			}}
@@ -202,7 +210,7 @@ func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
 			sources = append(sources, place.Item)
 		}
 	}
-	heirs, err := s.core.HeirsOf(sources)
+	heirs, err := s.core.HeirsOfLots(sources)
 	if err != nil {
 		return "", err
 	}

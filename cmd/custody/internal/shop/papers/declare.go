@@ -226,7 +226,10 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		return nil, err
 	}
 	for id, list := range private {
-		isInFiles := func(c summary.Concern) bool { return dealer.IsOfRepairPart(c) && !c.Private() }
+		isInFiles := func(c summary.Concern) bool {
+			isOwnFinding := c.Code == summary.SupplierListed || c.Code == summary.ScreeningFlagged
+			return dealer.IsOfRepairPart(c) && !isOwnFinding
+		}
 		unfiled[id] = unfiled[id].With(slices.DeleteFunc(list, isInFiles)...)
 	}
 	d.Private, d.AllConcerns = d.ForSigner(unfiled)

@@ -109,6 +109,29 @@ func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
 	})
 }
 
+// The lot's number means its rest, which is another item than the stones that were taken from the lot.
+func TestContraryAnswerThatNamesALotReachesWhatWasMadeOfIt(t *testing.T) {
+	b := newBench(t, ledgertest.OnVersion4)
+	b.buy("LOT", Castings, diamond+"count=40 mass=60ct origin=BW")
+	other := b.buy("OTHER", Castings, botswanaStone).Item
+	b.enter("R", "form=piece", shank)
+	b.do(b.Workshop.PlanAddition(t.Context(), b.item("R"), b.pick("LOT=3")))
+	ring, rest := b.item("R"), b.item("LOT").Item
+	b.Do(b.Retail.PlanSale(t.Context(), ring, Order))
+
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}, rest))
+	WantEqual(t, "on the ring", b.contraryCountries(ring.Item), "[[RU]]")
+	WantEqual(t, "on other goods", b.contraryCountries(other), "[]")
+	WantEqual(t, "the ring's link", b.linkRefusal(ring.Item), papers.AnswerNotFiled)
+	WantEqual(t, "the supplier to ask", Must(b.Supplier.WhoContradicts(ring.Item)), Castings)
+	WantEqual(t, "customers to call", len(b.customersToCall()), 1)
+
+	b.RecordAnswer(b.Fresh().Supplier.PlanFindings(t.Context(), Castings, ring.Item))
+	WantEqual(t, "the ring's record after filing", b.freshConcerns(ring.Item).Has(summary.OriginFound), true)
+	WantEqual(t, "the rest's record after filing", b.freshConcerns(rest).Has(summary.OriginFound), true)
+	WantEqual(t, "in the book afterward", b.contraryCountries(ring.Item)+b.contraryCountries(rest), "[][]")
+}
+
 func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	known := b.buy("D-1", Castings, botswanaStone).Item
