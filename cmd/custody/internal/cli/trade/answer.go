@@ -43,10 +43,11 @@ ledger for good, where every later owner sees them.`,
 			typed := slices.ContainsFunc([]string{
 				"source", "countries", "grown-in", "owners", "producer", "refiner", "refiner-id", "file", "invoice", "standing", "by-phone",
 			}, cmd.Flags().Changed)
+			hasOtherTask := typed || use || end
 			switch {
 			case (use || end) && (typed || len(args) > 1) || use && (end || t.Material != "") || end && (run.check || a.DryRun):
 				return cli.Usage(cmd, "--use-standing takes only the supplier, and --end-standing the supplier and --material")
-			case finding && (typed || use || end):
+			case finding && hasOtherTask:
 				return cli.Usage(cmd, "--file-finding takes only the supplier and items; record the answer first")
 			case finding:
 				items, err := itemsNamed(a, args[1:])

@@ -43,7 +43,9 @@ func FuzzReadSheet(f *testing.F) {
 			return
 		}
 		got, err := read.ReferenceSecret(key)
-		if err == nil && !bytes.Equal(got, secret) || err != nil && bytes.Equal(text, sound) {
+		isWrong := err == nil && !bytes.Equal(got, secret)
+		refusesSoundFile := err != nil && bytes.Equal(text, sound)
+		if isWrong || refusesSoundFile {
 			t.Fatalf("the secret is %q, with the error %v", got, err)
 		}
 	})

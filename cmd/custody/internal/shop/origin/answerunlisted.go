@@ -21,7 +21,8 @@ func (r *answerReader) coverUnlisted(materials []*Material, file [sha256.Size]by
 	}
 	for _, m := range materials {
 		reply := r.invoices[[2]string{parse.Key(m.Invoice), m.Name}]
-		if m.Gone || m.Invoice == "" || reply == nil || reply.bad {
+		invoiceIsAnswered := m.Invoice != "" && reply != nil && !reply.bad
+		if m.Gone || !invoiceIsAnswered {
 			continue
 		}
 		lotWasListed := func(split book.Split) bool { return r.asked[dealer.PartPlace{Item: split.From, Line: m.stableLine}] }

@@ -165,7 +165,8 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 
 // isIn reports whether a filing on the material counts for an item.
 func (m *Material) isIn(item ledger.ItemID) bool {
-	return item == m.Item || item == m.Part || m.reach != nil && slices.Contains(m.reach.Sold, item)
+	wasSoldAs := m.reach != nil && slices.Contains(m.reach.Sold, item)
+	return item == m.Item || item == m.Part || wasSoldAs
 }
 
 // weighFinding is weigh for a kept answer that a person has chosen to file.
