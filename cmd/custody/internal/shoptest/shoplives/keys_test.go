@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -140,7 +141,10 @@ func (s *firm) intrude() {
 
 func (c *computer) hasKey() bool {
 	err := c.open().Sync(c.ctx)
-	if !dealer.IsKeyLost(err) {
+
+	// A computer that has never reached the ledger cannot know that it was admitted. Its refusal names both causes.
+	wasNeverUsed := must(c.Book.Synced()) == 0 && errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid})
+	if !dealer.IsKeyLost(err) && !wasNeverUsed {
 		noError(err)
 	}
 	return err == nil
@@ -184,4 +188,16 @@ func (c *computer) ledgerKeys() (keys []string) {
 		keys = append(keys, ledger.KeyIDText(each.Key))
 	}
 	return keys
+}
+
+func TestKeyOfAnUnusedComputerIsLostInARestore(t *testing.T) {
+	c := newCase(t)
+	c.replaceSibling()
+	c = c.sibling() // so that the ledger also loses the computer that lets the new one in
+	c.replaceSibling()
+	c.restoreNode(false)
+	if !c.sibling().hasKey() {
+		t.Error("the new computer has no key after the advice was followed")
+	}
+	c.checkBooks()
 }
