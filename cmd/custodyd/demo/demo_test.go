@@ -55,7 +55,7 @@ var summaryLine = regexp.MustCompile(`(?m)^events [1-9]\d{4}, transfers [1-9]\d{
 func TestDemo(t *testing.T) {
 	suitetest.NeedLong(t)
 	dir, told := played(t)
-	order := regexp.MustCompile(`(?s)Three associations .*gRPC.*refused with\s+[A-Z_]+.*kill -9 .*custody audit .*custody import .*custody answer 'Example Makers' .*custody undo .*` +
+	order := regexp.MustCompile(`(?s)Three associations .*gRPC.*refused\s+with\s+[A-Z_]+.*kill -9 .*custody audit .*custody import .*custody answer 'Example Makers' .*custody undo .*` +
 		`custody shipment send .*custody declare --shipment .*custody paper certificate .*custody answer 'Example Estates' .*mined in Peru.*` + summaryLine.String())
 	if at := order.FindStringIndex(told); at == nil || strings.Count(told[:at[1]], "\n") > 125 {
 		t.Errorf("want the ledger, the jeweler's steps and then the summary line, in at most 125 lines:\n%s", told)
