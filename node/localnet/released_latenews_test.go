@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,12 @@ func releasedLateNews(t *testing.T, commit string) {
 			t.Fatal(err)
 		}
 	}).holds(r.Size, r.Root)
+
+	// The release gave the gold of the recorded karat here, although the book corrects it to 14K.
+	for stock, profile := range map[string]string{"S-0002": shop, "R-1": north} {
+		r.excuse("part_details", "show", stock)
+		r.says(`{"part_details": [{"origins": [{"micrograms": 2340000}, {}]}, {}]}`, "show", stock, profile)
+	}
 	r.again("read")
 	r.says(`{"part_details": [{"origins": [{"countries": ["CA"]}]}]}`, "show", "S-0001", shop)
 
@@ -42,6 +49,25 @@ func releasedLateNews(t *testing.T, commit string) {
 	const node = "--node=unix:guild-a/data/client.sock"
 	r.auditFromReleasedState(node)
 	r.says(`{"ok": true}`, "audit", node, "--summaries", "melee.summary")
+}
+
+// excuse takes a field out of the results of a command, because the release gave a wrong value.
+func (r *released) excuse(field string, command ...string) {
+	for i, result := range r.Results.Results {
+		if len(result.Arguments) < len(command) || !slices.Equal(result.Arguments[:len(command)], command) {
+			continue
+		}
+		var fields map[string]json.RawMessage
+		if err := json.Unmarshal(result.Output, &fields); err != nil {
+			r.t.Fatal(err)
+		}
+		delete(fields, field)
+		rest, err := json.Marshal(fields)
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		r.Results.Results[i].Output = rest
+	}
 }
 
 // continueAPI checks that tokens, idempotency keys and the cursor of events hold as the release left them.
