@@ -53,8 +53,8 @@ func (a *arrivals) of(l *dealer.Line) (arrival, error) {
 		return arrival{bought: format.ISODay(at)}, nil
 	}
 	view := l.View
-	if splits := a.descents.Of(l.ID); len(splits) > 0 {
-		rows, err := a.book.Rows(book.WithID(splits[len(splits)-1].From))
+	if lot := a.descents.LotOf(l.ID); lot != l.ID {
+		rows, err := a.book.Rows(book.WithID(lot))
 		if len(rows) == 0 {
 			return arrival{}, err
 		}
