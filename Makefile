@@ -73,7 +73,7 @@ screenshots: ## retake the pictures in docs/images from the running product; nee
 bench-page: ## time the shop's page with 20,000 pieces that have photos, and the check page; needs Chromium
 	CUSTODY_LARGE_STOCK=1 go test -count=1 -p 1 -v -timeout 30m -run 'TestLargeStockPage|TestCheckPage' ./cmd/custody ./cmd/custodyd/demo
 
-bench-shop: build ## time lists, screening and declaring in a shop on its own with ITEMS rings; on Linux
+bench-shop: build ## time lists, screening and declaring in a shop on its own with ITEMS pieces; on Linux
 	scripts/largeshop.py bin $(ITEMS)
 
 bench-declare: ## time 'custody declare' and 'verify' with 1,000 and 10,000 pieces; on Linux

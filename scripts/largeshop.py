@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Measures commands and the web API in a shop on its own with many made-up rings. It needs Linux.
+"""Measures commands and the web API in a shop on its own with many made-up pieces. It needs Linux.
 
-usage: largeshop.py FOLDER-OF-PROGRAMS [RINGS]
+usage: largeshop.py FOLDER-OF-PROGRAMS [PIECES]
 
 Each command starts the shop's node anew. CPU time and peak memory are those of both programs together.
 """
+import csv
 import ctypes
 import json
 import os
@@ -18,11 +19,11 @@ import urllib.request
 PR_SET_CHILD_SUBREAPER = 36
 
 COMMANDS = [
-    "import rings.csv --nature natural --currency USD --confirm-materials --yes",
+    "import pieces.csv --nature natural --currency USD --confirm-materials --yes",
     "list",
     "list",
     "list --limit 50",
-    "find R-777",
+    "find G-00777",
     "gaps",
     "gaps",
     "screen --stock --policy us",
@@ -31,12 +32,41 @@ COMMANDS = [
 ]
 
 
+def stock_number(n):
+    return f"G-{n:05}"
+
+
+def piece(n):
+    """Returns row n of a made-up stock list. A piece has four materials, and most of them have a stated origin."""
+    invoice = n // 25
+    return {
+        "SKU": stock_number(n),
+        "Name": ["Ring", "Pendant", "Bracelet", "Brooch"][n % 4],
+        "Metal": ["18K white gold", "14K yellow gold"][n % 2],
+        "Gross Wt (g)": f"{3 + n % 700 / 100:.2f}",
+        "Gold Origin": ["Canada", "Peru", "", "Australia"][n // 4 % 4],
+        "Dia Wt": f"{0.1 + n % 83 / 100:.2f}",
+        "Dia Pcs": 4 + n % 19,
+        "Stone 1": "ruby",
+        "Stone 1 Wt": f"{0.2 + n % 61 / 100:.2f}",
+        "Stone 1 Pcs": 1 + n % 3,
+        "Stone 1 Origin": ["Mozambique", "", "Thailand"][n % 3],
+        "Stone 2": "sapphire",
+        "Stone 2 Wt": f"{0.15 + n % 47 / 100:.2f}",
+        "Stone 2 Pcs": 1 + n % 4,
+        "Stone 2 Origin": "Sri Lanka",
+        "Supplier": f"Maker {invoice % 40:02}",
+        "Invoice No": f"N-{invoice}",
+        "Purchase Date": f"2026-{1 + invoice % 9:02}-{1 + invoice % 28:02}",
+        "Price": 400 + n % 3000,
+    }
+
+
 def write_list(count):
-    with open("rings.csv", "w") as out:
-        print("SKU,Name,Metal,Gross Wt (g),Dia Wt,Dia Pcs,Stone,Stone Wt,Stone 2,Stone 2 Wt,Supplier,Invoice No,Price", file=out)
-        for i in range(count):
-            print(f"R-{i},Ruby and diamond ring {i},18K,4.{i % 100:02},0.{10 + i % 89},{1 + i % 20},Ruby,1.{i % 97:02},"
-                  f"Sapphire,0.{20 + i % 50},Example Works {i % 3},INV-{i // 50},{300 + i}", file=out)
+    with open("pieces.csv", "w", newline="") as out:
+        writer = csv.DictWriter(out, piece(1).keys(), lineterminator="\n")
+        writer.writeheader()
+        writer.writerows(piece(n) for n in range(1, count + 1))
 
 
 def start(programs, args, stdout=subprocess.PIPE):
@@ -82,12 +112,12 @@ def measure_api(programs, count):
         opener.open(urllib.request.Request(url + path, body and json.dumps(body).encode(), headers)).read()
 
     for name, calls, one in [
-        ("GET /items/{id}", 1000, lambda n: call(f"/items/R-{n}")),
-        ("POST /sales", 100, lambda n: call("/sales", {"item": f"R-{n}", "customer": "A Customer", "price": "500 USD"})),
+        ("GET /items/{id}", 1000, lambda n: call(f"/items/{stock_number(n)}")),
+        ("POST /sales", 100, lambda n: call("/sales", {"item": stock_number(n), "customer": "A Customer", "price": "500 USD"})),
     ]:
         before, calls = seconds(), min(calls, count)
         for i in range(calls):
-            one(i * count // calls)
+            one(1 + i * count // calls)
         time.sleep(3)
         print(f"{(seconds() - before) / calls * 1000:6.1f} ms            {name}", flush=True)
     server.terminate()
