@@ -1,9 +1,6 @@
 package papers
 
 import (
-	"strings"
-
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
@@ -16,63 +13,15 @@ func correctionTexts(who string, goods *summary.Summary, corrections summary.Con
 	return texts
 }
 
-// addCorrections adds the book's corrections to the declarant's word. They also stand beside its name for each item,
-// since the check page and earlier releases show only that.
-func (s *Service) addCorrections(own *declaration.Declarant) error {
-	all, err := s.core.BookCorrections()
-	own.Corrections = map[string][]declaration.Correction{}
-	own.Figures = map[string]summary.Changes{}
-	for id, corrections := range all {
-		if item, ok := own.Items[id.String()]; ok {
-			known, err := s.core.Summaries(id)
-			if err != nil {
-				return err
-			}
-			var goods *summary.Summary
-			if known[id] != nil {
-				goods = known[id].Summary
-			}
-			item.Name = words.Join(". ", item.Name, strings.TrimSuffix(strings.Join(correctionTexts("declarant", goods, corrections), " "), "."))
-			own.Items[id.String()] = item
-			for _, concern := range corrections {
-				if c := concern.Changes[0]; c.Field == summary.FieldCountries {
-					own.Corrections[id.String()] = append(own.Corrections[id.String()], declaration.Correction{
-						Material: c.Of, Recorded: c.Was, Right: c.Now, Unsettled: concern.Code == summary.OriginMisread,
-					})
-				} else {
-					own.Figures[id.String()] = append(own.Figures[id.String()], c)
-				}
-			}
-		}
+// reservations returns what the book says against the records of goods, for a declaration.
+func (s *Service) reservations() (declaration.Reservations, error) {
+	corrections, err := s.core.BookCorrections()
+	if err != nil {
+		return declaration.Reservations{}, err
 	}
-	return err
-}
-
-// addAnswers adds the suppliers' answers that contradict the record to the declarant's word. The check page and earlier
-// releases do not know such answers, so each also follows the item's name, and disowns the recorded countries.
-func (s *Service) addAnswers(own *declaration.Declarant, batches []*declaration.Batch) error {
-	all, err := s.core.ContraryAnswers()
-	if err != nil || len(all) == 0 {
-		return err
+	answers, err := s.core.ContraryAnswers()
+	if err != nil {
+		return declaration.Reservations{}, err
 	}
-	own.Answers = map[string][]declaration.Answer{}
-	for _, batch := range batches {
-		for _, declared := range batch.Items() {
-			if all[declared.ItemID()] == nil {
-				continue
-			}
-			_, goods := declared.Goods()
-			item := own.Items[declared.ID]
-			for _, answer := range all[declared.ItemID()] {
-				if goods.HasAnswer(answer) {
-					continue
-				}
-				own.Answers[declared.ID] = append(own.Answers[declared.ID], declaration.AnswerOf(answer))
-				own.Corrections[declared.ID] = append(own.Corrections[declared.ID], declaration.DisownedBy(answer, goods)...)
-				item.Name = words.Join(". ", item.Name, strings.TrimSuffix(declaration.AnswerText(goods, answer), "."))
-			}
-			own.Items[declared.ID] = item
-		}
-	}
-	return nil
+	return declaration.Reservations{Corrections: corrections, Answers: answers}, nil
 }

@@ -195,10 +195,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err := s.addShipment(ctx, r, goods, batches, &own); err != nil {
 		return nil, err
 	}
-	if err := s.addCorrections(&own); err != nil {
-		return nil, err
-	}
-	if err := s.addAnswers(&own, batches); err != nil {
+	if own.Reservations, err = s.reservations(); err != nil {
 		return nil, err
 	}
 	if r.For != "" {

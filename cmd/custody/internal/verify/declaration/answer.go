@@ -23,15 +23,15 @@ type Answer struct {
 	OfRepair bool `json:"of_repair,omitempty"`
 }
 
-// AnswerOf returns the declarant's report of a concern that is summary.Concern.IsUnrecorded.
-func AnswerOf(c summary.Concern) Answer {
+// answerOf returns the declarant's report of a concern that is summary.Concern.IsUnrecorded.
+func answerOf(c summary.Concern) Answer {
 	return Answer{
 		Part: c.Part, Material: c.Material, Ground: c.Ground, Said: c.Found, Recorded: c.Was.Countries,
 		OfRepair: c.Code == summary.RepairPartUnrecorded,
 	}
 }
 
-// concern is the reverse of AnswerOf, for text that nobody has checked.
+// concern is the reverse of answerOf, for text that nobody has checked.
 func (a Answer) concern() summary.Concern {
 	c := summary.Concern{
 		Code: summary.AnswerUnrecorded, Rank: summary.Warning, Part: max(a.Part, 0), Material: oneLine(a.Material),
@@ -50,11 +50,8 @@ func (a Answer) concern() summary.Concern {
 	return c
 }
 
-// answerPhrase begins each answer where it follows the declarant's name for an item.
-const answerPhrase = "The declarant reports"
-
-// AnswerText words a supplier's contrary answer as the declarant's word.
-func AnswerText(goods *summary.Summary, c summary.Concern) string {
+// answerText words a supplier's contrary answer as the declarant's word.
+func answerText(goods *summary.Summary, c summary.Concern) string {
 	c = telling.Qualified(goods, summary.Concerns{c})[0]
 	about := words.After(" on the ", c.Material)
 	c.Material = ""
@@ -66,7 +63,7 @@ func (item *Item) addAnswers(answers []Answer) {
 	for _, answer := range answers {
 		c := answer.concern()
 		item.answers = append(item.answers, c)
-		item.ownWarnings = append(item.ownWarnings, Cause{Code: string(c.Code), Rank: c.Rank, Text: AnswerText(item.goods, c)})
+		item.ownWarnings = append(item.ownWarnings, Cause{Code: string(c.Code), Rank: c.Rank, Text: answerText(item.goods, c)})
 		parts := item.goods.PartsMeantBy(c)
 		for _, m := range item.Materials {
 			if slices.Contains(parts, m.part) && !m.Alloying {
@@ -116,9 +113,9 @@ func (list contraryAnswers) addTo(codes string) string {
 	return strings.Join(slices.Compact(all), " ")
 }
 
-// DisownedBy returns the corrections that stand for an answer in readers that know no answers. Such a reader then
+// disownedBy returns the corrections that stand for an answer in readers that know no answers. Such a reader then
 // says that the declarant does not vouch for the recorded countries, and never screens the goods as clear.
-func DisownedBy(answer summary.Concern, goods *summary.Summary) (corrections []Correction) {
+func disownedBy(answer summary.Concern, goods *summary.Summary) (corrections []Correction) {
 	for _, index := range goods.PartsMeantBy(answer) {
 		part := goods.Parts[index]
 		for _, o := range part.Origins {
@@ -131,6 +128,3 @@ func DisownedBy(answer summary.Concern, goods *summary.Summary) (corrections []C
 	}
 	return corrections
 }
-
-// Items returns the goods of a batch, without the declarant's word.
-func (b *Batch) Items() []*Item { return b.items }

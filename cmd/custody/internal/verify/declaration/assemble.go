@@ -17,7 +17,7 @@ import (
 var oneLine = released.OneLine
 
 // assemble joins batches, which it takes over, with the declarant's word.
-func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration, error) {
+func assemble(own Declarant, names plainNames, batches []*Batch, fingerprint string) (*Declaration, error) {
 	if _, err := ledger.ParsePartyID(own.Party); err != nil {
 		return nil, fmt.Errorf("the declarant: %w", err)
 	}
@@ -46,7 +46,7 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 	d.ProofDay = dayOf(oldest)
 	forms, purchases := pool[[]itemStatement]{}, pool[map[int][]Purchase]{}
 	for _, item := range items {
-		if err := item.complete(own); err != nil {
+		if err := item.complete(own, names); err != nil {
 			return nil, err
 		}
 		if len(item.statements) > 0 {
@@ -76,12 +76,16 @@ func assemble(own Declarant, batches []*Batch, fingerprint string) (*Declaration
 }
 
 // complete adds all that follows from both the item's summary and the declarant's word.
-func (item *Item) complete(own Declarant) error {
+func (item *Item) complete(own Declarant, names plainNames) error {
 	if item.signed != nil {
 		item.goods = item.summary()
 		defer func() { item.goods = nil }()
 	}
 	item.addOwnWord(own)
+	item.plainName = item.Own.Name
+	if name, ok := names[item.ID]; ok {
+		item.plainName = oneLine(name)
+	}
 	item.addOwnWarnings(own.Corrections[item.ID], own.Figures[item.ID], own.Answers[item.ID])
 	item.asLine = newLine(item)
 	switch {

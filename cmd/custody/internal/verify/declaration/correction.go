@@ -22,7 +22,7 @@ type Correction struct {
 	Right    string `json:"right,omitempty"` // likewise; empty if the origin is not known
 	// Unsettled means that the declarant has not yet checked the record, and only does not vouch for it.
 	Unsettled bool `json:"unsettled,omitempty"`
-	// ForAnswer marks a correction that only stands for an Answer; see DisownedBy.
+	// ForAnswer marks a correction that only stands for an Answer; see disownedBy.
 	ForAnswer bool `json:"for_answer,omitempty"`
 }
 
@@ -113,17 +113,7 @@ func (l *Line) ownMass() Mass {
 // PlainName returns the declarant's name for the item, without the corrected figures and the answers that follow it
 // for earlier releases.
 func (item *Item) PlainName() string {
-	name := item.Own.Name
-	if item.answers != nil {
-		name, _, _ = strings.Cut(name, answerPhrase)
-	}
-	if item.figures != nil {
-		name, _, _ = strings.Cut(name, "The declarant corrects the record")
-	}
-	if name == item.Own.Name {
-		return name
-	}
-	return strings.TrimSuffix(name, ". ")
+	return item.plainName
 }
 
 // Figures returns the karats and weights that the declarant corrects.

@@ -18,6 +18,9 @@ type Declarant struct {
 	Bought map[string]map[int][]Purchase `json:"bought,omitempty"`
 	// NotOwned marks the items of such summaries that the declarant has sold, holds or is offered.
 	NotOwned map[string]bool `json:"not_owned,omitempty"`
+
+	// Reservations are an input of New, which fills in the three fields below from them.
+	Reservations Reservations `json:"-"`
 	// Corrections has, by item, what the declarant says against recorded origins.
 	Corrections map[string][]Correction `json:"corrections,omitempty"`
 	// Figures is the same for finenesses and weights.

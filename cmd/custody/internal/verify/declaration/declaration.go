@@ -104,6 +104,7 @@ type Item struct {
 
 	id                ledger.ItemID
 	goods             *summary.Summary // see summary
+	plainName         string           // see PlainName
 	asLine            *Line            // by itself
 	line              int              // its number
 	numbered          bool             // the document prints that number

@@ -48,6 +48,12 @@ type Proof struct {
 
 // New makes the declaration of the batches' items. It takes the batches over.
 func New(own Declarant, batches []*Batch) (*Proof, error) {
+	own, names := own.forArchive(batches)
+	return fromArchived(own, names, batches)
+}
+
+// fromArchived is New for the declarant's word in the form that an archive stores.
+func fromArchived(own Declarant, names plainNames, batches []*Batch) (*Proof, error) {
 	m := manifest{Format: manifestFormat, Declarant: own}
 	var itemsCount, bundleBytes int
 	for _, b := range batches {
@@ -66,7 +72,7 @@ func New(own Declarant, batches []*Batch) (*Proof, error) {
 		len(inputs)+renderingBytesMax > manifestBytesMax {
 		return nil, fault.New(TooLarge, "", "the proof of %d items is too large for one declaration", itemsCount)
 	}
-	d, err := assemble(own, batches, hashOf(inputs))
+	d, err := assemble(own, names, batches, hashOf(inputs))
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,9 @@ func markFields(set map[string]bool, v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
+			if v.Type().Field(i).Tag.Get("json") == "-" { // no archive has this field
+				continue
+			}
 			name, field := v.Type().Name()+"."+v.Type().Field(i).Name, v.Field(i)
 			set[name] = set[name] || !field.IsZero() && (field.Kind() != reflect.Slice || field.Len() > 0)
 			markFields(set, field)

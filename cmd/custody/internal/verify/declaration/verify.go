@@ -67,7 +67,7 @@ func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit Visit
 		}
 		step.Add(len(batches[i].items))
 	}
-	p, err := New(a.Declarant, batches)
+	p, err := fromArchived(a.Declarant, a.readPlainNames(), batches)
 	if err != nil {
 		return nil, err
 	}
