@@ -1,5 +1,6 @@
 // Package agreement has TestOutputsAgree, which plays every kind of news on one ledger and reads every output, and
-// TestPapersAgreeWithTheRecord, which holds the papers of random goods against their summaries.
+// TestPapersAgreeWithTheRecord, which holds the papers of random goods against their summaries. TestGoldenOutputs
+// compares the whole text of every output of one varied shop with the files in testdata/golden.
 //
 // A new concern needs a row in news_test.go, and a new output a line in outputs_test.go. All goods and businesses are
 // made up. The quick tests play one placement of each row, and outputs for one item at a time see every seventh row.

@@ -1,7 +1,6 @@
 package agreement
 
 import (
-	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
@@ -34,7 +33,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func TestMain(m *testing.M) { os.Exit(programtest.Run(m)) }
+func TestMain(m *testing.M) {
+	time.Local = time.UTC // papers give two days for a sale if the local one is not the ledger's
+	os.Exit(programtest.Run(m))
+}
 
 const passphrase = "made up"
 
@@ -187,6 +189,7 @@ func read(path ...string) string { return string(must(os.ReadFile(filepath.Join(
 func (b *company) environment() map[string]string {
 	return map[string]string{
 		"HOME": b.home, account.HomeVariable: b.home, "CUSTODY_AGENT": "off", "CUSTODY_NODE": b.net.Nodes()[0].ClientAddress,
+		"TZ": "UTC",
 	}
 }
 
@@ -223,7 +226,9 @@ func (b *company) runIn(a *cli.App, args ...string) int {
 		trade.Answer(a), trade.Bought(a), trade.Business(a), trade.Declare(a), trade.Gaps(a), trade.Inbox(a), trade.List(a),
 		trade.Origins(a), trade.Paper(a), trade.Report(a), trade.Sell(a), trade.ShareLink(a), trade.Shipment(a), trade.Show(a),
 		trade.Repair(a), trade.TakeIn(a), trade.Transform(a), trade.Attest(a), trade.Register(a),
-		trade.Pay(a), trade.Trace(a), trade.Void(a), trade.Lineage(a), trade.Correct(a), trade.Undo(a), trade.Send(a))
+		trade.Pay(a), trade.Trace(a), trade.Void(a), trade.Lineage(a), trade.Correct(a), trade.Undo(a), trade.Send(a),
+		trade.Ask(a), trade.Contact(a), trade.Find(a), trade.History(a), trade.Purchases(a), trade.Reconcile(a),
+		trade.Reply(a), trade.Sales(a), trade.Serve(a), trade.StockTake(a))
 }
 
 // run runs a command line in this process, which saves the start of the program.
@@ -245,22 +250,45 @@ func (b *company) types(args ...string) string {
 
 func (b *company) json(args ...string) string { return b.types(append(args, "-o", "json")...) }
 
-// openPage runs the built program until the test ends.
+// openPage serves the company's page until the test ends.
 func (b *company) openPage(t *testing.T) {
-	cmd := exec.Command(programtest.Path(t, "custody"), "open", "--no-browser", "-o", "json", "--passphrase-file", b.file("", passphrase))
+	var opened struct{ Address string }
+	b.start(t, &opened, "open", "--no-browser")
+	b.site = opened.Address
+}
+
+// openAPI serves the company's web API until the test ends. It returns a function that gets a path below /v1/.
+func (b *company) openAPI(t *testing.T, scopes string) (get func(path string) string) {
+	token := strings.TrimSpace(b.types("serve", "token", "reader"+b.unique(), "--scopes", scopes))
+	var serving struct{ URL string }
+	b.start(t, &serving, "serve", "--listen=127.0.0.1:0")
+	return func(path string) string {
+		request := must(http.NewRequest(http.MethodGet, serving.URL+"/v1/"+path, nil))
+		request.Header.Set("Authorization", "Bearer "+token)
+		response := must(http.DefaultClient.Do(request))
+		defer response.Body.Close()
+		return string(must(io.ReadAll(response.Body)))
+	}
+}
+
+// start runs a server of the built program until the test ends, and decodes the first thing that it prints.
+func (b *company) start(t *testing.T, printed any, args ...string) {
+	args = append(args, "-o", "json", "--passphrase-file", b.file("", passphrase))
+	cmd := exec.Command(programtest.Path(t, "custody"), args...)
 	for name, value := range b.environment() {
 		cmd.Env = append(cmd.Env, name+"="+value)
 	}
 	out := must(cmd.StdoutPipe())
 	must(0, cmd.Start())
 	t.Cleanup(func() {
-		if err := cmp.Or(cmd.Process.Signal(os.Interrupt), cmd.Wait()); err != nil {
-			t.Error("custody open:", err)
+		if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			t.Errorf("interrupting custody %s: %v", args[0], err)
+		}
+		if err := cmd.Wait(); err != nil {
+			t.Errorf("custody %s: %v", args[0], err)
 		}
 	})
-	var opened struct{ Address string }
-	must(0, json.NewDecoder(out).Decode(&opened))
-	b.site = opened.Address
+	must(0, json.NewDecoder(out).Decode(printed))
 }
 
 // page returns a page, after any page of progress.

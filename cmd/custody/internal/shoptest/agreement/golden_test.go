@@ -1,0 +1,162 @@
+package agreement
+
+import (
+	"encoding/csv"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/custodyledger/custodyledger/ledger/suitetest"
+)
+
+var update = flag.Bool("update", false, "rewrite the files in testdata/golden")
+
+// TestGoldenOutputs plays testdata/shop.txt, and compares all that the product says with the files in testdata/golden.
+// The files record behavior, right or wrong. After an intended change, run the test with -update and review the diff.
+func TestGoldenOutputs(t *testing.T) {
+	suitetest.NeedLong(t)
+	firstDay := time.Now().YearDay()
+	p := newPlayer(newWorldOf(t, true))
+	for _, section := range strings.Split(read("testdata", "shop.txt"), "\n== ")[1:] {
+		name, script, _ := strings.Cut(section, "\n")
+		got := "# Made-up data, recorded by TestGoldenOutputs.\n"
+		for line := range strings.Lines(script) {
+			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+				try(t, line, func() { got += p.play(line) })
+			}
+		}
+		if time.Now().YearDay() != firstDay {
+			t.Skip("midnight has passed, and papers word a story of two days differently")
+		}
+		path := filepath.Join("testdata", "golden", name+".txt")
+		if *update {
+			must(0, os.WriteFile(path, []byte(got), 0o644))
+		} else if want := read(path); got != want {
+			t.Errorf("if this change is intended, run with -update:\n%s", diff.Diff(path, []byte(want), "now", []byte(got)))
+		}
+	}
+}
+
+// player runs the lines of a script. The head of testdata/shop.txt describes their syntax.
+type player struct {
+	*company  // the one that runs the next line
+	companies map[string]*company
+	itemIDs   map[string]string // by the owner's stock number
+	apis      map[*company]func(path string) string
+}
+
+func newPlayer(w *world) *player {
+	return &player{
+		company:   w.owner,
+		companies: map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect},
+		itemIDs:   map[string]string{},
+		apis:      map[*company]func(string) string{},
+	}
+}
+
+// play runs one line, and returns its transcript.
+func (p *player) play(line string) (transcript string) {
+	switch verb, rest, _ := strings.Cut(line, " "); verb {
+	case "each":
+		values, template, _ := strings.Cut(rest, " ")
+		for value := range strings.SplitSeq(values, ",") {
+			transcript += p.play(strings.ReplaceAll(template, "%", value))
+		}
+		return transcript
+	case "both":
+		return p.play(rest) + p.play(rest+" -o json")
+	default:
+		return "\n$ " + line + "\n" + p.output(line)
+	}
+}
+
+// output runs a line that repeats nothing, and returns what the product says, normalized.
+func (p *player) output(line string) string {
+	switch verb, rest, _ := strings.Cut(line, " "); verb {
+	case "as":
+		p.company = p.companies[rest]
+		return ""
+	case "page":
+		if p.site == "" {
+			p.openPage(p.t)
+		}
+		return p.normalize(visibleText(p.page(p.expand(rest, "")), "main"))
+	case "api":
+		if p.apis[p.company] == nil {
+			p.apis[p.company] = p.openAPI(p.t, "read,prices")
+		}
+		answer := p.apis[p.company](p.expand(rest, ""))
+		if isList := !strings.Contains(rest, "/"); isList {
+			answer = sortLists(answer)
+		}
+		return p.normalize(answer)
+	case "!":
+		return p.command(rest, true)
+	default:
+		return p.command(line, false)
+	}
+}
+
+// command returns what a command line prints, followed by the files that it writes.
+func (p *player) command(line string, mayFail bool) string {
+	folder := p.path("")
+	must(0, os.Mkdir(folder, 0o700))
+	splitter := csv.NewReader(strings.NewReader(line))
+	splitter.Comma = ' '
+	args := must(splitter.Read())
+	for i, arg := range args {
+		args[i] = p.expand(arg, folder)
+	}
+
+	r := p.run(args...)
+	if r.code != 0 && !mayFail {
+		panic(fmt.Sprintf("exit code %d: %s", r.code, r.stderr))
+	}
+	text := p.normalize(r.stdout)
+	if r.stderr != "" {
+		text += "-- standard error\n" + p.normalize(r.stderr)
+	}
+	if r.code != 0 {
+		text += fmt.Sprintln("-- exit code", r.code)
+	}
+	must(0, filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			text += p.normalize("-- file "+entry.Name()) + p.normalize(fileText(path))
+		}
+		return err
+	}))
+	return text
+}
+
+var placeholder = regexp.MustCompile(`\{[^}]+\}`)
+
+// expand replaces the placeholders in one argument. {out} becomes a path in outFolder.
+func (p *player) expand(arg, outFolder string) string {
+	return placeholder.ReplaceAllStringFunc(arg, func(match string) string {
+		switch name := strings.Trim(match, "{}"); {
+		case name == "out":
+			return filepath.Join(outFolder, "out")
+		case name == "site":
+			return "http://" + p.net.Nodes()[0].HTTPAddress
+		case name == "letter":
+			path := filepath.Join(p.t.TempDir(), "letter.txt")
+			must(0, os.WriteFile(path, []byte("Made-up letter "+p.unique()), 0o600))
+			return path
+		case p.companies[name] != nil:
+			return p.companies[name].dealer.Party().String()
+		default:
+			if p.itemIDs[name] == "" {
+				p.itemIDs[name] = decode[struct{ Item string }](p.owner.json("show", name)).Item
+			}
+			return p.itemIDs[name]
+		}
+	})
+}
