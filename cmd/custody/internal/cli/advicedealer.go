@@ -35,7 +35,7 @@ var dealerAdvice = advice{
 	shipping.UnknownShipment:   "'custody shipment list' shows your shipments.",
 	retail.SaleHeld:            "To record it: custody sell $item --record-waiting. If it is off: custody shipment cancel-sale $item",
 	shipping.NothingToWithdraw: "If the goods never left: custody undo $shipment",
-	retail.SoldAlready:         "If that sale is off: custody shipment cancel-sale $item",
+	dealer.SoldAlready:         "If that sale is off: custody shipment cancel-sale $item",
 
 	dealer.OfferEnded:     "Ask the sender to send it again.",
 	dealer.NamedTwice:     "Name each item once.",

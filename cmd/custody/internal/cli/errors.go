@@ -130,7 +130,7 @@ func (a *App) explain(err error) errorReport {
 	case a.writes && a.shopIfAny() != nil:
 		err = a.shop.Explain(a.Context(), a.items[0], err)
 	case a.items[0] != (ledger.ItemID{}) && a.BookPath() != "" && a.shopIfAny() != nil:
-		err = a.shop.LossCheck.ExplainLoss(a.items[0], err)
+		err = a.shop.ExplainLoss(a.items[0], err)
 	}
 	f := a.reportOf(err)
 	a.explainBook(&f)

@@ -41,7 +41,7 @@ func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Out
 		if err != nil {
 			return Outcome{}, err
 		}
-		s.hooks.Post(ctx)
+		s.hooks.AfterCommit(ctx, true)
 		return outcomeOf([]*Result{result}), nil
 	}
 	first := *b.Plans[0]

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -35,35 +34,22 @@ func (s *Service) BookSyncer() *backup.Syncer {
 	return s.syncer
 }
 
-// SyncBook syncs and backs up the private book, however long that takes, and then calls Sync. A front end that stays
-// open calls it every half minute or so, and after each change. While syncing is off it only calls Sync.
-func (s *Service) SyncBook(ctx context.Context) error {
-	if syncer := s.BookSyncer(); syncer != nil {
-		if err := syncer.Background(ctx); err != nil {
-			return err
-		}
-	}
-	if s.OwnBackup != nil {
-		defer s.BackUp(ctx)
-	}
-	return s.Sync(ctx)
+// MergeBook takes in what the business's other computers have changed in the book, and reports whether there was
+// anything. BookStatus tells if the node that stores their changes fails.
+func (s *Service) MergeBook(ctx context.Context) (merged bool) {
+	syncer := s.BookSyncer()
+	return syncer != nil && syncer.Refresh(ctx)
 }
 
-// refreshBook takes in other computers' changes. It leaves a failure of the store to BookStatus.
-func (s *Service) refreshBook(ctx context.Context) error {
-	if s.Book.Absent() {
-		return nil
-	}
-	if syncer := s.BookSyncer(); syncer != nil && syncer.Refresh(ctx) {
-		if err := s.SyncLedger(ctx); err != nil { // for the goods that the merge has named
+// CompleteBook does the bookkeeping that needs both the ledger's news and the other computers' changes.
+func (s *Service) CompleteBook(ctx context.Context) error {
+	if !s.Book.Absent() {
+		noteSheetNodes(s.Book, s.Client.Members(), s.Now())
+		if err := s.Book.SettleNumbers(); err != nil {
 			return err
 		}
 	}
-	noteSheetNodes(s.Book, s.Client.Members(), s.Now())
-	if err := s.Book.SettleNumbers(); err != nil || s.Mail.CheckWrite() != nil {
-		return err
-	}
-	return s.hooks.AfterMerge()
+	return s.copyLateFilings(ctx)
 }
 
 // BackUp backs up the book's changes, if it has any. It takes a few seconds at most, and leaves failures to BookStatus.
@@ -87,14 +73,10 @@ func (s *Service) BookStatus() (backup.SyncStatus, error) {
 }
 
 // bookWarnings says what is wrong with the private book.
-func (s *Service) bookWarnings(own *custodyv1.PartyView) ([]Warning, error) {
-	warnings, err := s.hooks.Warnings()
+func (s *Service) bookWarnings(own *custodyv1.PartyView, ofFeatures []Warning) ([]Warning, error) {
+	warnings := append(s.LossCheck.findings(), ofFeatures...)
+	renumbered, err := s.Book.Renumberings(time.Now().Add(-failureShown))
 	if err != nil {
-		return nil, err
-	}
-	warnings = append(s.LossCheck.findings(), warnings...)
-	var renumbered []book.Renumbering
-	if renumbered, err = s.Book.Renumberings(time.Now().Add(-failureShown)); err != nil {
 		return nil, err
 	}
 	for _, r := range renumbered {

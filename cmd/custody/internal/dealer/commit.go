@@ -49,10 +49,11 @@ type Result struct {
 // commitPlans signs approved plans, and records all of them or none.
 func (s *Service) commitPlans(ctx context.Context, op Operation, plans []*Plan) ([]*Result, error) {
 	results, err := s.signAndSend(ctx, op, plans)
-	if err == nil && slices.ContainsFunc(plans, func(p *Plan) bool { return p.attachment != nil || len(p.change.Notes) > 0 }) {
-		s.hooks.Post(ctx) // outside the lock of the outbox: trade never waits for mail
+	if err != nil {
+		return results, err
 	}
-	return results, err
+	s.hooks.AfterCommit(ctx, slices.ContainsFunc(plans, (*Plan).MayQueueMail))
+	return results, nil
 }
 
 func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) ([]*Result, error) {
@@ -81,7 +82,7 @@ func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) 
 	if err != nil {
 		return nil, err
 	}
-	if err := r.enclose(s.hooks, eventPlans(plans)); err != nil {
+	if err := r.enclose(eventPlans(plans)); err != nil {
 		return nil, err
 	}
 	if plans[0].newIDs == nil {
@@ -166,7 +167,7 @@ func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
 			}
 		}
 	}
-	if err := s.hooks.CheckUnreserved(moved...); err != nil {
+	if err := s.CheckNotSold(moved...); err != nil {
 		return err
 	}
 	var refs []*custodyv1.ItemRef

@@ -16,11 +16,11 @@ import (
 // the book has, and the news of parts that repairs have set. Every output that gives an origin passes them to
 // summary.Summary.WithAnswers. It asks no node, and the result is shared.
 func (s *Service) ContraryAnswers() (map[ledger.ItemID]summary.Concerns, error) {
-	setup, err := s.screeningSetup()
+	now, err := s.snapshot()
 	if err != nil {
 		return nil, err
 	}
-	return setup.unrecorded()
+	return now.unrecorded()
 }
 
 // ParsePartPlace is the reverse of PartPlace.String.
@@ -104,7 +104,7 @@ func (s *Service) HeirsOfLots(sources []ledger.ItemID) (map[ledger.ItemID][]ledg
 }
 
 // findAnswers follows each contrary answer to the goods that have material of its lot today.
-func (p *screeningSetup) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 	if len(p.objections) == 0 {
 		return nil, nil
 	}

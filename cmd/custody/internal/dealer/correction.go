@@ -45,11 +45,11 @@ func (s *Service) BookCorrections() (map[ledger.ItemID]summary.Concerns, error) 
 }
 
 func (s *Service) corrections() (corrections, error) {
-	setup, err := s.screeningSetup()
+	now, err := s.snapshot()
 	if err != nil {
 		return corrections{}, err
 	}
-	return setup.corrections()
+	return now.corrections()
 }
 
 // findCorrections follows kept corrections and misread origins to the goods that have the value today.
@@ -137,7 +137,7 @@ func IsAmendable(s *Service, goods book.Copy, c summary.Change) bool {
 
 // membersToTell returns the members that bought goods or a part of them, hold them or are offered them. They see only
 // the record, whenever the book was corrected.
-func (n Namer) membersToTell(l *Line) (members []ledger.PartyID) {
+func (n Builder) membersToTell(l *Line) (members []ledger.PartyID) {
 	sales, _ := n.Book.TradesOf(l.ID, book.Sales) // lists of sales report the error
 	for _, sale := range sales {
 		if sale.WithMember() && sale.TakenBack.IsZero() && !slices.Contains(members, sale.Partner) {
@@ -158,7 +158,7 @@ func (s *Service) searchImports() (map[ledger.ItemID][]stocklist.Misreading, err
 	}
 	text, _ := s.Book.Setting(misreadItemsSetting)
 	_ = json.Unmarshal([]byte(text), &last) // without it, all are read
-	found, mark, err := s.hooks.Misreadings(s.Book, last.Mark, last.Items)
+	found, mark, err := findMisreadings(s.Book, last.Mark, last.Items)
 	if err == nil && mark != last.Mark {
 		last.Mark, last.Items = mark, slices.Collect(maps.Keys(found))
 		remember(s.Book, misreadItemsSetting, book.JSONText(last))

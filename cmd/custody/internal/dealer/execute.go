@@ -116,20 +116,6 @@ func (op Operation) lockLots(ctx context.Context, s *Service) (unlock func() err
 	return s.Book.LockLots(ctx)
 }
 
-// WhileLotsRest calls read with an up-to-date copy of the ledger, while no operation with TakesPart runs on this
-// computer. The stock number of a lot then names its present rest. It must not be called from an Operation.
-func (s *Service) WhileLotsRest(ctx context.Context, read func() error) error {
-	unlock, err := s.Book.LockLots(ctx)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	if err := s.SyncLedger(ctx); err != nil {
-		return err
-	}
-	return read()
-}
-
 // Approve returns the first reason not to sign a batch.
 func (op Operation) Approve(s *Service, b *Batch) error {
 	if err := checkPlansNotCarried(s, eventPlans(b.Plans)); err != nil {

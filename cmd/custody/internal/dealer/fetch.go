@@ -217,3 +217,21 @@ func Unregistered(goods *custodyv1.ItemRegister) book.Copy {
 	f.describe()
 	return f.Copy
 }
+
+// ReadableRows reads the rows of items in one batch. It omits those that the book lacks or cannot read.
+func (s *Service) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row {
+	if len(ids) == 0 {
+		return nil
+	}
+	if rows, err := s.Book.RowsByID(ids); err == nil {
+		return rows
+	}
+	// One damaged row must not hide the others.
+	rows := map[ledger.ItemID]*book.Row{}
+	for _, id := range ids {
+		if one, err := s.Book.Rows(book.WithID(id)); err == nil && len(one) == 1 {
+			rows[id] = one[0]
+		}
+	}
+	return rows
+}

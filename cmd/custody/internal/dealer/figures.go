@@ -319,7 +319,7 @@ func (f *Fetched) withFigures(figures []book.Figure) *Fetched {
 }
 
 // addFigures has a line describe its goods as the book corrects them. Its Goods stay those of the record.
-func (n Namer) addFigures(l *Line) {
+func (n Builder) addFigures(l *Line) {
 	if l.Figures = n.Figures(l.ID); l.Figures == nil {
 		return
 	}

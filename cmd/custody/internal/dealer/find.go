@@ -108,7 +108,7 @@ func (s *Service) scannedLines(q Query) (lines []*Line, scanned bool, err error)
 // liveLines has the listings answer the query, and returns the admitted lines that they do not stand for.
 func (s *Service) liveLines(f *finding) ([]*Line, error) {
 	q := f.query.Query
-	n := s.Namer()
+	n := s.Builder()
 	noted, notedErr := n.private()
 	queued, _ := n.queued() // plans and the inbox report the error
 	if notedErr != nil {
@@ -149,7 +149,7 @@ func (s *Service) liveLines(f *finding) ([]*Line, error) {
 		}
 	}
 	if q.OrSold {
-		if err := s.hooks.MarkReserved(offShelf...); err != nil {
+		if err := s.MarkWaitingSales(offShelf...); err != nil {
 			return nil, err
 		}
 	}
@@ -168,7 +168,7 @@ func (s *Service) liveLines(f *finding) ([]*Line, error) {
 // lines returns the lines of the hits, with their labels. Their concerns are those that the book has now.
 func (s *Service) lines(f *finding, brief bool) ([]*Line, error) {
 	lines := make([]*Line, 0, len(f.Hits))
-	n := s.Namer()
+	n := s.Builder()
 	for hits := range slices.Chunk(f.Hits, modelBatch) {
 		var stored []ledger.ItemID
 		for _, hit := range hits {

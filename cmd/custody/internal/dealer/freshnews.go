@@ -28,7 +28,7 @@ const (
 // refresh gives lines that were just fetched their concerns and summary as of now. Whatever does not arrive is marked
 // as not checked, and known concerns stay.
 func (s *Service) refresh(ctx context.Context, lines []*Line, read depth) error {
-	n := s.Namer()
+	n := s.Builder()
 	if _, err := n.private(); err != nil {
 		return err
 	}
@@ -155,7 +155,7 @@ func (s *Service) AddRecord(l *Line, r *proof.Summarized) error {
 		return err
 	}
 	flags, flagErr := setup.flag(r, l.View)
-	noted, err := setup.noted()
+	noted, err := s.NotedConcerns()
 	found := placeSummary(r, s.wholeOf(l), l.Cached)
 	if !found.Current {
 		l.Concerns = l.Concerns.With(slices.Concat(found.Concerns.Adverse(), flags)...)
@@ -169,7 +169,7 @@ func (s *Service) AddRecord(l *Line, r *proof.Summarized) error {
 	}
 	l.Concerns = found.Concerns.With(summary.OfAdvisories(advised.Counted, advised.Unconfirmed)...).
 		WithView(viewConcerns(l.Copy)).With(slices.Concat(flags, noted[l.ID])...)
-	repairs, repairsErr := setup.repairParts()
+	repairs, repairsErr := s.repairParts()
 	s.addRepairConcerns(l, repairs, noted)
 	l.setSummary(found)
 	return cmp.Or(flagErr, err, repairsErr)

@@ -45,6 +45,7 @@ type Goods interface {
 	Owns(v *custodyv1.ItemView) bool
 	IsCustomers(v *custodyv1.ItemView) bool
 	Watch() Watch
+	MarkWaitingSales(lines ...*Line) error
 	MetalUnit() format.MetalUnit
 	SpecsIn(l *Line, tag telling.Tag) string
 	StoneIn(l *Line, tag telling.Tag) string
@@ -62,24 +63,21 @@ type Naming interface {
 	PartnersNamed(text string) string
 	Locale() format.Locale
 	Explain(ctx context.Context, item ledger.ItemID, err error) error
+	ExplainLoss(item ledger.ItemID, err error) error
 	Reader() words.Reader
 }
 
 // Syncing keeps the book level with the ledger and with its backups, and says what went wrong.
 type Syncing interface {
 	Sync(ctx context.Context) error
-	SyncCopy(ctx context.Context) error
 	SyncLedger(ctx context.Context) error
 	SyncSummaries(ctx context.Context) error
 	Synced() uint64
-	CopyWrites(ctx context.Context)
 	SyncBook(ctx context.Context) error
 	BackUp(ctx context.Context)
 	BookStatus() (backup.SyncStatus, error)
 	BookSyncer() *backup.Syncer
-	Warnings(ctx context.Context) ([]Warning, error)
 	OwnBackupWarnings() []Warning
-	Unsettled() ([]string, error)
 	RulingNotices() (notices []string, err error)
 	RecentRecoveries() (times []uint64)
 	MissingSales() ([]*Line, error)

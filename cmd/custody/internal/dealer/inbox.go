@@ -46,7 +46,7 @@ func (s *Service) Inbox() (notices []Notice, err error) {
 	concerned := book.WithAdvisories().Or(book.WithConcerns()).Or(book.WithID(slices.Collect(maps.Keys(noted))...))
 	lines, linesErr := s.Lines(book.In(book.Busy, book.Offered).Or(concerned))
 	lines, piecesErr := s.withRepairedPieces(lines)
-	markErr := s.hooks.MarkReserved(lines...)
+	markErr := s.MarkWaitingSales(lines...)
 	handled, err := s.Book.Notes(handledNote)
 	for _, l := range lines {
 		if kind := sectionOf(l, l.unhandled(handled)); slices.Contains(sections, kind) {

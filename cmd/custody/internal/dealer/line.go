@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -112,7 +113,7 @@ func (s *Service) Look(ctx context.Context, view *custodyv1.ItemView) (*Line, []
 // LineOf returns the described line of a fetched item.
 func (s *Service) LineOf(f *Fetched) (*Line, error) {
 	private, err := s.Book.PrivateOf(f.ID)
-	n := s.Namer()
+	n := s.Builder()
 	n.queued = nil // a plan needs the ledger's state
 	l := n.Line(&book.Row{Copy: f.Copy, Private: private})
 	l.Label = s.RowLabel(&l.Row)
@@ -130,30 +131,21 @@ func (s *Service) Lines(selection book.Selection) ([]*Line, error) {
 	return s.LinesOf(rows), err
 }
 
-// ReadableLines reads the lines of items in one batch. It omits those that the book lacks or cannot read.
-func (s *Service) ReadableLines(items []ledger.ItemID) map[ledger.ItemID]*Line {
-	if len(items) == 0 {
+// ReadableLines reads items in one batch. It omits those that the book lacks or cannot read.
+func (s *Service) ReadableLines(ids []ledger.ItemID) map[ledger.ItemID]*Line {
+	if len(ids) == 0 {
 		return nil
 	}
-	byID := make(map[ledger.ItemID]*Line, len(items))
-	rows, err := s.Book.Rows(book.WithID(items...))
-	if err != nil { // one damaged row must not hide the others
-		rows = nil
-		for _, id := range items {
-			if one, err := s.Book.Rows(book.WithID(id)); err == nil {
-				rows = append(rows, one...)
-			}
-		}
-	}
-	for _, line := range s.LinesOf(rows) {
-		byID[line.ID] = line
+	byID := make(map[ledger.ItemID]*Line, len(ids))
+	for _, l := range s.LinesOf(slices.Collect(maps.Values(s.ReadableRows(ids)))) {
+		byID[l.ID] = l
 	}
 	return byID
 }
 
 // LinesOf returns the lines of rows.
 func (s *Service) LinesOf(rows []*book.Row) []*Line {
-	n, lines := s.Namer(), make([]*Line, len(rows))
+	n, lines := s.Builder(), make([]*Line, len(rows))
 	for i, row := range rows {
 		lines[i] = n.Line(row)
 		lines[i].Label = s.RowLabel(row)
@@ -162,7 +154,7 @@ func (s *Service) LinesOf(rows []*book.Row) []*Line {
 }
 
 // Line works out how an item stands now. The label is left to the caller, since it may take a query.
-func (n Namer) Line(row *book.Row) *Line {
+func (n Builder) Line(row *book.Row) *Line {
 	l := n.placed(row)
 	n.addConcerns(l)
 	l = n.lessQueued(l)
@@ -173,7 +165,7 @@ func (n Namer) Line(row *book.Row) *Line {
 	return l
 }
 
-func (n Namer) addConcerns(l *Line) {
+func (n Builder) addConcerns(l *Line) {
 	l.Concerns = n.concernsOf(&l.Row)
 	l.left = n.hasLeft(l.Copy)
 	if l.Cached.Route != nil {
@@ -193,7 +185,7 @@ func (n Namer) addConcerns(l *Line) {
 	}
 }
 
-func (n Namer) placed(row *book.Row) *Line {
+func (n Builder) placed(row *book.Row) *Line {
 	l := &Line{Row: *row, State: InStock, Status: "in stock"}
 	if row.View != nil && len(row.View.Matter.GetChildren()) == 0 {
 		l.worded = wordedGoods{row.Goods, row.Stone}
@@ -224,7 +216,7 @@ func (n Namer) placed(row *book.Row) *Line {
 	return l
 }
 
-func (n Namer) addTerm(l *Line) {
+func (n Builder) addTerm(l *Line) {
 	v := l.View
 	term := n.lent(v)
 	l.Repair = n.repairs(v)
@@ -262,11 +254,11 @@ func (n Namer) addTerm(l *Line) {
 // lapsedShown is for how long a sender is reminded of an offer that nobody answered.
 const lapsedShown = 7 * 24 * time.Hour
 
-func (n Namer) addOffer(l *Line, o *custodyv1.OpenOffer) {
+func (n Builder) addOffer(l *Line, o *custodyv1.OpenOffer) {
 	due := time.UnixMilli(int64(o.ExpiresAtMs))
 	over := o.Expired || due.Before(n.At)
 	before := l.Status
-	terms := n.Terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part, l)
+	terms := n.Terms(o.Mode, time.UnixMilli(int64(o.UntilMs)), o.Part, l.View.GetMatter())
 	switch {
 	case over && !o.GoodsLeft:
 		if n.IsMe(o.From) && n.At.Sub(due) < lapsedShown {
@@ -306,18 +298,18 @@ var modes = map[custodyv1.Mode]string{
 }
 
 // Terms words the mode, due date and part of an offer.
-func (n Namer) Terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *Line) string {
+func (n Namer) Terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *custodyv1.MatterView) string {
 	text := modes[mode]
 	if until.UnixMilli() > 0 {
 		text += " until " + n.Deadline(until)
 	}
 	if part != nil {
-		text += " (only " + format.PortionOf(part, of.View.GetMatter()) + ")"
+		text += " (only " + format.PortionOf(part, of) + ")"
 	}
 	return text
 }
 
-func (n Namer) whereGone(l *Line) string {
+func (n Builder) whereGone(l *Line) string {
 	switch v := l.View; {
 	case v.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID:
 		return "registration taken back"
@@ -358,4 +350,12 @@ func (s *Service) LookUnproven(ctx context.Context, item ledger.ItemID) (*Line, 
 		return l, f, err
 	}
 	return l, f, s.refresh(ctx, []*Line{l}, advisoriesOnly)
+}
+
+// Raw returns the record as the ledger has it, without the book's corrections, or nil for a nil item.
+func (l *Line) Raw() *book.Row {
+	if l == nil {
+		return nil
+	}
+	return &l.Row
 }

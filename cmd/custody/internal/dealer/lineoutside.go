@@ -17,7 +17,7 @@ type Outwork struct {
 }
 
 // whereReleased says what became of goods that the business has given up to a non-member.
-func (n Namer) whereReleased(l *Line) string {
+func (n Builder) whereReleased(l *Line) string {
 	switch o := l.Outgoing; {
 	case o != nil && o.Purpose == book.ForReturn:
 		return "returned to " + cmp.Or(o.To, "its vendor")
@@ -32,7 +32,7 @@ func (n Namer) whereReleased(l *Line) string {
 }
 
 // addOutwork names the non-member who has a line's goods, and sets their due date.
-func (n Namer) addOutwork(l *Line) (with string) {
+func (n Builder) addOutwork(l *Line) (with string) {
 	var o Outwork
 	if found, _ := n.Book.DecodeNote(book.Outwork, l.ID.String(), &o); !found || o.With == "" { // the status holds without it
 		return "another business"

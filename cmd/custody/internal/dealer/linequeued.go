@@ -9,19 +9,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// Reservation sums up an item's sales that wait for a node.
-type Reservation struct {
-	Count     uint32
-	Whole     bool // nothing is left
-	Customers string
-	MayBeFrom []ledger.ItemID // as in Change
-}
-
-// Reservations returns them by item.
-func (n Namer) Reservations() (map[ledger.ItemID]Reservation, error) { return n.queued() }
-
 // lessQueued returns a line as it stands after its queued sales. It does not change l, which may be shared.
-func (n Namer) lessQueued(l *Line) *Line {
+func (n Builder) lessQueued(l *Line) *Line {
 	if n.queued == nil || l.State != InStock {
 		return l
 	}
@@ -51,7 +40,7 @@ func LacksNews(c summary.Concern) bool {
 }
 
 // Home returns the business's country as a node last told it, or "".
-func (n Namer) Home() string { return n.home() }
+func (s *Service) Home() string { return ownRecord(s.Book).Country }
 
 // checkStillWaits refuses to record a waiting sale that was recorded or canceled since it was planned.
 func (p *Plan) checkStillWaits(b *book.Book) error {

@@ -44,8 +44,8 @@ func (s *Service) Listed(ctx context.Context, of ledger.PartyID, lists []client.
 	if err := cmp.Or(err, knownErr); err != nil {
 		return nil, err
 	}
-	n, wanted := s.Namer(), newSearch(q.Text, false)
-	n.private = own.Namer().private
+	n, wanted := s.Builder(), newSearch(q.Text, false)
+	n.private = own.Builder().private
 	advisories, listErr := s.listAdvisories(ctx, of)
 	oversees, _ := own.oversees(ctx) // if that is not known, others' goods stay not checked
 	var all, unread, lines []*Line

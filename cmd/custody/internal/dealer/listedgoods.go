@@ -108,8 +108,8 @@ func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
 	return w.Goods(summary.Of(item)), nil
 }
 
-// Warn adds a sentence of Goods or Registration to a plan. A person is asked, and a script goes on.
-func (w Watch) Warn(p *Plan, l *Line, sentence string) {
+// WarnListed adds a sentence of a Watch, unless it is empty. A person is asked, and a script goes on.
+func (p *Plan) WarnListed(l *Line, sentence string) {
 	if sentence != "" {
 		p.Warn(Warning{Code: GoodsListed, Routine: true, Message: l.Title() + ": " + sentence})
 	}
@@ -120,7 +120,7 @@ func (s *Service) WarnOfListed(p *Plan, lines ...*Line) {
 	w := s.Watch()
 	for _, l := range lines {
 		if l.Summary != nil && !slices.ContainsFunc(l.Concerns, IsFlag) && !(w.chosen && l.State == Waiting) {
-			w.Warn(p, l, w.Goods(l.Summary.WithAnswers(l.Concerns)))
+			p.WarnListed(l, w.Goods(l.Summary.WithAnswers(l.Concerns)))
 		}
 	}
 }

@@ -16,14 +16,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// buildListings is the Builder of book.Listings. Only goods on the shelf have a row: how others stand depends on the
+// buildListings is the RowBuilder of book.Listings. Only goods on the shelf have a row: how others stand depends on the
 // clock and on other items.
 func (s *Service) buildListings(items []ledger.ItemID) (func(*book.Tx), error) {
 	rows, err := s.Book.Rows(book.WithID(items...).At(book.Shelf))
 	if err != nil {
 		return nil, err
 	}
-	n := s.Namer()
+	n := s.Builder()
 	n.private, n.queued = nil, nil
 	lines := make([]*Line, len(rows))
 	for i, row := range rows {

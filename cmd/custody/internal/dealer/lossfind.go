@@ -171,7 +171,7 @@ func (s *LossCheck) compareAll(ctx context.Context, next *book.Mark, changed boo
 			own[i].Title = s.titleOfLoss(l)
 		}
 	}
-	s.core.synced = 0
+	s.core.SetSynced(0)
 	return s.core.Book.UpdateCopy(func(t *book.Tx) error {
 		for _, l := range own {
 			t.AddLoss(l)
@@ -252,15 +252,15 @@ func (s *LossCheck) titleOfLoss(l book.Loss) string {
 }
 
 // lossNoticed returns when the book last found entries missing, or zero.
-func (s *LossCheck) lossNoticed() time.Time {
-	text, _ := s.core.Book.Setting(lossNoticedAt)
+func (s *Service) lossNoticed() time.Time {
+	text, _ := s.Book.Setting(lossNoticedAt)
 	at, _ := time.Parse(time.RFC3339, text)
 	return at
 }
 
-// wasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
-func (s *LossCheck) wasRestored() bool {
-	return len(s.core.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
+// WasRestored reports whether the ledger is known to have gone back to a backup, with or without a record.
+func (s *Service) WasRestored() bool {
+	return len(s.Client.Members().Recoveries) > 0 || !s.lossNoticed().IsZero()
 }
 
 // CheckLedger compares the book with the ledger, and notes what is lost. The loss of this computer's key is no error.
@@ -278,7 +278,7 @@ func (s *LossCheck) findings() (warnings []Warning) {
 	for _, text := range s.SignedAfterRemoval(100) {
 		warnings = append(warnings, Warning{Code: KeyMisused, Message: text})
 	}
-	if at := s.lossNoticed(); s.core.Now().Sub(at) < recoveryNews && len(s.core.RecentRecoveries()) == 0 {
+	if at := s.core.lossNoticed(); s.core.Now().Sub(at) < recoveryNews && len(s.core.RecentRecoveries()) == 0 {
 		warnings = append(warnings, Warning{Code: LedgerChanged, Message: "On " + format.ISODay(at) + " this computer found that " +
 			"the ledger has lost entries, and has no record of why. Tell your association, and check your last trades."})
 	}

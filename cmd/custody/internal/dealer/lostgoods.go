@@ -30,37 +30,37 @@ const (
 
 // ExplainLoss turns the refusal of an item as not found into a *Refusal that names a recovery of the ledger as its
 // cause, or as a possible one. On a ledger without a recovery, and for any other error, it returns err.
-func (s *LossCheck) ExplainLoss(item ledger.ItemID, err error) error {
+func (s *Service) ExplainLoss(item ledger.ItemID, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
 	if _, done := errors.AsType[*Refusal](err); !ok || done || refused.EarlierSendUnknown ||
 		refused.Reason != contract.ReasonNotFound && refused.Reason != ledger.UnknownItem {
 		return err
 	}
-	losses, _ := s.core.Book.Losses() // without them the cause is only possible
+	losses, _ := s.Book.Losses() // without them the cause is only possible
 	if slices.ContainsFunc(losses, func(l book.Loss) bool { return !l.Settled && l.Item == item }) {
 		return NewRefusal(refused, LostInRecovery,
-			"The ledger was restored after a breakdown, and has lost your entries on "+s.core.ItemName(item)+".")
+			"The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")
 	}
-	if !s.wasRestored() {
+	if !s.WasRestored() {
 		return err
 	}
-	return NewRefusal(refused, LostInRecovery, "The ledger does not have "+s.core.ItemName(item)+", or does not show it to you. "+
+	return NewRefusal(refused, LostInRecovery, "The ledger does not have "+s.ItemName(item)+", or does not show it to you. "+
 		"It was restored after a breakdown, and may have lost the entries then.")
 }
 
 // formerIDs returns the ids that goods had before the ledger lost them.
-func (s *LossCheck) formerIDs(goods *Line, losses []book.Loss) (items []ledger.ItemID) {
+func (s *Service) formerIDs(goods *Line, losses []book.Loss) (items []ledger.ItemID) {
 	if len(losses) == 0 {
 		return nil
 	}
-	for old, id := range s.ReplacedIDs(losses) {
+	for old, id := range s.LossCheck.ReplacedIDs(losses) {
 		if slices.Equal(id, goods.ID[:]) {
 			items = append(items, wire.ItemID([]byte(old)))
 		}
 	}
 	for _, l := range losses { // only the next sync settles a list that was just imported again
 		if !l.Settled && l.Imported && l.Item != goods.ID && goods.Stock != "" {
-			if private, _ := s.core.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
+			if private, _ := s.Book.PrivateOf(l.Item); private.Stock == goods.Stock {
 				items = append(items, l.Item)
 			}
 		}
@@ -69,14 +69,14 @@ func (s *LossCheck) formerIDs(goods *Line, losses []book.Loss) (items []ledger.I
 }
 
 // warnOfLostSale warns before goods leave the stock that the book has sold already, by an entry that the ledger lacks.
-func (s *LossCheck) warnOfLostSale(ctx context.Context, p *Plan) {
-	if p.item == nil || p.Obstacle != nil || !s.core.Owns(p.item.View) && !p.Line.OnMemo() {
+func (s *Service) warnOfLostSale(ctx context.Context, p *Plan) {
+	if p.item == nil || p.Obstacle != nil || !s.Owns(p.item.View) && !p.Line.OnMemo() {
 		return
 	}
-	sales, _ := s.core.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
-	losses, _ := s.core.Book.Losses()
+	sales, _ := s.Book.TradesOf(p.Item, book.Sales) // a book that cannot be read fails the commit
+	losses, _ := s.Book.Losses()
 	for _, item := range s.formerIDs(p.Line, losses) {
-		earlier, _ := s.core.Book.TradesOf(item, book.Sales)
+		earlier, _ := s.Book.TradesOf(item, book.Sales)
 		sales = append(sales, earlier...)
 	}
 	for _, sale := range sales {
@@ -90,11 +90,11 @@ func (s *LossCheck) warnOfLostSale(ctx context.Context, p *Plan) {
 		}
 		// Unless the history has the offer without its acceptance, ask: a node may show only a part of a history.
 		if !slices.ContainsFunc(p.item.History, func(e client.Entry) bool { return e.Event.ID == sale.Event }) {
-			if receipt, _, err := s.core.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
+			if receipt, _, err := s.Client.Receipt(ctx, sale.Event, client.Linearizable); receipt != nil || err != nil {
 				continue
 			}
 		}
-		to := cmp.Or(words.OneLine(sale.Name), s.core.Contacts()[sale.Partner], "a buyer")
+		to := cmp.Or(words.OneLine(sale.Name), s.Contacts()[sale.Partner], "a buyer")
 		p.Warn(Warning{Code: SoldBefore, Message: fmt.Sprintf(
 			"Your book says that %s was sold to %s on %s, but the ledger has lost that sale.", p.Line.Title(), to, format.ISODay(sale.At))})
 	}

@@ -13,16 +13,16 @@ import (
 // modelBatch bounds the items that are in memory while a table of the read model is built.
 const modelBatch = 2_048
 
-// A Builder returns the change that stores the rows of some items. It leaves out NotedConcerns and reservations, which
+// A RowBuilder returns the change that stores the rows of some items. It leaves out NotedConcerns and reservations, which
 // change without the item.
-type Builder func(items []ledger.ItemID) (store func(*book.Tx), err error)
+type RowBuilder func(items []ledger.ItemID) (store func(*book.Tx), err error)
 
 var errChanged = errors.New("the book has changed")
 
 // BuildModel stores the outdated rows of a table of the read model. under has all that they depend on besides the book's
 // items, trades and notes. It returns the items whose rows it could not store, because the disk is full or another
 // program is writing. The caller works those out itself, and must ignore any row that they have.
-func (s *Service) BuildModel(m book.Model, under any, build Builder) (unbuilt []ledger.ItemID, err error) {
+func (s *Service) BuildModel(m book.Model, under any, build RowBuilder) (unbuilt []ledger.ItemID, err error) {
 	s.building.Lock()
 	defer s.building.Unlock()
 	key := digest(program(), under, ownRecord(s.Book).Country)

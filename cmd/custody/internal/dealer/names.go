@@ -5,14 +5,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -22,13 +20,8 @@ const ShortDigits = 6
 // Namer words one answer, with one reading of the address book and the clock.
 type Namer struct {
 	*Service
-	home     func() string                                      // the business's country
-	private  func() (map[ledger.ItemID]summary.Concerns, error) // nil to leave those concerns out
-	queued   func() (map[ledger.ItemID]Reservation, error)      // nil to leave those sales out
-	repaired func() (repairParts, error)                        // what went from stock into customers' pieces
-	carried  func() bool                                        // goods were moved to an association
-	Known    map[ledger.PartyID]string
-	At       time.Time
+	Known map[ledger.PartyID]string
+	At    time.Time
 
 	locale format.Locale
 }
@@ -36,14 +29,6 @@ type Namer struct {
 // Namer starts the wording of one answer.
 func (s *Service) Namer() Namer {
 	n := Namer{Service: s, Known: s.Contacts(), At: s.Now()}
-	n.home = sync.OnceValue(func() string { return ownRecord(s.Book).Country })
-	n.carried = sync.OnceValue(func() bool {
-		some, _ := s.Book.HasNotes(book.CarriedTo) // signing reports the error
-		return some
-	})
-	n.queued = sync.OnceValues(s.hooks.Reservations)
-	n.private = sync.OnceValues(s.NotedConcerns)
-	n.repaired = sync.OnceValues(s.readRepairParts)
 	if !s.ForPrograms {
 		n.locale = s.Locale()
 	}

@@ -26,7 +26,7 @@ type request struct {
 	Locks    []ledger.ItemID `json:"locks"`
 	// Breaks has the index of the first event of each further group; see Plan.AllowGroups.
 	Breaks []int `json:"breaks,omitzero"`
-	// Enclosures come from Hooks.Enclose. Their JSON name is that of the released outbox.
+	// Enclosures come from Attachment.Enclose. Their JSON name is that of the released outbox.
 	Enclosures []json.RawMessage `json:"manifests,omitzero"`
 	Action     *book.Action      `json:"action,omitzero"`
 
@@ -220,7 +220,6 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 	})
 	s.written.Add(int64(len(r.Events)))
 	s.Step("settled")
-	_ = s.hooks.AfterRecord() // the next Sync retries
 	return results
 }
 
@@ -242,7 +241,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 	if !s.IsSelfKept() {
 		tx.NoteLateFiling(event)
 	}
-	s.hooks.CopyEvent(tx, event, receipt.Index, receipt.RecordedAt, offers)
+	tx.CopyShipping(s.Book.Party, event, receipt.Index, receipt.RecordedAt, offers)
 }
 
 // drop removes a failed request. With a late refusal it leaves a notice for the inbox.
@@ -274,6 +273,7 @@ func (s *Service) Flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	defer s.hooks.AfterCommit(ctx, false)
 	defer unlock()
 	requests, err := s.pending()
 	for _, r := range requests {
@@ -312,18 +312,22 @@ func (s *Service) checkUnlocked(ctx context.Context, plans []*Plan) error {
 const failureShown = 14 * 24 * time.Hour
 
 // Unsettled describes the requests that are pending, or were refused after their sender had
-// stopped waiting, and adds the RulingNotices and those of the features. It asks no node.
+// stopped waiting. It asks no node.
 func (s *Service) Unsettled() ([]string, error) {
-	notices, failuresErr := s.Book.Failures(s.Now().Add(-failureShown))
+	notices, err := s.Book.Failures(s.Now().Add(-failureShown))
+	if err != nil {
+		return nil, err
+	}
 	requests, err := s.pending()
+	if err != nil {
+		return nil, err
+	}
 	for _, r := range requests {
 		for _, e := range r.Events {
 			notices = append(notices, "Not confirmed yet: "+e.Title+". It is sent again by itself; do not enter it a second time.")
 		}
 	}
-	others, othersErr := s.hooks.Notices()
-	rulings, rulingsErr := s.RulingNotices()
-	return slices.Concat(slices.Compact(notices), rulings, others), cmp.Or(failuresErr, err, rulingsErr, othersErr)
+	return slices.Compact(notices), nil
 }
 
 // PendingRequest describes a request whose outcome is unknown.
@@ -331,7 +335,7 @@ type PendingRequest struct {
 	Event      ledger.EventID // its first
 	Title      string
 	Locks      []ledger.ItemID
-	Enclosures []json.RawMessage // see Hooks.Enclose
+	Enclosures []json.RawMessage // see Attachment.Enclose
 	Outgoing   []book.Outgoing   // a line of its shipment to a non-member, if any
 }
 

@@ -50,7 +50,7 @@ type Plan struct {
 	then    []*Plan               // follow in the same group; the zero item stands for this plan's first output
 
 	undoEdits  []book.Edit // see NoteUntilUndone
-	attachment any         // for Hooks.Enclose
+	attachment Attachment  // see Attach
 	reserved   bool        // see UseReservation
 
 	work        *book.Step           // see LogWork
@@ -128,20 +128,8 @@ func WarningCodes(plans ...*Plan) (codes []fault.Code) {
 	return codes
 }
 
-// StartPlan starts a plan on the current state of an item.
-func (s *Service) StartPlan(ctx context.Context, t Target) (*Plan, error) {
-	return s.fetchPlan(ctx, t, t.Prev != ledger.EventID{})
-}
-
-// StartPlanAbout starts a plan whose event does not advance the item, so that the node need not show it.
-func (s *Service) StartPlanAbout(ctx context.Context, t Target) (*Plan, error) {
-	return s.fetchPlan(ctx, t, true)
-}
-
+// fetchPlan reads an item from a node, and starts a plan on it. With mayBeHidden, the node may refuse to show the item.
 func (s *Service) fetchPlan(ctx context.Context, t Target, mayBeHidden bool) (*Plan, error) {
-	if err := s.Flush(ctx); err != nil {
-		return nil, err
-	}
 	p := &Plan{ref: &custodyv1.ItemRef{Item: t.Item[:], Prev: t.Prev[:]}}
 	p.Item = t.Item
 	f, err := s.Fetch(ctx, t.Item, nil, 0)

@@ -76,18 +76,18 @@ func (p *Plan) Cosign(scopes ledger.Scopes, parties ...ledger.PartyID) {
 	p.cosigners.parties = append(p.cosigners.parties, parties...)
 }
 
-// UseReservation marks the events that the goods are reserved for, which Hooks.CheckUnreserved does not see.
+// UseReservation marks the plan as the one that records a waiting sale, so that this sale does not block it.
 func (p *Plan) UseReservation() {
 	for _, event := range eventPlans([]*Plan{p}) {
 		event.reserved = true
 	}
 }
 
-// Attach keeps a feature's value for Hooks.Enclose.
-func (p *Plan) Attach(value any) { p.attachment = value }
+// Attach keeps a feature's private data with the plan.
+func (p *Plan) Attach(value Attachment) { p.attachment = value }
 
-// Attachment returns that value, or nil.
-func (p *Plan) Attachment() any { return p.attachment }
+// Attachment returns what Attach has kept, or nil.
+func (p *Plan) Attachment() Attachment { return p.attachment }
 
 // SayOf is Say for a plan that is not about one of the business's items.
 func (p *Plan) SayOf(verb, past, what string) {

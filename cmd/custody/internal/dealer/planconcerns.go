@@ -84,7 +84,7 @@ func (s *Service) CheckGoods(ctx context.Context, p *Plan, others ...*Line) erro
 // CheckTrade is CheckInputs for goods that change hands. It also warns of listed countries and names.
 func (s *Service) CheckTrade(ctx context.Context, p *Plan, others ...ledger.ItemID) error {
 	if p.item != nil && p.Obstacle == nil {
-		s.LossCheck.warnOfLostSale(ctx, p)
+		s.warnOfLostSale(ctx, p)
 	}
 	lines, err := s.fetchLines(ctx, others)
 	if err != nil {

@@ -21,7 +21,7 @@ func (s *Service) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 	if err := cmp.Or(behindErr, err); err != nil {
 		return nil, err
 	}
-	n, plans, seen := s.Namer(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
+	n, plans, seen := s.Builder(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
 	for i, item := range items {
 		row := rows[item]
 		if row == nil {
@@ -51,8 +51,8 @@ func (s *Service) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 func (s *Service) WarnFromCopy(ctx context.Context, p *Plan) error {
 	s.WarnOfConcerns(p, p.Line)
 	s.WarnOfListed(p, p.Line)
-	if s.LossCheck.wasRestored() {
-		s.LossCheck.warnOfLostSale(ctx, p)
+	if s.WasRestored() {
+		s.warnOfLostSale(ctx, p)
 	}
 	_, err := s.FindDuplicates(ctx, p)
 	return err

@@ -250,7 +250,7 @@ func messagesOf(warnings []Warning) (text string) {
 }
 
 // describeDraft verifies a draft, and words what a node says of it.
-func (n Namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error) {
+func (s *Drafts) describeDraft(n Namer, status *custodyv1.DraftStatus) (*PostedDraft, error) {
 	draft, event, err := contract.OpenDraft(status.GetDraft())
 	if err != nil {
 		return nil, err
@@ -258,7 +258,7 @@ func (n Namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 	if len(status.Parties) != len(draft.Signers) {
 		return nil, errors.New("it has not one party for each signer")
 	}
-	received, err := n.Drafts.received(draft, event)
+	received, err := s.received(draft, event)
 	if err != nil {
 		return nil, err
 	}
@@ -277,11 +277,11 @@ func (n Namer) describeDraft(status *custodyv1.DraftStatus) (*PostedDraft, error
 			d.Signers = append(d.Signers, DraftSigner{id.String(), n.PartyName(id), draft.Signatures[i] != nil})
 		}
 	}
-	n.setDraftState(d, status)
+	setDraftState(n, d, status)
 	return d, nil
 }
 
-func (n Namer) setDraftState(d *PostedDraft, status *custodyv1.DraftStatus) {
+func setDraftState(n Namer, d *PostedDraft, status *custodyv1.DraftStatus) {
 	var missing []string
 	toSign := false
 	for _, signer := range d.Signers {

@@ -138,7 +138,7 @@ func (s *Drafts) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
 		}
 	}
 	for _, status := range merged {
-		if d, err := n.describeDraft(status); err == nil {
+		if d, err := s.describeDraft(n, status); err == nil {
 			drafts = append(drafts, d)
 		}
 	}

@@ -30,16 +30,14 @@ const listedNamesSetting book.Setting = "listed names" // the last comparison of
 // rules and lists, ContraryAnswers, BookCorrections, and what speaks against a part that a repair has set. It syncs only
 // if the book has rules, lists, contrary answers or corrections.
 func (s *Service) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
-	setup, err := s.screeningSetup()
+	needsSync, err := s.MayHaveConcerns()
 	if err != nil {
 		return nil, err
 	}
-	corrected, err := setup.corrections()
-	if err == nil && (setup.screens || len(setup.objections)+len(corrected.concerns) > 0) {
-		err = s.Sync(ctx)
-	}
-	if err != nil {
-		return nil, err
+	if needsSync {
+		if err := s.Sync(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return s.CachedPrivateConcerns(items)
 }
@@ -66,39 +64,18 @@ func (s *Service) CachedPrivateConcerns(items []ledger.ItemID) (map[ledger.ItemI
 	return all, err
 }
 
-// NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
-// of rules or lists it first screens the goods that need no record. It asks no node, and the result is shared.
-func (s *Service) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
-	setup, err := s.screeningSetup()
-	if err != nil {
-		return nil, err
-	}
-	if under, _ := s.Book.Setting(book.SummarizedUnder); under != setup.key {
-		if _, err := s.summarizeOffline(setup); err != nil && !book.IsFull(err) {
-			return nil, err
-		}
-	}
-	return setup.noted()
-}
-
 // screeningSetup is all that private concerns depend on, at one state of the book.
 type screeningSetup struct {
-	service     *Service
-	version     string // of the book and the day
-	key         string // changes with whatever changes the result of summary.Of or of flag
-	screens     bool   // there is a rule or a list
-	hasRules    bool
-	asOf        uint64
-	me          rules.Party
-	suppliers   map[ledger.ItemID][]string     // the listed ones, by the item bought
-	members     map[ledger.PartyID]string      // the listed ones in the address book
-	objections  map[PartPlace]summary.Concerns // see readObjections
-	answers     func() (map[ledger.ItemID]summary.Concerns, error)
-	unrecorded  func() (map[ledger.ItemID]summary.Concerns, error)
-	screener    func() (*screen.Screener, error)
-	corrections func() (corrections, error)
-	repairParts func() (repairParts, error)
-	noted       func() (map[ledger.ItemID]summary.Concerns, error)
+	service   *Service
+	version   string // of the book and the day
+	key       string // changes with whatever changes the result of summary.Of or of flag
+	screens   bool   // there is a rule or a list
+	hasRules  bool
+	asOf      uint64
+	me        rules.Party
+	suppliers map[ledger.ItemID][]string // the listed ones, by the item bought
+	members   map[ledger.PartyID]string  // the listed ones in the address book
+	screener  func() (*screen.Screener, error)
 }
 
 // program identifies this build, since another one may summarize differently or have other built-in rules.
@@ -154,14 +131,6 @@ func (s *Service) screeningSetup() (*screeningSetup, error) {
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
-	setup.repairParts = sync.OnceValues(s.readRepairParts)
-	setup.corrections = sync.OnceValues(s.findCorrections)
-	setup.noted = sync.OnceValues(setup.findNoted)
-	setup.answers = sync.OnceValues(setup.findAnswers)
-	setup.unrecorded = sync.OnceValues(setup.findUnrecorded)
-	if setup.objections, err = readObjections(s.Book); err != nil {
-		return nil, err
-	}
 	s.setup.Store(setup)
 	return setup, nil
 }
@@ -213,35 +182,6 @@ func (p *screeningSetup) findListed(edition string) error {
 		}
 	}
 	return err
-}
-
-// findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
-func (p *screeningSetup) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
-	corrected, err := p.corrections()
-	if err != nil || len(p.suppliers)+len(p.objections) == 0 {
-		return corrected.concerns, err
-	}
-	answers, err := p.answers()
-	if err != nil {
-		return nil, err
-	}
-	heirs, err := p.service.HeirsOf(slices.Collect(maps.Keys(p.suppliers)))
-	if err != nil {
-		return nil, err
-	}
-	all := map[ledger.ItemID]summary.Concerns{}
-	maps.Copy(all, corrected.concerns)
-	for item, list := range answers {
-		all[item] = summary.List(slices.Concat(all[item], list)...)
-	}
-	for source, names := range p.suppliers {
-		for _, item := range heirs[source] {
-			for _, name := range names {
-				all[item] = all[item].With(summary.Concern{Code: summary.SupplierListed, Detail: name})
-			}
-		}
-	}
-	return all, nil
 }
 
 // HeirsOf returns, for each source, itself and all that was split off it, made of it or set with it.

@@ -75,13 +75,13 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if refused.Reason == contract.ReasonNotFound {
 		// After a recovery, goods that the business had may be gone for another reason than an ended offer.
 		l, _ := s.Item(item)
-		if l != nil && (!s.LossCheck.wasRestored() || !s.Holds(l.View) && !s.Owns(l.View) && !s.IsMe(l.View.GetRegisteredBy())) {
+		if l != nil && (!s.WasRestored() || !s.Holds(l.View) && !s.Owns(l.View) && !s.IsMe(l.View.GetRegisteredBy())) {
 			return NewRefusal(refused, OfferEnded,
 				l.Title()+" is no longer offered to you: it was withdrawn or declined, or the time for an answer is over.")
 		}
 	}
 	if !slices.Contains(ofState, refused.Reason) {
-		return s.LossCheck.ExplainLoss(item, err)
+		return s.ExplainLoss(item, err)
 	}
 	f, fetchErr := s.Fetch(ctx, item, nil, 0)
 	if fetchErr != nil || s.story(f) == "" {
@@ -148,9 +148,9 @@ func (s *Service) story(f *Fetched) (story string) {
 		}
 		text := ""
 		if entry.Event.Party == s.Book.Party {
-			text = n.ownStep(f, entry, offers)
+			text = ownStep(n, f, entry, offers)
 		} else {
-			text = n.partnersStep(entry, offers)
+			text = partnersStep(n, entry, offers)
 		}
 		if text != "" {
 			story = text + " " + n.when(entry.RecordedAt)
@@ -164,7 +164,7 @@ func (s *Service) story(f *Fetched) (story string) {
 	return story
 }
 
-func (n Namer) ownStep(f *Fetched, entry client.Entry, offers map[string]pastOffer) string {
+func ownStep(n Namer, f *Fetched, entry client.Entry, offers map[string]pastOffer) string {
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
 		return "you sent it to " + n.PartyName(wire.PartyID(body.To)) + " " + modes[body.Mode]
@@ -202,7 +202,7 @@ func (n Namer) ownStep(f *Fetched, entry client.Entry, offers map[string]pastOff
 	return ""
 }
 
-func (n Namer) partnersStep(entry client.Entry, offers map[string]pastOffer) string {
+func partnersStep(n Namer, entry client.Entry, offers map[string]pastOffer) string {
 	partner := n.PartyName(entry.Event.Party)
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:

@@ -22,11 +22,11 @@ type repairParts struct {
 
 // repairParts reads the book once for each of its states. The result is shared.
 func (s *Service) repairParts() (repairParts, error) {
-	setup, err := s.screeningSetup()
+	now, err := s.snapshot()
 	if err != nil {
 		return repairParts{}, err
 	}
-	return setup.repairParts()
+	return now.repairParts()
 }
 
 func (s *Service) readRepairParts() (repairParts, error) {
@@ -61,7 +61,7 @@ const addedInRepair = " added in a repair"
 func IsOfRepairPart(c summary.Concern) bool { return strings.HasSuffix(c.Material, addedInRepair) }
 
 // findUnrecorded adds to the contrary answers what the records of the parts of repairs say against the pieces.
-func (p *screeningSetup) findUnrecorded() (map[ledger.ItemID]summary.Concerns, error) {
+func (p *snapshot) findUnrecorded() (map[ledger.ItemID]summary.Concerns, error) {
 	answers, err := p.answers()
 	if err != nil {
 		return nil, err
@@ -188,7 +188,7 @@ func (s *Service) ConcernsBeyondRecord() (map[ledger.ItemID]summary.Concerns, er
 }
 
 // piecesOf returns the pieces that still have one of some parts.
-func (r repairParts) piecesOf(parts []*Line) (pieces []ledger.ItemID) {
+func piecesOf(r repairParts, parts []*Line) (pieces []ledger.ItemID) {
 	for _, l := range parts {
 		if p, found := r.byPart[l.ID]; found && !p.Removed {
 			pieces = append(pieces, p.Piece)
@@ -204,7 +204,7 @@ func (s *Service) withRepairedPieces(lines []*Line) ([]*Line, error) {
 	if err != nil {
 		return lines, err
 	}
-	ids := repairs.piecesOf(lines)
+	ids := piecesOf(repairs, lines)
 	if len(ids) == 0 {
 		return lines, nil
 	}

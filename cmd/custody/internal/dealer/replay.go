@@ -67,9 +67,10 @@ func (s *Service) repeat(ctx context.Context, op Operation) (Outcome, error) {
 	}
 	defer unlock()
 	results, err := s.replay(ctx, op)
-	if len(results) > 0 && (results[0].Whole != nil || results[0].BookOnly) {
+	if len(results) > 0 {
 		_ = unlock() // trade never waits for mail
-		s.hooks.Post(ctx)
+		isAction := results[0].Whole != nil || results[0].BookOnly
+		s.hooks.AfterCommit(ctx, isAction)
 	}
 	return outcomeOf(results), err
 }

@@ -136,7 +136,7 @@ func (s *Service) bySpelling(text string) ([]*book.Row, error) {
 }
 
 func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.ItemID, error) {
-	n := s.Namer()
+	n := s.Builder()
 	for _, isOver := range []func(*book.Row) bool{
 		func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID },
 		func(row *book.Row) bool { return !slices.Contains(prefer, n.Line(row).State) },

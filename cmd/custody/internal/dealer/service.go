@@ -81,7 +81,7 @@ type Service struct {
 	syncer     *backup.Syncer
 
 	syncing  sync.Mutex
-	synced   uint64        // guarded by syncing; ahead of the book's while nothing concerns the party
+	synced   atomic.Uint64 // guarded by syncing; ahead of the book's while nothing concerns the party
 	followed atomic.Uint64 // likewise ahead of lateNewsMark.size
 
 	building sync.Mutex // the read model
@@ -89,6 +89,7 @@ type Service struct {
 	summarizing    sync.Mutex
 	recheckedUntil time.Time // guarded by summarizing; see recheckPause
 	setup          atomic.Pointer[screeningSetup]
+	last           atomic.Pointer[snapshot]
 }
 
 // Open returns the service of an account's party. Without a party, or a place for its book, the

@@ -66,7 +66,7 @@ func (s *Service) Described(lines []*Line) (copies []*Line, err error) {
 	if err != nil {
 		return nil, err
 	}
-	n := s.Namer()
+	n := s.Builder()
 	for _, l := range lines {
 		switch row := rows[l.ID]; {
 		case l.View != nil:

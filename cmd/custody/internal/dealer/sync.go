@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -24,18 +23,9 @@ const (
 	unsavedMax  = 200
 	askersCount = 16
 	syncBatch   = 4_096
-	copyTimeout = 5 * time.Second
 )
 
-// Sync is SyncCopy, and also refreshes the summaries of the goods that have changed.
-func (s *Service) Sync(ctx context.Context) error {
-	if err := s.SyncCopy(ctx); err != nil {
-		return err
-	}
-	return s.SyncSummaries(ctx)
-}
-
-// SyncSummaries completes a SyncCopy to a Sync.
+// SyncSummaries is UpdateSummaries for all goods. A full disk is no error: their summaries then stay marked as stale.
 func (s *Service) SyncSummaries(ctx context.Context) error {
 	if err := s.UpdateSummaries(ctx); !book.IsFull(err) {
 		return err
@@ -43,99 +33,84 @@ func (s *Service) SyncSummaries(ctx context.Context) error {
 	return nil
 }
 
-// SyncCopy sends pending requests again, brings the book's copy of the ledger up to date, takes in what the business's
-// other computers have changed, and runs Hooks.AfterSync.
-func (s *Service) SyncCopy(ctx context.Context) error {
-	if err := s.SyncLedger(ctx); err != nil {
-		return err
-	}
-	if err := s.refreshBook(ctx); err != nil {
-		return err
-	}
-	if err := s.copyLateFilings(ctx); err != nil {
-		return err
-	}
-	return s.hooks.AfterSync(ctx)
+// Changes says what a sync has found.
+type Changes struct {
+	// Items are the goods whose copy was read again, in no particular order.
+	Items []ledger.ItemID
 }
 
-// SyncLedger is SyncCopy without mail. If nothing has changed it takes three calls.
-func (s *Service) SyncLedger(ctx context.Context) error {
-	if err := s.Flush(ctx); err != nil {
-		return err
-	}
+// CopyLedger brings the book's copy of the ledger up to date, and returns what changed. It only reads from the
+// ledger: it signs, sends and mails nothing. If nothing has changed, it makes three calls to a node.
+func (s *Service) CopyLedger(ctx context.Context) (Changes, error) {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
+
+	// 1. Check that the ledger still has all that the book has seen. If it does not, everything is read again.
 	if err := s.LossCheck.findLosses(ctx); err != nil {
-		return err
+		return Changes{}, err
 	}
 	if err := s.describeTotalWeights(); err != nil && !book.IsFull(err) {
-		return err
+		return Changes{}, err
 	}
+
+	// 2. Ask which items have changed since the last sync.
 	saved, err := s.Book.Synced()
 	if err != nil {
-		return err
+		return Changes{}, err
 	}
-	from := max(saved, s.synced)
-	if saved <= 1 { // nothing is copied, or all must be read again
+	from := max(saved, s.Synced())
+	if saved <= 1 { // nothing is copied yet, or step 1 has discarded the copy
 		from = 0
 	}
 	u := &update{Service: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
-	u.recovered = from == 0 && s.LossCheck.wasRestored()
-	complete, err := u.findChanges(ctx, from)
-	switch {
-	case err != nil:
-	case !complete:
-		err = u.listAll(ctx)
-	case u.size != from:
-		err = u.findUnannounced(ctx)
-	}
-	if err == nil {
-		err = s.syncAdvisories(ctx, !complete || u.size != from)
-	}
-	if err == nil && (!complete || u.size != from) {
-		err = s.syncDisputes(ctx)
-	}
-	if err == nil {
-		u.findLateNews(ctx)
-	}
-	if err == nil && (len(u.stale) > 0 || u.hasLateNews() || !complete || u.size > saved+unsavedMax) {
-		err = u.save(ctx, saved)
-	}
+	u.recovered = from == 0 && s.WasRestored()
+	listedAll, err := u.findStale(ctx, from)
 	if err != nil {
-		return err
+		return Changes{}, err
 	}
-	if s.synced = u.covered(); u.late != nil {
+
+	// 3. Ask for the news that changes no item: advisories, the ends of disputes, and earlier owners' late reports.
+	mayHaveGrown := listedAll || u.size != from
+	if err := s.syncAdvisories(ctx, mayHaveGrown); err != nil {
+		return Changes{}, err
+	}
+	if mayHaveGrown {
+		if err := s.syncDisputes(ctx); err != nil {
+			return Changes{}, err
+		}
+	}
+	u.findLateNews(ctx)
+
+	// 4. Fetch and store the changed items. A few entries of other businesses are not worth a write to the disk, so
+	// the position after them is kept only in memory.
+	hasNews := len(u.stale) > 0 || u.hasLateNews()
+	if hasNews || listedAll || u.size > saved+unsavedMax {
+		if err := u.save(ctx, saved); err != nil {
+			return Changes{}, err
+		}
+	}
+	s.SetSynced(u.covered())
+	if u.late != nil {
 		s.followed.Store(u.late.Size)
 	}
+	changes := Changes{Items: slices.Collect(maps.Keys(u.stale))}
+
+	// 5. Step 1 remembered the ledger's tree head, and the next sync notices only the loss of entries below that head.
+	// If step 4 has copied a newer entry, remember a head that covers it.
 	if !u.beyondMark {
-		return nil
+		return changes, nil
 	}
 	if err := s.LossCheck.findLosses(ctx); err != nil {
-		return err
+		return changes, err
 	}
-	return s.LossCheck.storeMark(s.LossCheck.marks.latest)
+	return changes, s.LossCheck.storeMark(s.LossCheck.marks.latest)
 }
 
-// CopyWrites brings what this service has recorded into the book's copy, if it has one, so that reads without a node
-// show it. It leaves large changes and failures to the next Sync; Book.Uncopied names them until then.
-func (s *Service) CopyWrites(ctx context.Context) {
-	written := s.written.Swap(0)
-	if synced, _ := s.Book.Synced(); written == 0 || written > changedMax || synced == 0 {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
-	defer cancel()
-	if s.SyncLedger(ctx) == nil {
-		_ = s.hooks.AfterCopyWrites(ctx)
-	}
-}
+// Synced returns the size of the ledger at this process's last sync, or 0 before its first one.
+func (s *Service) Synced() uint64 { return s.synced.Load() }
 
-// Synced gives the size of the ledger at the last Sync.
-func (s *Service) Synced() uint64 {
-	s.syncing.Lock()
-	defer s.syncing.Unlock()
-	return s.synced
-}
+// SetSynced sets the result of Synced. Only a sync calls it.
+func (s *Service) SetSynced(size uint64) { s.synced.Store(size) }
 
 // update is one run of Sync.
 type update struct {
@@ -155,6 +130,21 @@ type update struct {
 
 // covered returns the size from which the next sync goes on. A loss beyond the mark would not be noticed.
 func (u *update) covered() uint64 { return min(u.size, u.LossCheck.marks.latest.Size) }
+
+// findStale fills u.stale with the items that have changed since the ledger had a size. It reports whether it had to
+// list all goods of the business for that.
+func (u *update) findStale(ctx context.Context, from uint64) (listedAll bool, _ error) {
+	complete, err := u.findChanges(ctx, from)
+	switch {
+	case err != nil:
+		return false, err
+	case !complete:
+		return true, u.listAll(ctx)
+	case u.size != from:
+		return false, u.findUnannounced(ctx)
+	}
+	return false, nil
+}
 
 // findChanges asks what happened since an entry. It gives up where listing is quicker, and at
 // a node of an earlier version.
@@ -337,7 +327,7 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 		}
 		u.copied[entry.Index] = true
 		t.CopyFiling(entry.Event, entry.Index)
-		u.hooks.CopyEvent(t, entry.Event, entry.Index, entry.RecordedAt, offers)
+		t.CopyShipping(u.Book.Party, entry.Event, entry.Index, entry.RecordedAt, offers)
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Offer:
 			t.AddPartner(wire.PartyID(body.To))
@@ -371,5 +361,8 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 	}
 }
 
-// NoteWrite tells CopyWrites of an event that was recorded without the outbox.
+// NoteWrite has TakeWritten count an event that was recorded without the outbox.
 func (s *Service) NoteWrite() { s.written.Add(1) }
+
+// TakeWritten returns the number of events that this process has recorded since the last call.
+func (s *Service) TakeWritten() int64 { return s.written.Swap(0) }

@@ -67,18 +67,18 @@ func (s *Service) completeTrades(all []book.Trade) {
 			perCarat = append(perCarat, t.Item)
 		}
 	}
-	lines := s.ReadableLines(perCarat)
+	rows := s.ReadableRows(perCarat)
 	n := s.Namer()
 	for i, t := range all {
-		t.Price = TotalPrice(t, lines[t.Item])
+		t.Price = TotalPrice(t, rows[t.Item])
 		all[i] = n.NamedTrade(t)
 	}
 }
 
-// TotalPrice multiplies out a price per carat. The line is that of the traded item, or nil if the book lacks it.
-func TotalPrice(t book.Trade, line *Line) money.Price {
-	if line == nil || !t.Price.Is(money.PerCarat) {
+// TotalPrice multiplies out a price per carat. The row is that of the traded item, or nil if the book lacks it.
+func TotalPrice(t book.Trade, row *book.Row) money.Price {
+	if row == nil || !t.Price.Is(money.PerCarat) {
 		return t.Price
 	}
-	return t.Price.For(1, cmp.Or(t.Part, line.Micrograms))
+	return t.Price.For(1, cmp.Or(t.Part, row.Micrograms))
 }

@@ -33,16 +33,8 @@ const (
 )
 
 // Warnings says what concerns the business itself rather than an item. It asks a node.
-func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
-	members, err := s.Client.RecentMembers(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if len(members.Recoveries) > 0 { // it may be news to the book
-		if err := s.Sync(ctx); err != nil {
-			return nil, err
-		}
-	}
+// It gives the warnings of the features their place in the list.
+func (s *Service) Warnings(ctx context.Context, members client.Members, ofFeatures []Warning) ([]Warning, error) {
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
 	if revived := s.LossCheck.RevivedKeys(); revived != "" {
@@ -77,7 +69,7 @@ func (s *Service) Warnings(ctx context.Context) ([]Warning, error) {
 	if s.OwnBackup != nil && s.OwnBackup.Status().Overdue { // the first change after a quiet day is no cause for alarm
 		s.BackUp(ctx)
 	}
-	ofBook, bookErr := s.bookWarnings(own.GetParty())
+	ofBook, bookErr := s.bookWarnings(own.GetParty(), ofFeatures)
 	reworded, rewordedErr := s.rewordedTexts()
 	misread, misreadErr := s.misreadWarnings()
 	return slices.Concat(warnings, misread, ofBook, reworded), cmp.Or(err, bookErr, misreadErr, rewordedErr)

@@ -153,7 +153,7 @@ func TestCopyNamesTheWritesThatItLacks(t *testing.T) {
 	if titles := must(c.Book.Uncopied()); len(titles) != 1 {
 		t.Errorf("uncopied %q, want the sale", titles)
 	}
-	c.CopyWrites(t.Context())
+	c.Service.CopyWrites(t.Context())
 	if titles, lines := must(c.Book.Uncopied()), must(c.Stock(dealer.Query{})).Lines; len(titles)+len(lines) > 0 {
 		t.Errorf("uncopied %q, and %d in stock", titles, len(lines))
 	}

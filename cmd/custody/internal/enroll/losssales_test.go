@@ -161,12 +161,12 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 				owner.recordAgain(2)
 				syncBooks(shop)
 				shop.recordAgain(1)
-				shop.CopyWrites(ctx)
+				shop.Service.CopyWrites(ctx)
 				memo = owner.wantShipment("1 kept", "100 EUR")
 			}
 			item := memo.Lines[0].Received
 			_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
-			wantCode(t, err, retail.SoldAlready)
+			wantCode(t, err, dealer.SoldAlready)
 			must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: card("30")}))
 			if end == "cancel" {
 				must(shop.Shipping.CancelMemoSale(ctx, item, ""))

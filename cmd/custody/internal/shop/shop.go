@@ -3,9 +3,7 @@
 package shop
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
@@ -89,21 +87,11 @@ func New(core *dealer.Service) *Service {
 	s.Shipping.TakeOther = s.Relay.Take
 	s.Undo = undo.New(core, s.Registry, s.Retail, s.Workshop)
 	core.Connect(dealer.Hooks{
-		CheckUnreserved: s.Retail.CheckNotSold,
-		MarkReserved:    s.Retail.MarkWaitingSales,
-		Reservations:    s.Retail.Reservations,
-		Enclose:         s.Shipping.Manifests,
-		StoreEnclosure:  shipping.StoreManifest,
-		AfterRecord:     s.Shipping.FillAccepted,
-		Post:            s.Shipping.Post,
-		CopyEvent:       s.Shipping.KeepShipped,
-		AfterMerge:      s.Recovery.SettleLosses,
-		AfterSync:       s.afterSync,
-		AfterCopyWrites: s.Shipping.KeepAgain,
-		Misreadings:     stockimport.Misreadings,
-		CorrectOffered:  s.Shipping.CorrectOffered,
-		Notices:         s.Shipping.ShipmentNotices,
-		Warnings:        s.warnings,
+		SyncCopy:       s.SyncCopy,
+		WaitingSales:   s.Retail.SalesInBrief,
+		CorrectOffered: s.Shipping.CorrectOffered,
+		StoreEnclosure: shipping.StoreManifest,
+		AfterCommit:    s.afterCommit,
 	})
 	s.Parts = core.Parts
 	return s
@@ -120,19 +108,4 @@ func (s *Service) CarryFrom(
 	ctx context.Context, a *account.Account, from *Service, approve func(transfer.Report) error,
 ) (transfer.Report, error) {
 	return transfer.Run(ctx, a, from.core, s.core, approve)
-}
-
-func (s *Service) afterSync(ctx context.Context) error {
-	if err := s.Shipping.Exchange(ctx); err != nil {
-		return err
-	}
-	s.Relay.Exchange(ctx)
-	return s.Retail.RecordQueued(ctx)
-}
-
-func (s *Service) warnings() ([]dealer.Warning, error) {
-	losses, lossesErr := s.Recovery.LossWarnings()
-	sales, err := s.Retail.QueueWarnings()
-	news, newsErr := s.Received.Warnings()
-	return slices.Concat(losses, sales, news), cmp.Or(lossesErr, newsErr, err)
 }

@@ -101,3 +101,11 @@ func (s *Shop) CheckSales(t *testing.T, item dealer.Target, count int) {
 		}
 	}
 }
+
+// Unsettled includes the notices of the features.
+func (s *Shop) Unsettled() ([]string, error) { return s.Service.Unsettled() }
+
+// Warnings includes the warnings of the features.
+func (s *Shop) Warnings(ctx context.Context) ([]dealer.Warning, error) {
+	return s.Service.Warnings(ctx)
+}

@@ -29,8 +29,11 @@ const (
 
 // Business is the part of a shop that a Follower reads.
 type Business interface {
-	dealer.Goods
-	dealer.Syncing
+	Sync(context.Context) error
+	Synced() uint64
+	Inbox() ([]dealer.Notice, error)
+	Arrivals() ([]dealer.Arrival, error)
+	Item(ledger.ItemID) (*dealer.Line, error)
 	Involves(context.Context, client.Entry) (bool, error)
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -25,7 +24,7 @@ func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book
 		if err == nil && len(g.lines) > 1 {
 			err = s.checkLineAgain(ctx, p)
 		}
-		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == retail.SoldAlready) {
+		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == dealer.SoldAlready) {
 			if first := openLossBefore(l, all); first != nil { // waiting keeps the shipment whole
 				told := s.describeLoss(*first)
 				return nil, fault.New(LossWaits, "", "%s", words.Join(" ", "This must be recorded first:", told.Text+".", told.Needs))
@@ -65,7 +64,7 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
 func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
-	if err := s.retail.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
+	if err := s.core.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
 		return err
 	}
 	current, err := s.core.StartPlan(ctx, dealer.Target{Item: p.Item})

@@ -142,7 +142,7 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 		if err != nil {
 			return nil, err
 		}
-		watch.Warn(p, p.Line, listed)
+		p.WarnListed(p.Line, listed)
 	}
 	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
 		return nil, err

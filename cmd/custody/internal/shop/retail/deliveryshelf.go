@@ -42,7 +42,7 @@ func LoadDeliveries(core *dealer.Service) (*Deliveries, error) {
 		return nil, err
 	}
 	recorded, recordedErr := core.Book.SalesByNumber()
-	queued, err := core.Namer().Reservations()
+	queued, err := core.Reservations()
 	x.sales = map[ledger.ItemID][]ledger.ItemID{}
 	maps.Copy(x.sales, recorded)
 	for item, r := range queued {

@@ -118,7 +118,7 @@ func asBought(line *dealer.Line, t book.Trade, parts []book.Split) *dealer.Line 
 }
 
 func newPurchase(t book.Trade, line *dealer.Line) PurchaseRecord {
-	t.Price = dealer.TotalPrice(t, line)
+	t.Price = dealer.TotalPrice(t, line.Raw())
 	r := newSale(t, line)
 	return PurchaseRecord{
 		Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Net().String(), Invoice: t.Invoice,

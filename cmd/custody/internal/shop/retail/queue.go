@@ -43,18 +43,8 @@ func (sale WaitingSale) setting() book.Setting {
 
 func (sale WaitingSale) isOfLot() bool { return sale.Queue != nil && sale.Queue.Count > 0 }
 
-func (sale WaitingSale) waitsFor() string {
-	if sale.Queue != nil {
-		return "waits to be recorded on the ledger"
-	}
-	return "waits for the owner's invoice"
-}
-
 func (s *Service) goodsOf(sale WaitingSale) string {
-	if sale.isOfLot() {
-		return fmt.Sprintf("%d of %s", sale.Queue.Count, s.core.ItemName(sale.Item))
-	}
-	return s.core.ItemName(sale.Item)
+	return sale.inBrief().Goods(s.core.ItemName(sale.Item))
 }
 
 // concernMark identifies a concern without keeping a name that it may have.
@@ -91,7 +81,7 @@ func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, 
 		return nil, fault.New(fault.Invalid, "part", "the ledger cannot be reached, and cutting a length needs it; enter the sale later, with today's date")
 	}
 	letterhead, _ := s.book.Business() // a book that cannot be read fails below
-	if sale.Country = cmp.Or(sale.Country, s.core.Namer().Home(), letterhead.Country); sale.Country == "" {
+	if sale.Country = cmp.Or(sale.Country, s.core.Home(), letterhead.Country); sale.Country == "" {
 		return nil, fault.New(fault.Missing, "country", "the ledger cannot be reached, and your book lacks your country; say where the goods go")
 	}
 	if err := s.core.CheckKey(ledger.ScopeHandOver | ledger.ScopePassTitle); err != nil {
@@ -205,7 +195,7 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*dealer.Line, er
 		return nil, err
 	}
 	if l.Queued == 0 || l.State == dealer.Gone {
-		if err := s.CheckNotSold(item); err != nil {
+		if err := s.core.CheckNotSold(item); err != nil {
 			return nil, err
 		}
 	}
@@ -258,24 +248,3 @@ func (s *Service) findRest(sale *WaitingSale) (err error) {
 }
 
 func (q *Queued) inLot() uint32 { return max(q.view.GetMatter().GetCount(), 1) }
-
-// Reservations sums up the queued sales by item.
-func (s *Service) Reservations() (map[ledger.ItemID]dealer.Reservation, error) {
-	sales, err := s.WaitingSales()
-	return sales.reservations(), err
-}
-
-func (all WaitingSales) reservations() map[ledger.ItemID]dealer.Reservation {
-	byItem := map[ledger.ItemID]dealer.Reservation{}
-	for _, sale := range all {
-		if q := sale.Queue; q != nil {
-			r := byItem[sale.Item]
-			r.Count += cmp.Or(q.Count, q.inLot())
-			r.Whole = r.Count >= q.inLot()
-			r.Customers = words.Join(" and ", r.Customers, customerOf(sale.Trade))
-			r.MayBeFrom = append(r.MayBeFrom, q.MayBeFrom...)
-			byItem[sale.Item] = r
-		}
-	}
-	return byItem
-}

@@ -41,7 +41,7 @@ func (sale WaitingSale) queueClash(line *dealer.Line, all WaitingSales) SaleClas
 		return LotChanged
 	case line == nil || line.Queued == 0 && line.State != dealer.InStock:
 		return GoodsGone
-	case all.reservations()[sale.Item].Count > q.inLot():
+	case dealer.ReservationsOf(all.inBrief())[sale.Item].Count > q.inLot():
 		return SoldTwice
 	case !sale.isOfLot() && !bytes.Equal(q.Prev, q.view.GetPrev()):
 		return GoodsChanged
@@ -97,7 +97,7 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 			continue
 		}
 		if clash := s.clashOf(sale, all); !clash.MayRecord() {
-			return nil, fault.New(SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
+			return nil, fault.New(dealer.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
 				With("item", s.core.ItemName(item))
 		}
 		return s.planRecording(ctx, sale)
@@ -207,7 +207,7 @@ func (s *Service) recordUnasked(ctx context.Context, sale WaitingSale) (SaleClas
 // ResolveWaiting finds the item of a waiting sale, whose stock number may also be that of other deliveries, or of
 // the rest of its lot. It does not sync, which could complete the sale.
 func (s *Service) ResolveWaiting(ctx context.Context, name string) (ledger.ItemID, error) {
-	queued, err := s.Reservations()
+	queued, err := s.core.Reservations()
 	named := slices.DeleteFunc(slices.Collect(maps.Keys(queued)), func(item ledger.ItemID) bool {
 		return !strings.EqualFold(s.core.ItemName(item), name)
 	})

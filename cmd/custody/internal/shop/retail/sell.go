@@ -60,7 +60,7 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 	if err != nil {
 		return nil, err
 	}
-	if err := s.CheckNotSold(t.Item); err != nil {
+	if err := s.core.CheckNotSold(t.Item); err != nil {
 		return nil, err
 	}
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {

@@ -84,7 +84,7 @@ func (s *Service) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
 	lines := s.core.ReadableLines(byWeight)
 	for _, p := range all {
 		p = credits.Apply(p)
-		p.Price = dealer.TotalPrice(p, asBought(lines[p.Item], p, parted[p.Item]))
+		p.Price = dealer.TotalPrice(p, asBought(lines[p.Item], p, parted[p.Item]).Raw())
 		if p.TakenBack.IsZero() {
 			t.add(p.Net())
 		} else {

@@ -134,34 +134,28 @@ func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book
 	return memo
 }
 
-// CheckNotSold refuses goods whose sale to a customer waits in the book.
-func (s *Service) CheckNotSold(items ...ledger.ItemID) error {
+// SalesInBrief returns the waiting sales in the form that the core needs for lists and plans.
+func (s *Service) SalesInBrief() ([]dealer.WaitingSale, error) {
 	sales, err := s.WaitingSales()
-	for _, sale := range sales {
-		if slices.Contains(items, sale.Item) {
-			return fault.New(SoldAlready, "", "%s was sold to %s on %s; that sale %s",
-				s.goodsOf(sale), customerOf(sale.Trade), s.core.Day(sale.Trade.At), sale.waitsFor()).With("item", s.core.ItemName(sale.Item))
-		}
-	}
-	return err
+	return sales.inBrief(), err
 }
 
-// MarkWaitingSales sets SaleWaits and SoldTo on lines of memo goods.
-func (s *Service) MarkWaitingSales(lines ...*dealer.Line) error {
-	sales, err := s.WaitingSales()
-	for _, l := range lines {
-		var customers []string
-		for _, sale := range sales {
-			if sale.Item == l.ID && sale.Queue == nil {
-				customers = append(customers, customerOf(sale.Trade))
-			}
-		}
-		if customers != nil {
-			l.SaleWaits = true
-			l.SoldTo = strings.Join(customers, " and ")
-		}
+func (all WaitingSales) inBrief() (brief []dealer.WaitingSale) {
+	for _, sale := range all {
+		brief = append(brief, sale.inBrief())
 	}
-	return err
+	return brief
+}
+
+func (sale WaitingSale) inBrief() dealer.WaitingSale {
+	brief := dealer.WaitingSale{Item: sale.Item, Customer: customerOf(sale.Trade), At: sale.Trade.At}
+	if q := sale.Queue; q != nil {
+		brief.Queued = true
+		brief.Count = q.Count
+		brief.InLot = q.inLot()
+		brief.MayBeFrom = q.MayBeFrom
+	}
+	return brief
 }
 
 func customerOf(sale book.Trade) string { return cmp.Or(words.OneLine(sale.Name), "a customer") }
@@ -329,7 +323,7 @@ func (s *Service) WithWaitingSales(all []book.Trade) ([]book.Trade, error) {
 		t := sale.trade()
 		clash := s.clashOf(sale, sales)
 		t.Clash = string(clash)
-		remark := cmp.Or(clashTexts[clash], sale.waitsFor())
+		remark := cmp.Or(clashTexts[clash], sale.inBrief().WaitsFor())
 		if sale.Queue == nil {
 			remark = "memo goods: " + remark
 		} else if sale.isOfLot() {
@@ -382,8 +376,7 @@ func (s *Service) WaitingSaleNotices() (notices []string, err error) {
 
 // Codes about waiting sales.
 const (
-	SoldAlready fault.Code = "sold-already" // an error
-	SaleWaits   fault.Code = "sale-waits"   // a warning
+	SaleWaits fault.Code = "sale-waits" // a warning
 )
 
 // PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale

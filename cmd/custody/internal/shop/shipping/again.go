@@ -52,7 +52,7 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*dea
 				line.Sealed = nil
 				sealed = append(sealed, p)
 			}
-			p.Attach(&listing{line, m.Number})
+			p.Attach(&listing{line, m.Number, s.book})
 		}
 	}
 	return s.listDescriptions(ctx, sealed)

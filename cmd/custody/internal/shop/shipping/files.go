@@ -19,21 +19,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// laboratoryReports are the kinds of documents that go on to later buyers unasked. They name no business of the chain.
-var laboratoryReports = []string{
-	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT),
-	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT),
-	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_ASSAY),
-	words.Of(custodyv1.DocumentKind_DOCUMENT_KIND_SCREENING),
-}
-
-// keepDocumentKind copies the kind of a document from a history. A kind that names businesses is never
-// replaced, so nobody can make an invoice travel by filing its hash as a report.
-func keepDocumentKind(t *book.Tx, body *custodyv1.Attest) {
-	kind := words.Of(body.Kind)
-	t.AddDocumentKind(hex.EncodeToString(body.DocumentSha256), kind, !slices.Contains(laboratoryReports, kind))
-}
-
 // kindOf returns what the ledger has a file as, or "". copied is its kind in the entries that the business has read;
 // the keyed hashes of the goods' summary cover the others. As in keepDocumentKind, a kind that names businesses wins.
 func kindOf(sum, copied string, item ledger.ItemID, goods *dealer.ItemSummary) string {
@@ -45,7 +30,7 @@ func kindOf(sum, copied string, item ledger.ItemID, goods *dealer.ItemSummary) s
 	keyed := summary.FileHash(item, hash)
 	for _, part := range goods.Parts {
 		for _, f := range part.Files {
-			if bytes.Equal(f.Hash, keyed) && (kind == "" || slices.Contains(laboratoryReports, kind)) {
+			if bytes.Equal(f.Hash, keyed) && (kind == "" || book.IsLaboratoryReport(kind)) {
 				kind = words.Of(f.Kind)
 			}
 		}
@@ -94,7 +79,7 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 						f.Name, p.Line.Label, lineFilesMax, fileBytesMax>>20)
 				}
 				if !ticked {
-					goes = fits && !returns && slices.Contains(laboratoryReports, kind)
+					goes = fits && !returns && book.IsLaboratoryReport(kind)
 				}
 				name := f.Name
 				if confidentialFrom != 0 {

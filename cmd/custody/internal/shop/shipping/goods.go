@@ -73,7 +73,7 @@ func (s *Service) fixGoods() error {
 				return err
 			}
 			if s.core.Figures(row.ID) != nil {
-				row = &s.core.Namer().Line(row).Row
+				row = &s.core.Builder().Line(row).Row
 			}
 			texts[o] = book.JSONText(sentGoods{retail.GoodsText(row, o.Part), row.Report, l.Treatments})
 		}

@@ -134,8 +134,8 @@ func (s *Service) sentManifest(shipment string) (*manifest, error) {
 	return m, nil
 }
 
-// Manifests makes a manifest for each shipment among a request's offers.
-func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, err error) {
+// Enclose makes a manifest for each shipment among a request's offers.
+func (l *listing) Enclose(signed []dealer.Signed) (encoded []json.RawMessage, err error) {
 	var all []*manifest
 	byID := map[string]*manifest{}
 	for _, e := range signed {
@@ -150,7 +150,7 @@ func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, 
 		}
 		id := book.ShipmentID(event, offer)
 		if byID[id] == nil {
-			sender, err := s.book.Business()
+			sender, err := l.book.Business()
 			if err != nil {
 				return nil, err
 			}
@@ -181,7 +181,7 @@ func (s *Service) Manifests(signed []dealer.Signed) (encoded []json.RawMessage, 
 	return encoded, nil
 }
 
-// StoreManifest moves a result of Manifests into the book, and queues it for its receiver.
+// StoreManifest moves a manifest from the outbox into the book, and queues it for its receiver.
 func StoreManifest(tx *book.Tx, encoded json.RawMessage, signedAt time.Time) error {
 	m, err := pendingManifest(encoded)
 	if err == nil {
@@ -206,6 +206,7 @@ func pendingManifest(encoded json.RawMessage) (*manifest, error) {
 type listing struct {
 	manifestLine
 	number string
+	book   *book.Book // of the sender
 }
 
 // listingOf returns nil for a plan that is in no manifest.

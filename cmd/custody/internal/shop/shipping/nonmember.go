@@ -91,7 +91,7 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 		items = append(items, r.Item)
 	}
 	plans, err := s.core.PlansFromCopy(ctx, items)
-	if err := cmp.Or(err, s.retail.CheckNotSold(items...)); err != nil {
+	if err := cmp.Or(err, s.core.CheckNotSold(items...)); err != nil {
 		return nil, err
 	}
 	var lines []retail.OutgoingLine

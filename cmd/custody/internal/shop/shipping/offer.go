@@ -54,7 +54,7 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 	if err != nil {
 		return nil, err
 	}
-	if err := s.retail.CheckNotSold(t.Item); err != nil {
+	if err := s.core.CheckNotSold(t.Item); err != nil {
 		return nil, err
 	}
 	if err := s.warnIfMixed(p); err != nil {
@@ -107,7 +107,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
 	}
-	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line),
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line.View.GetMatter()),
 		words.After("for ", words.OneLine(dealer.Signs(s.core).Price(o.Price))))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
@@ -140,6 +140,7 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 		}
 	}
 	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}
+	listed.book = s.book
 	p.Attach(listed)
 	_, listed.Total = retail.LinePrice(o.Price, o.Part, &p.Line.Row)
 	if o.Mode == custodyv1.Mode_MODE_RETURN {

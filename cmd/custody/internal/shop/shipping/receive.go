@@ -81,7 +81,7 @@ func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOf
 		p.Separates = "missing"
 	}
 	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
-	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line))
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line.View.GetMatter()))
 	if route := p.Line.ShortRoute(); route != "" {
 		p.Question = "Route: " + route + ". " + p.Question
 	}

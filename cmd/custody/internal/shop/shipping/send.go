@@ -179,7 +179,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := s.retail.CheckNotSold(items...); err != nil {
+	if err := s.core.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	if err := s.warnIfMixed(plans...); err != nil {

@@ -299,6 +299,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 type shipmentReader struct {
 	*Service
 	names          dealer.Namer
+	items          dealer.Builder
 	keeping, kinds map[string]string
 	sales          retail.WaitingSales
 	credits        book.Credits
@@ -306,7 +307,8 @@ type shipmentReader struct {
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
-	r := &shipmentReader{Service: s, names: s.core.Namer(), files: map[string]bool{}}
+	r := &shipmentReader{Service: s, items: s.core.Builder(), files: map[string]bool{}}
+	r.names = r.items.Namer
 	var errs [4]error
 	r.keeping, errs[0] = s.book.Notes(book.Keeping)
 	r.sales, errs[1] = s.retail.WaitingSales()
@@ -407,7 +409,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		line := r.names.Line(row)
+		line := r.items.Line(row)
 		_ = r.core.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
@@ -525,36 +527,6 @@ func (r *shipmentReader) follow(l *ShipmentLine, offers []*book.Offer, rows map[
 		case state == LineOpen:
 			l.State, l.next = LineInvoiced, o
 		}
-	}
-}
-
-// KeepShipped copies an offer to or by the business, the answer to one, or the kind of a document.
-func (s *Service) KeepShipped(t *book.Tx, event *ledger.Event, entry, atMs uint64, offers map[ledger.EventID]*custodyv1.Offer) {
-	switch body := event.Body.(type) {
-	case *custodyv1.Offer:
-		if event.Party == s.book.Party || s.core.IsMe(body.To) {
-			t.AddOffer(event, body, entry, atMs)
-		}
-	case *custodyv1.Accept:
-		outcome, item := book.Accepted, wire.ItemID(body.Item.GetItem())
-		id := ledger.EventID(body.Offer)
-		if offers[id] == nil { // the history of a part begins with its acceptance
-			offers[id] = t.Offer(id)
-		}
-		part := offers[id].GetPart()
-		if part != nil {
-			item = ledger.NewItemID(event.ID, 0)
-		}
-		if got := body.Received; got != nil && (part == nil || got.Micrograms != part.Micrograms || got.Count < part.Count) {
-			outcome = book.AcceptedShort
-		}
-		t.AnswerOffer(id, outcome, atMs, item)
-	case *custodyv1.Attest:
-		keepDocumentKind(t, body)
-	case *custodyv1.Decline:
-		t.AnswerOffer(ledger.EventID(body.Offer), book.Declined, atMs, ledger.ItemID{})
-	case *custodyv1.Withdraw:
-		t.AnswerOffer(ledger.EventID(body.Offer), book.Withdrawn, atMs, ledger.ItemID{})
 	}
 }
 

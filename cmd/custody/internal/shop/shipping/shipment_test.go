@@ -151,7 +151,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 	Must(shop.Shipping.CancelMemoSale(ctx, items[5], ""))
 	_, sellErr := shop.Shipping.PlanMemoSale(ctx, items[4], Order)
 	_, returnErr := shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: items[4:5]})
-	if fault.CodeOf(sellErr) != retail.SoldAlready || fault.CodeOf(returnErr) != retail.SoldAlready {
+	if fault.CodeOf(sellErr) != dealer.SoldAlready || fault.CodeOf(returnErr) != dealer.SoldAlready {
 		t.Errorf("a sold piece is sold again (%v) or returned (%v)", sellErr, returnErr)
 	}
 	WantEqual(t, "waiting sales", len(Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales), 1)

@@ -19,9 +19,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// listed is a note by item and row: a listing as JSON.
-const listed book.Kind = "listed"
-
 // listing is what the book keeps of a row of jewelry or metal. It is noted on the item that the row made or matched,
 // and so ends when that item's registration is undone.
 type listing struct {
@@ -53,7 +50,7 @@ func (l listing) repeats(other listing) bool {
 
 func (l listing) write(t *book.Tx, item ledger.ItemID) {
 	if l.Goods != "" {
-		t.SetNote(listed, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), book.JSONText(l))
+		t.SetNote(book.ListedRow, fmt.Sprint(item, " ", l.Goods, l.Edit, l.Purchase, l.Count), book.JSONText(l))
 	}
 }
 
@@ -67,7 +64,7 @@ type lot struct {
 // addLots groups the items, and adds their purchases.
 func (x *index) addLots(b *book.Book) error {
 	deliveries, deliveriesErr := b.Deliveries()
-	listings, listingsErr := book.JSONNotes[listing](b, listed)
+	listings, listingsErr := book.JSONNotes[listing](b, book.ListedRow)
 	splits, splitsErr := b.Splits()
 	if err := cmp.Or(deliveriesErr, listingsErr, splitsErr); err != nil {
 		return err

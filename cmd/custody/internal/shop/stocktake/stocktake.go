@@ -138,7 +138,7 @@ func (s *Service) belongsHere(l *dealer.Line) bool {
 	case dealer.InStock, dealer.InRepair:
 		return true
 	case dealer.Borrowed, dealer.Waiting:
-		return s.core.Holds(l.View) && fault.CodeOf(s.retail.CheckNotSold(l.ID)) != retail.SoldAlready
+		return s.core.Holds(l.View) && fault.CodeOf(s.core.CheckNotSold(l.ID)) != dealer.SoldAlready
 	}
 	return false
 }

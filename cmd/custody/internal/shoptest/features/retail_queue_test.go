@@ -47,7 +47,7 @@ func TestQueuedSaleIsRecordedOnce(t *testing.T) {
 		offline.Now = func() time.Time { return day }
 		WantEqual(t, "probe", retail.NeverSent(offline.Retail.Probe(ctx, time.Second)), true)
 		Must(0, queue(offline, item.Item, 0))
-		WantEqual(t, "second sale", fault.CodeOf(queue(offline, item.Item, 0)), retail.SoldAlready)
+		WantEqual(t, "second sale", fault.CodeOf(queue(offline, item.Item, 0)), dealer.SoldAlready)
 		WantEqual(t, "stock", Must(offline.Stock(dealer.Query{})).Totals.Count, 0)
 
 		locked := m.Restart(s)

@@ -125,7 +125,7 @@ func (s *loneShop) run(work func(*shoptest.Shop)) {
 		service.OwnBackup.Drive = s.smallDrive
 	}
 	work(service)
-	service.CopyWrites(s.t.Context())
+	service.Service.CopyWrites(s.t.Context())
 	service.BackUp(s.t.Context())
 	if status := service.OwnBackup.Inspect(); status.Problem == "" && !status.Unsent {
 		require(!s.unplugged, "a backup is reported without its drive")

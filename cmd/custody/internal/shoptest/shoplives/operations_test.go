@@ -337,7 +337,7 @@ func (c *computer) recordLoss(l lostentries.Loss) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
 	byRules := ok && slices.Contains(ledger.Reasons, refused.Reason)
 	lockedOut := ok && c.Mail.KeyLog().LockedOut()
-	if code := fault.CodeOf(err); byRules || lockedOut || code == lostentries.LossWaits || code == retail.SoldAlready {
+	if code := fault.CodeOf(err); byRules || lockedOut || code == lostentries.LossWaits || code == dealer.SoldAlready {
 		return false
 	}
 	noError(err)

@@ -223,7 +223,7 @@ func (c *computer) request(send func()) {
 		}
 	}()
 	if send(); c.online() {
-		c.CopyWrites(c.ctx)
+		c.Service.CopyWrites(c.ctx)
 		c.BackUp(c.ctx)
 	}
 }

@@ -75,7 +75,7 @@ func (v *visit) line(text string) (*dealer.Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	return l, v.Dealer.Retail.MarkWaitingSales(l)
+	return l, v.Dealer.MarkWaitingSales(l)
 }
 
 func (v *visit) showItem() error {
@@ -123,7 +123,7 @@ func (v *visit) readItem(l *dealer.Line) (*itemPage, error) {
 	case dealer.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
 		p.Missing = "Its history and any ruling against it cannot be shown, because the records cannot be read just now."
 	default:
-		err = v.Dealer.LossCheck.ExplainLoss(l.ID, err)
+		err = v.Dealer.ExplainLoss(l.ID, err)
 		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
 			p.Missing = "Its history could not be verified. " + p.Missing
 		}

@@ -1,4 +1,4 @@
-package stockimport
+package dealer
 
 import (
 	"cmp"
@@ -12,9 +12,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// Misreadings returns those of the items that an import registered, and that are among known or follow the mark after.
+// findMisreadings returns those of the items that an import registered, and that are among known or follow the mark after.
 // The new mark spares the next call all other items.
-func Misreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
+func findMisreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
 	all := map[ledger.ItemID][]stocklist.Misreading{}
 	mark, err := b.ImportedItems(after, known, func(item book.Item) error {
 		var details map[string]string
@@ -55,7 +55,7 @@ func allowForEdits(b *book.Book, all map[ledger.ItemID][]stocklist.Misreading) e
 	if edits == nil {
 		return answersErr
 	}
-	listings, err := book.JSONNotes[listing](b, listed)
+	listings, err := book.JSONNotes[stocklist.Wording](b, book.ListedRow)
 	for subject, l := range listings {
 		id, _, _ := strings.Cut(subject, " ")
 		item, _ := ledger.ParseItemID(id)
