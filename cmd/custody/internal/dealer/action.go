@@ -34,10 +34,10 @@ type Action struct {
 }
 
 // commitAction carries out an approved action. It then posts what the other side needs; if that fails, Sync retries.
-func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Outcome, error) {
+func (s *Service) commitAction(ctx context.Context, b *Batch, op Operation) (Outcome, error) {
 	a := b.Action
 	if len(b.Plans) == 0 {
-		result, err := b.storeAction(ctx, s, op.Key)
+		result, err := s.storeAction(ctx, b, op.Key)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -45,7 +45,7 @@ func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Out
 		return outcomeOf([]*Result{result}), nil
 	}
 	first := *b.Plans[0]
-	first.change.Notes = slices.Concat(first.change.Notes, a.Notes)
+	first.Change().Notes = slices.Concat(first.Change().Notes, a.Notes)
 	first.Whole = &Whole{Shipment: a.ID, Text: a.Text, Accepted: coded(b.Warnings)}
 	results, err := s.commitPlans(ctx, op, slices.Concat([]*Plan{&first}, b.Plans[1:]))
 	if err != nil {
@@ -57,7 +57,7 @@ func (b *Batch) commitAction(ctx context.Context, s *Service, op Operation) (Out
 }
 
 // storeAction carries out an action without events, and keeps its result for a repeat in the same transaction.
-func (b *Batch) storeAction(ctx context.Context, s *Service, key RequestKey) (*Result, error) {
+func (s *Service) storeAction(ctx context.Context, b *Batch, key RequestKey) (*Result, error) {
 	a := b.Action
 	store := func() (*Result, error) {
 		if a.Sale != (ledger.EventID{}) { // two tills must not both find the piece unsold
@@ -79,7 +79,7 @@ func (b *Batch) storeAction(ctx context.Context, s *Service, key RequestKey) (*R
 				n.Write(tx, at)
 			}
 			a.Store(tx)
-			return key.Store(tx, a.Sale, []*Result{result})
+			return StoreResults(tx, key, a.Sale, []*Result{result})
 		})
 	}
 	if key.ID == "" { // it need not wait for a sender

@@ -42,9 +42,10 @@ func (s *Service) CheckNotCarried(items ...ledger.ItemID) error {
 	return nil
 }
 
-func checkPlansNotCarried(s *Service, events []*Plan) error {
+// CheckPlansNotCarried is CheckNotCarried for all goods that the plans register or change.
+func (s *Service) CheckPlansNotCarried(plans []*Plan) error {
 	var items []ledger.ItemID
-	for _, p := range events {
+	for _, p := range eventPlans(plans) {
 		if _, isNew := p.body.(*custodyv1.ItemRegister); isNew {
 			items = append(items, ledger.ItemID{})
 		}

@@ -78,23 +78,18 @@ func (s *Service) signAndSend(ctx context.Context, op Operation, plans []*Plan) 
 	if err := s.checkCurrent(ctx, plans); err != nil {
 		return nil, err
 	}
-	r, err := s.sign(signer, op, plans)
+	r, err := s.Sign(ctx, signer, plans, op.OpeningsFile)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.enclose(eventPlans(plans)); err != nil {
-		return nil, err
-	}
-	if plans[0].newIDs == nil {
-		r.logSteps(ctx, eventPlans(plans))
-	}
+	r.Key = op.Key
 	s.Step("signed")
 	if err := s.enqueue(r); err != nil {
 		return nil, err
 	}
 	s.Step("stored")
 	results, err := s.send(ctx, r, op.WaitFinal)
-	return results, s.explainFailure(ctx, eventPlans(plans), err)
+	return results, s.explainFailure(ctx, plans, err)
 }
 
 // eventPlans returns one plan for each event that the plans record.
@@ -152,7 +147,7 @@ func (p *Plan) subject() planSubject {
 // checkCurrent refuses a plan whose item has moved on since it was read, perhaps while a question
 // was open. The ledger would refuse it too, but only after a second sale had been signed.
 func (s *Service) checkCurrent(ctx context.Context, plans []*Plan) error {
-	if err := checkPlansNotCarried(s, eventPlans(plans)); err != nil {
+	if err := s.CheckPlansNotCarried(plans); err != nil {
 		return err
 	}
 	var moved []ledger.ItemID
@@ -240,8 +235,24 @@ func (p *Plan) items() (items []ledger.ItemID) {
 	return items
 }
 
-func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error) {
-	r := &request{Key: op.Key, SignedAt: s.Now()}
+// Sign turns plans into a request for the outbox, with its enclosures and its steps for the log of actions.
+// If openingsFile is not empty, that file gets a copy of the private values and their salts.
+func (s *Service) Sign(ctx context.Context, by Signer, plans []*Plan, openingsFile string) (*request, error) {
+	r, err := s.signEvents(by, plans, openingsFile)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.enclose(eventPlans(plans)); err != nil {
+		return nil, err
+	}
+	if isReplay := plans[0].newIDs != nil; !isReplay {
+		r.logSteps(ctx, eventPlans(plans))
+	}
+	return r, nil
+}
+
+func (s *Service) signEvents(by Signer, plans []*Plan, openingsFile string) (*request, error) {
+	r := &request{SignedAt: s.Now()}
 	if err := r.formGroups(by.Author, eventPlans(plans)); err != nil {
 		return nil, err
 	}
@@ -286,13 +297,13 @@ func (s *Service) sign(by Signer, op Operation, plans []*Plan) (*request, error)
 			return nil, err
 		}
 	}
-	if op.OpeningsFile == "" || len(openings) == 0 {
+	if openingsFile == "" || len(openings) == 0 {
 		return r, nil
 	}
-	return r, book.AppendOpenings(op.OpeningsFile, openings)
+	return r, book.AppendOpenings(openingsFile, openings)
 }
 
-func (by Signer) sign(p *Plan) (e signedPlan, err error) {
+func signPlan(by Signer, p *Plan) (e signedPlan, err error) {
 	e = signedPlan{Summary: p.Summary, Change: p.change}
 	e.Products = slices.Clone(p.Products)
 	e.Accepted = coded(p.Warnings)
@@ -310,7 +321,7 @@ func (by Signer) sign(p *Plan) (e signedPlan, err error) {
 		}
 	}
 	if goods, ok := p.body.(*custodyv1.ItemRegister); ok {
-		e.Event, err = by.register(goods, p.change.uniqueNumber(), e.Change.Openings)
+		e.Event, err = signRegistration(by, goods, p.change.uniqueNumber(), e.Change.Openings)
 		return e, err
 	}
 	draft, err := by.Author.Draft(ledger.EventOf(p.body), e.Change.Openings)
@@ -325,13 +336,14 @@ func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) 
 	if explained := s.explainWrongDate(ctx, err); explained != nil {
 		return explained
 	}
+	events := eventPlans(plans)
 	refused, ok := errors.AsType[*client.Refused](err)
-	if !ok || refused.Event < 0 || refused.Event >= len(plans) || fault.CodeOf(err) == PartlyRecorded {
+	if !ok || refused.Event < 0 || refused.Event >= len(events) || fault.CodeOf(err) == PartlyRecorded {
 		return err
 	}
-	p := plans[refused.Event]
+	p := events[refused.Event]
 	if expected, ok := errors.AsType[*Refusal](p.Obstacle); ok && refused.Reason == expected.Reason {
-		return &Refusal{refused, expected.Fault}
+		return &Refusal{Refused: refused, Fault: expected.Fault}
 	}
 	if len(p.items()) > 1 { // any of them may be at fault
 		return cmp.Or(explainDueDates(p.inputs, refused), err)
@@ -342,7 +354,7 @@ func (s *Service) explainFailure(ctx context.Context, plans []*Plan, err error) 
 // NoSecret is the code of a key that cannot hide stock numbers.
 const NoSecret fault.Code = "no-secret"
 
-func (by Signer) register(goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {
+func signRegistration(by Signer, goods *custodyv1.ItemRegister, number string, private []ledger.Opening) (ledger.SignedEvent, error) {
 	if goods = proto.CloneOf(goods); number != "" {
 		if by.Secret == nil {
 			return ledger.SignedEvent{}, fault.New(NoSecret, "stock", "your key has no secret to hide stock numbers with")

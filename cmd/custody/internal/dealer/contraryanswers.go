@@ -142,8 +142,8 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 				}
 				continue
 			}
-			parts := goods.partsFrom(heirs[place.Item], place.Line, numbers)
-			for _, answer := range goods.placeAnswers(answers, parts) {
+			parts := partsFrom(goods, heirs[place.Item], place.Line, numbers)
+			for _, answer := range placeAnswers(goods, answers, parts) {
 				add(item, answer)
 
 				// The record of a customer's piece does not say which item a repair has set in it. Only the book does.
@@ -159,7 +159,7 @@ func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
 
 // partsFrom returns the parts, counted from 1, that have the material of a line of some items. The line has its stable
 // number. The result is the single part 0 if the goods may have that material, but the book cannot tell in which part.
-func (s *ItemSummary) partsFrom(items []ledger.ItemID, line uint32, numbers book.LineNumbers) (parts []int) {
+func partsFrom(s *ItemSummary, items []ledger.ItemID, line uint32, numbers book.LineNumbers) (parts []int) {
 	candidates, ruledOut := 0, 0
 	for i, at := range s.Places {
 		if !slices.Contains(items, at.Item) {
@@ -182,7 +182,7 @@ func (s *ItemSummary) partsFrom(items []ledger.ItemID, line uint32, numbers book
 }
 
 // placeAnswers returns each answer once for each part, unless the record has come to say the same.
-func (s *ItemSummary) placeAnswers(answers summary.Concerns, parts []int) (placed summary.Concerns) {
+func placeAnswers(s *ItemSummary, answers summary.Concerns, parts []int) (placed summary.Concerns) {
 	for _, part := range parts {
 		for _, answer := range answers {
 			if part > 0 && len(s.Parts) > 1 {

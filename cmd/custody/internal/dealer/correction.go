@@ -71,7 +71,7 @@ func (s *Service) findCorrections() (found corrections, err error) {
 	}
 	having := func(source ledger.ItemID, c summary.Change) []ledger.ItemID {
 		return slices.DeleteFunc(slices.Clone(heirs[source]), func(item ledger.ItemID) bool {
-			return IsFigure(c) || summaries[item] == nil || !summaries[item].restsOn(c, heirs[source])
+			return IsFigure(c) || summaries[item] == nil || !restsOn(summaries[item], c, heirs[source])
 		})
 	}
 	found = corrections{map[ledger.ItemID][]stocklist.Misreading{}, map[ledger.ItemID]summary.Concerns{}, map[ledger.ItemID][]book.Figure{}}
@@ -168,7 +168,7 @@ func (s *Service) searchImports() (map[ledger.ItemID][]stocklist.Misreading, err
 
 // restsOn reports whether a part that comes from one of the items has the old value of a change, on the business's
 // word alone. A change of any field but the countries holds for every part of its material.
-func (s *ItemSummary) restsOn(c summary.Change, items []ledger.ItemID) bool {
+func restsOn(s *ItemSummary, c summary.Change, items []ledger.ItemID) bool {
 	for i, p := range s.Parts {
 		isOwnWord := func(o summary.Origin) bool { return o.Countries == c.Was && o.Papers == nil }
 		if summary.MaterialOf(p.Matter) == c.Of && i < len(s.Places) && slices.Contains(items, s.Places[i].Item) &&

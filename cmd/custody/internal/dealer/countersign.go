@@ -55,7 +55,7 @@ func (c *Cosigning) draft(ctx context.Context, s *Service, b *Batch) (o Outcome,
 		}
 	}
 	if s.DryRun {
-		_, err := Countersigners(ctx, s.Client, p.cosigners.scopes, c.Keys, p.cosigners.parties...)
+		_, err := Countersigners(ctx, s.Client, p.Cosigners().scopes, c.Keys, p.Cosigners().parties...)
 		return Outcome{Planned: b}, cmp.Or(err, s.checkUnlocked(ctx, b.Plans))
 	}
 	signer, err := s.Signer()
@@ -75,7 +75,7 @@ func (p *Plan) hasBody(body any) bool {
 }
 
 func (s *Drafts) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []string) (*ledger.Draft, error) {
-	keys, err := Countersigners(ctx, s.core.Client, p.cosigners.scopes, keyIDs, p.cosigners.parties...)
+	keys, err := Countersigners(ctx, s.core.Client, p.Cosigners().scopes, keyIDs, p.Cosigners().parties...)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (s *Drafts) draftBy(ctx context.Context, signer Signer, p *Plan, keyIDs []s
 	if err := s.core.checkUnlocked(ctx, []*Plan{p}); err != nil {
 		return nil, err
 	}
-	return signer.Author.Draft(ledger.EventOf(p.body), nil, keys...)
+	return signer.Author.Draft(ledger.EventOf(p.Body()), nil, keys...)
 }
 
 // Countersigners returns a key of each party: a chosen one, or else its first with the scopes that is no recovery key.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -150,4 +151,12 @@ func (s *Service) RulingNotices() (notices []string, err error) {
 	}
 	slices.Sort(notices)
 	return slices.Compact(notices), err
+}
+
+// NoteOwnDispute has later syncs ask for the outcome of a dispute that the business has opened. It ignores other events.
+func NoteOwnDispute(tx *book.Tx, event *ledger.Event) {
+	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
+		note := disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}
+		tx.SetNote(disputeKind, event.ID.String(), book.JSONText(note))
+	}
 }

@@ -1,7 +1,6 @@
 package dealer
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -12,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
+// errDryRun is returned by whatever would sign or send while Config.DryRun is set.
 var errDryRun = errors.New("a dry run signs and sends nothing")
 
 // rehearse makes the checks of a commit that need no key.
@@ -23,16 +23,26 @@ func (op Operation) rehearse(ctx context.Context, s *Service, b *Batch) error {
 		if err := checkPlans(group); err != nil {
 			return err
 		}
-		if err := cmp.Or(s.checkUnlocked(ctx, group), s.checkCurrent(ctx, group)); err != nil {
+		if err := s.checkUnlocked(ctx, group); err != nil {
 			return err
 		}
-		events := eventPlans(group)
-		if err := checkEvents(s, group); err != nil {
-			return s.explainFailure(ctx, events, err)
+		if err := s.Rehearse(ctx, group); err != nil {
+			return err
 		}
-		if err := predict(ctx, s, events); err != nil {
-			return s.explainFailure(ctx, events, err)
-		}
+	}
+	return nil
+}
+
+// Rehearse returns the refusal that the ledger can be expected to give for a group of plans. It needs no key.
+func (s *Service) Rehearse(ctx context.Context, group []*Plan) error {
+	if err := s.checkCurrent(ctx, group); err != nil {
+		return err
+	}
+	if err := checkEvents(s, group); err != nil {
+		return s.explainFailure(ctx, group, err)
+	}
+	if err := predict(ctx, s, eventPlans(group)); err != nil {
+		return s.explainFailure(ctx, group, err)
 	}
 	return nil
 }
@@ -52,7 +62,8 @@ func checkEvents(s *Service, plans []*Plan) error {
 	if err != nil {
 		return err
 	}
-	r, err := s.sign(Signer{author, key, make([]byte, keyfile.ReferenceSecretBytes)}, Operation{}, plans)
+	by := Signer{Author: author, Key: key, Secret: make([]byte, keyfile.ReferenceSecretBytes)}
+	r, err := s.signEvents(by, plans, "")
 	if err != nil {
 		return err
 	}

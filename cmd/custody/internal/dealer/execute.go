@@ -97,7 +97,7 @@ func (s *Service) Execute(ctx context.Context, op Operation) (Outcome, error) {
 	case s.DryRun:
 		return Outcome{Planned: b}, op.rehearse(ctx, s, b)
 	case b.Action != nil:
-		return b.commitAction(ctx, s, op)
+		return s.commitAction(ctx, b, op)
 	}
 	var all []*Result
 	for _, group := range op.groups(b) {
@@ -118,7 +118,7 @@ func (op Operation) lockLots(ctx context.Context, s *Service) (unlock func() err
 
 // Approve returns the first reason not to sign a batch.
 func (op Operation) Approve(s *Service, b *Batch) error {
-	if err := checkPlansNotCarried(s, eventPlans(b.Plans)); err != nil {
+	if err := s.CheckPlansNotCarried(b.Plans); err != nil {
 		return err
 	}
 	if !op.LedgerJudges || op.Strict || s.DryRun {

@@ -235,3 +235,6 @@ func (s *Service) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row 
 	}
 	return rows
 }
+
+// askersCount is the number of requests to a node that are open at a time.
+const askersCount = 16

@@ -309,11 +309,11 @@ func WithFigures(g *custodyv1.ItemRegister, item ledger.ItemID, figures []book.F
 }
 
 // withFigures gives an item and its parts their figures.
-func (f *Fetched) withFigures(figures []book.Figure) *Fetched {
+func withFigures(f *Fetched, figures []book.Figure) *Fetched {
 	items := f.Items()
 	f.Goods = WithFigures(f.Goods, f.ID, slices.DeleteFunc(slices.Clone(figures), func(x book.Figure) bool { return !slices.Contains(items, x.Item) }))
 	for _, part := range f.Parts {
-		part.withFigures(figures)
+		withFigures(part, figures)
 	}
 	return f
 }
@@ -330,7 +330,7 @@ func (n Builder) addFigures(l *Line) {
 		}
 		l.Copy = rows[0].Copy
 	}
-	l.Stone = n.WithParts(l.Copy, 0).withFigures(l.Figures).nameIn(telling.Tag{})
+	l.Stone = withFigures(n.WithParts(l.Copy, 0), l.Figures).nameIn(telling.Tag{})
 }
 
 // FigureConcern returns one warning for all figures. It has no Changes if there is no figure.

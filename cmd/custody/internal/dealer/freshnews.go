@@ -174,3 +174,9 @@ func (s *Service) AddRecord(l *Line, r *proof.Summarized) error {
 	l.setSummary(found)
 	return cmp.Or(flagErr, err, repairsErr)
 }
+
+// Refresh gives items that were just fetched their concerns as of now. It reads only the summaries that may say more
+// than the book.
+func (s *Service) Refresh(ctx context.Context, lines ...*Line) error {
+	return s.refresh(ctx, lines, changedSummaries)
+}

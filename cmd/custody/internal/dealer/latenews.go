@@ -80,7 +80,7 @@ func (u *update) keepLateNews(t *book.Tx) {
 	if u.late == nil {
 		return
 	}
-	if u.setLateNews(t, lateNewsMark{u.Client.SummaryVersion(), u.late.Size}); u.late.All {
+	if u.setLateNews(t, lateNewsMark{version: u.Client.SummaryVersion(), size: u.late.Size}); u.late.All {
 		t.OutdateRecords(true)
 	} else if len(u.late.Items) > 0 {
 		t.OutdateSummaries(u.late.Items...)

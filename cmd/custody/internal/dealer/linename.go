@@ -61,7 +61,7 @@ func (s *Service) StoneIn(l *Line, tag telling.Tag) string {
 	if l.Goods == nil {
 		return l.Stone
 	}
-	whole := s.WithParts(l.Copy, 0).withFigures(l.Figures)
+	whole := withFigures(s.WithParts(l.Copy, 0), l.Figures)
 	if whole.nameIn(telling.Tag{}) != l.Stone {
 		return l.Stone
 	}
@@ -101,7 +101,7 @@ func (s *Service) paperName(row *book.Row, figures []book.Figure) string {
 			item = whole.Copy
 		}
 	}
-	top := s.WithParts(item, 0).withFigures(figures)
+	top := withFigures(s.WithParts(item, 0), figures)
 	goods := &summary.Summary{Matter: telling.MatterOf(top.Goods)}
 	goods.Matter.Incomplete = item.Goods.GetBillIncomplete()
 	var chains []summary.Chain

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -216,9 +215,9 @@ func (s *Service) settle(r *request, receipts []ledger.Receipt, proofs []*client
 				return err
 			}
 		}
-		return r.Key.Store(tx, r.id(), results)
+		return StoreResults(tx, r.Key, r.id(), results)
 	})
-	s.written.Add(int64(len(r.Events)))
+	s.NoteWrites(len(r.Events))
 	s.Step("settled")
 	return results
 }
@@ -229,10 +228,7 @@ func (s *Service) keepSigned(tx *book.Tx, e signedPlan, receipt ledger.Receipt) 
 	if rejection != nil {
 		return
 	}
-	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
-		tx.SetNote(disputeKind, event.ID.String(),
-			book.JSONText(disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}))
-	}
+	NoteOwnDispute(tx, event)
 	offers := map[ledger.EventID]*custodyv1.Offer{}
 	if accept, ok := event.Body.(*custodyv1.Accept); ok {
 		offers[ledger.EventID(accept.Offer)] = &custodyv1.Offer{Part: e.Change.OfferedPart}

@@ -72,7 +72,7 @@ func (s *Service) explainWrongDate(ctx context.Context, err error) error {
 	}
 	if ahead := s.OwnBackup.CheckLedgerTime(status.LedgerTimeMs); ahead != nil {
 		ahead.Err = errors.New(telling.Capital(ahead.Error()) + ".")
-		return &Refusal{refused, ahead}
+		return &Refusal{Refused: refused, Fault: ahead}
 	}
 	latest, now := time.UnixMilli(int64(status.LedgerTimeMs)), s.Now()
 	if refused.Reason != ledger.OccurredBehind || !latest.After(now) {

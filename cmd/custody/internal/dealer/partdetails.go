@@ -47,7 +47,7 @@ type OriginDetail struct {
 }
 
 // PartDetails returns the parts for programs.
-func (s *ItemSummary) PartDetails() []PartDetail {
+func PartDetails(s *ItemSummary) []PartDetail {
 	parts := make([]PartDetail, len(s.Parts))
 	for i, p := range s.Parts {
 		m := p.Matter

@@ -98,7 +98,7 @@ func (p *Plan) SayOf(verb, past, what string) {
 
 // Refuse sets the obstacle to a refusal by the ledger, in the words of err.
 func (p *Plan) Refuse(reason ledger.Reason, err *fault.Error) {
-	p.Obstacle = &Refusal{&client.Refused{Reason: reason, Message: err.Error()}, err}
+	p.Obstacle = &Refusal{Refused: &client.Refused{Reason: reason, Message: err.Error()}, Fault: err}
 }
 
 // NameThePart is the code of a request that needs another line or part of a piece. It has the value "item".
@@ -160,7 +160,7 @@ func (p *Plan) Country(field, text string) string {
 	code, err := typedgoods.CountryCode(text)
 	if err != nil {
 		invalid := fault.New(fault.Invalid, field, "%.60q: %w", text, err)
-		p.Obstacle = &Refusal{&client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, invalid}
+		p.Obstacle = &Refusal{Refused: &client.Refused{Reason: ledger.CountryInvalid, Message: invalid.Error()}, Fault: invalid}
 	}
 	return cmp.Or(code, text)
 }
@@ -179,3 +179,6 @@ func (p *Plan) Adopt(step *Plan) {
 		}
 	}
 }
+
+// Cosigners returns the other parties that sign the plan, or nil if the business signs alone.
+func (p *Plan) Cosigners() *cosigners { return p.cosigners }

@@ -76,7 +76,7 @@ func (s *Service) CheckGoods(ctx context.Context, p *Plan, others ...*Line) erro
 		p.Concerns = p.Line.ItemConcerns()
 		return nil
 	}
-	err := s.refresh(ctx, lines, changedSummaries)
+	err := s.Refresh(ctx, lines...)
 	s.WarnOfConcerns(p, lines...)
 	return err
 }

@@ -34,7 +34,7 @@ func (s *Service) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*
 		p.Item = item
 		p.Line.Label = s.RowLabel(row)
 		if behind {
-			p.Line.Concerns = p.Line.Concerns.With(advisoriesUnchecked)
+			p.Line.MarkUnchecked()
 		}
 		if err := s.Describe(p.Line); err != nil {
 			return nil, err

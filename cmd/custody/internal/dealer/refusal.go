@@ -27,7 +27,7 @@ type Refusal struct {
 
 // NewRefusal returns a refusal with a code and a sentence of its own.
 func NewRefusal(refused *client.Refused, code fault.Code, what string) *Refusal {
-	return &Refusal{refused, fault.New(code, "", "%s", what)}
+	return &Refusal{Refused: refused, Fault: fault.New(code, "", "%s", what)}
 }
 
 func (r *Refusal) Error() string   { return r.Fault.Error() }
@@ -104,7 +104,7 @@ func (s *Service) Explain(ctx context.Context, item ledger.ItemID, err error) er
 	if variant == "void" && l.View.Amendable && l.View.Registration == nil {
 		what = "its registration cannot be taken back, because it covers a whole lot, of which a part was sold or taken out"
 	}
-	return &Refusal{refused, fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
+	return &Refusal{Refused: refused, Fault: fault.New(code, "", "%s: %s.", l.Title(), what).With("item", l.Label).With("variant", variant)}
 }
 
 func (s *Service) stateCode(l *Line) fault.Code {

@@ -42,8 +42,8 @@ func NewRequestKey(id string, request ...string) (RequestKey, error) {
 	return RequestKey{ID: id, Digest: hex.EncodeToString(digest.Sum(nil))}, nil
 }
 
-// Store keeps results for a repeat, if the key has an id.
-func (k RequestKey) Store(tx *book.Tx, event ledger.EventID, results []*Result) error {
+// StoreResults keeps results for a repeat, if the key has an id.
+func StoreResults(tx *book.Tx, k RequestKey, event ledger.EventID, results []*Result) error {
 	if k.ID == "" {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (s *Service) storedResults(ctx context.Context, encoded []byte, waitFinal b
 }
 
 // Once runs a request that changes only the book, or returns the result of an earlier one with the same key.
-// No request is sent meanwhile. change saves its result with RequestKey.Store.
+// No request is sent meanwhile. change saves its result with StoreResults.
 func (s *Service) Once(ctx context.Context, key RequestKey, change func() (*Result, error)) (*Result, error) {
 	unlock, err := s.Book.LockOutbox(ctx, true)
 	if err != nil {
@@ -149,7 +149,7 @@ func (s *Service) Once(ctx context.Context, key RequestKey, change func() (*Resu
 // The result must name nobody, since erasing a name does not reach it.
 func (s *Service) KeepResult(key RequestKey, result json.RawMessage) error {
 	return s.Book.Update(func(tx *book.Tx) error {
-		return key.Store(tx, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result}})
+		return StoreResults(tx, key, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result}})
 	})
 }
 

@@ -52,7 +52,7 @@ func (s *Service) CheckKey(needed ledger.Scopes) error {
 		has = s.Mail.SavedScopes()
 	}
 	if limit, ok := errors.AsType[*fault.Error](CheckScopes(has, needed)); ok {
-		return &Refusal{&client.Refused{Reason: ledger.MissingScope, Message: limit.Error()}, limit}
+		return &Refusal{Refused: &client.Refused{Reason: ledger.MissingScope, Message: limit.Error()}, Fault: limit}
 	}
 	return nil
 }

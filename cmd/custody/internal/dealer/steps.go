@@ -97,7 +97,7 @@ func (r *request) formGroups(author *client.Author, events []*Plan) error {
 // signNext signs the event that follows those of the request.
 func (r *request) signNext(by Signer, p *Plan) (signedPlan, error) {
 	by.Author = r.authors[len(r.Events)]
-	return by.sign(p)
+	return signPlan(by, p)
 }
 
 // settlePart ends a request of which only the first groups are recorded.
@@ -112,5 +112,5 @@ func (s *Service) settlePart(r *request, receipts []ledger.Receipt, refused *cli
 		tx.SetFailure(r.Events[0].Item, s.Now(), problem.Error())
 		return nil
 	})
-	return &Refusal{refused, problem}
+	return &Refusal{Refused: refused, Fault: problem}
 }

@@ -20,9 +20,8 @@ const (
 	// Listing one item costs a node about as much as looking at so many entries.
 	entriesPerItem = 5
 	// So many entries that change nothing are not worth a write to the disk.
-	unsavedMax  = 200
-	askersCount = 16
-	syncBatch   = 4_096
+	unsavedMax = 200
+	syncBatch  = 4_096
 )
 
 // SyncSummaries is UpdateSummaries for all goods. A full disk is no error: their summaries then stay marked as stale.
@@ -276,7 +275,7 @@ func (u *update) comesWithPiece(id ledger.ItemID) bool {
 
 func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (f *Fetched, err error) {
 	if view := u.stale[id]; view != nil && len(view.Within) == 0 {
-		f, err = u.fetchListed(ctx, id, view, 0, listed{u.stale, u.unsealed})
+		f, err = u.fetchListed(ctx, id, view, 0, listed{views: u.stale, unsealed: u.unsealed})
 	} else {
 		f, err = u.FetchWhole(ctx, id, view)
 	}
@@ -361,8 +360,8 @@ func (u *update) keep(t *book.Tx, f *Fetched) {
 	}
 }
 
-// NoteWrite has TakeWritten count an event that was recorded without the outbox.
-func (s *Service) NoteWrite() { s.written.Add(1) }
+// NoteWrites counts events that this process has recorded.
+func (s *Service) NoteWrites(count int) { s.written.Add(int64(count)) }
 
 // TakeWritten returns the number of events that this process has recorded since the last call.
 func (s *Service) TakeWritten() int64 { return s.written.Swap(0) }

@@ -61,7 +61,7 @@ type listedItem struct {
 
 // newListedItem describes a line that has its Summary.
 func newListedItem(l *dealer.Line, names map[ledger.PartyID]string) listedItem {
-	return listedItem{l.ItemReport(), newLineResult(l, names), l.CorrectedSummary().PartDetails()}
+	return listedItem{l.ItemReport(), newLineResult(l, names), dealer.PartDetails(l.CorrectedSummary())}
 }
 
 // itemList is what list and find give. With -o json it is one object.

@@ -28,6 +28,6 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 func (s *Service) storePayments(r PaymentRequest, result *dealer.Result, change func(*book.Tx)) error {
 	return s.book.Update(func(t *book.Tx) error {
 		change(t)
-		return r.Key.Store(t, ledger.EventID{}, []*dealer.Result{result})
+		return dealer.StoreResults(t, r.Key, ledger.EventID{}, []*dealer.Result{result})
 	})
 }

@@ -196,7 +196,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {
 		step.Add(1)
-		s.core.NoteWrite()
+		s.core.NoteWrites(1)
 		if o.OnRow != nil {
 			o.OnRow(row, item)
 		}

@@ -62,7 +62,7 @@ func (c *call) newItem(l *dealer.Line, watch dealer.Watch) Item {
 	item := Item{
 		Item: l.ID.String(), Stock: l.Stock, Name: l.Name, Description: l.Specs(), Report: l.Report,
 		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, Due: l.Due.UTC(),
-		Parts: s.PartDetails(), Treatments: l.Treatments, Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
+		Parts: dealer.PartDetails(s), Treatments: l.Treatments, Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
 		Listed: watch.Goods(l.Summary.WithAnswers(l.Concerns)), Status: private(c, l.Status), Price: private(c, l.Price.String()),
 	}
 	for i := 0; i < len(item.Concerns) && len(s.Parts) != len(l.Summary.Parts); i++ {
