@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -34,7 +34,7 @@ func (c *loneComputer) referenceSecret() []byte {
 func TestAloneLostSheet(t *testing.T) {
 	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
-	c.fails(dealer.SelfKept, "party", "recover", "me", "--association=self-kept.invalid", "--new-key=new.key", "--draft=draft")
+	c.fails(business.SelfKept, "party", "recover", "me", "--association=self-kept.invalid", "--new-key=new.key", "--draft=draft")
 	for _, args := range [][]string{{"party", "recover", "me"}, {"recover", "--reprint"}, {"recover"}} {
 		output, _ := c.try(args...)
 		wantText(t, output, "recover --new-sheet")

@@ -24,7 +24,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/feed"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -270,7 +272,7 @@ func TestAPIAccess(t *testing.T) {
 	}
 
 	ask[api.Result](s, "/items", bands("D-1", 1, object{"delivery": true}))
-	if p := s.refuses(dealer.SeveralDeliveries, lesser, "/items/D-1", nil); len(p.Items) != 2 {
+	if p := s.refuses(business.SeveralDeliveries, lesser, "/items/D-1", nil); len(p.Items) != 2 {
 		t.Errorf("the deliveries are %q", p.Items)
 	}
 	ask[api.Result](s, "/sales", object{"item": "D-1"})
@@ -317,11 +319,11 @@ func TestAPITrade(t *testing.T) {
 			t.Errorf("import %d: %+v", i, r)
 		}
 	}
-	seller.refuses(dealer.RequestIDReused, seller.token, "/items", diamond("D-1", "CA"), "Idempotency-Key", "list")
+	seller.refuses(outbox.RequestIDReused, seller.token, "/items", diamond("D-1", "CA"), "Idempotency-Key", "list")
 
 	russian := diamond("D-1", "RU")
 	stop := seller.refuses(api.NotAccepted, seller.token, "/items", russian)
-	listed := []string{string(dealer.GoodsListed)}
+	listed := []string{string(stock.GoodsListed)}
 	if len(stop.Warnings) != 1 || stop.Warnings[0].Code != listed[0] {
 		t.Fatalf("warnings: %+v", stop.Warnings)
 	}

@@ -11,7 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -28,19 +32,19 @@ type Action struct {
 	Yes      bool
 	Openings string
 	// Prefer decides between items that fit one name.
-	Prefer []dealer.State
+	Prefer []stock.State
 	// Scripted, if set, returns the sentence that released scripts know, with %s for the item's id.
-	Scripted func(*dealer.Result) string
+	Scripted func(*outbox.Result) string
 	// Recorded, if set, may add to the result before it is printed.
-	Recorded func(*dealer.Result, *Written)
+	Recorded func(*outbox.Result, *Written)
 	// Print, if set, prints a result instead.
-	Print func(*dealer.Result) error
+	Print func(*outbox.Result) error
 	// Draft is the file for a plan that others sign too.
 	Draft string
 	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
 	TakesPart bool
 	// ByNumber, if set, plans for a stock number that has deliveries. It returns no plans for any other name.
-	ByNumber func(s *shop.Service, number string) ([]*dealer.Plan, error)
+	ByNumber func(s *shop.Service, number string) ([]*planning.Plan, error)
 
 	strict    bool
 	requestID string
@@ -70,11 +74,11 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 }
 
 // Run is Commit with one plan for each named item.
-func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, dealer.Target) (*dealer.Plan, error)) error {
-	return c.Commit(ctx, a, func(s *shop.Service) (plans []*dealer.Plan, err error) {
+func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, stock.Target) (*planning.Plan, error)) error {
+	return c.Commit(ctx, a, func(s *shop.Service) (plans []*planning.Plan, err error) {
 		for _, item := range items {
 			t, err := c.target(a, item, c.Prefer...)
-			if c.ByNumber != nil && c.prev == "" && (err == nil || fault.CodeOf(err) == dealer.SeveralDeliveries) {
+			if c.ByNumber != nil && c.prev == "" && (err == nil || fault.CodeOf(err) == business.SeveralDeliveries) {
 				several, err := c.ByNumber(s, item)
 				if err != nil {
 					return nil, err
@@ -98,17 +102,17 @@ func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*sho
 }
 
 // Planner is a feature's method that plans a request on an item.
-type Planner[Request any] func(context.Context, dealer.Target, Request) (*dealer.Plan, error)
+type Planner[Request any] func(context.Context, stock.Target, Request) (*planning.Plan, error)
 
 // ItemlessPlanner is like Planner for a request that names no item of the business.
-type ItemlessPlanner[Request any] func(context.Context, Request) (*dealer.Plan, error)
+type ItemlessPlanner[Request any] func(context.Context, Request) (*planning.Plan, error)
 
 // Perform runs a request on one item. It prints done, with %s for the item, and the event's id,
 // which later commands may need.
 func Perform[Request any](
 	a *App, c *Action, item string, planner func(*shop.Service) Planner[Request], request Request, done string,
 ) error {
-	c.Print = func(r *dealer.Result) error {
+	c.Print = func(r *outbox.Result) error {
 		w := a.Executed(r, strings.Replace(done, "%s", r.Item.String(), 1))
 		w.Item = r.Item.String()
 		if c.Recorded != nil {
@@ -116,37 +120,37 @@ func Perform[Request any](
 		}
 		return a.Print(w)
 	}
-	return c.Run(a.Context(), a, []string{item}, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	return c.Run(a.Context(), a, []string{item}, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		return planner(s)(a.Context(), t, request)
 	})
 }
 
 // PerformPlan runs a request that names no item of the business, and prints the result with the event's id.
 func PerformPlan[Request any](a *App, c *Action, planner func(*shop.Service) ItemlessPlanner[Request], request Request) error {
-	c.Print = func(r *dealer.Result) error {
+	c.Print = func(r *outbox.Result) error {
 		w := a.Executed(r, r.Text)
 		if r.Item != (ledger.ItemID{}) {
 			w.Item = r.Item.String()
 		}
 		return a.Print(w)
 	}
-	return c.Commit(a.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+	return c.Commit(a.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 		p, err := planner(s)(a.Context(), request)
-		return []*dealer.Plan{p}, err
+		return []*planning.Plan{p}, err
 	})
 }
 
 // Commit executes plans and prints the outcome.
-func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([]*dealer.Plan, error)) error {
+func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([]*planning.Plan, error)) error {
 	s, op, err := c.operation(a)
 	if err != nil {
 		return err
 	}
-	op.Plan = func() (*dealer.Batch, error) {
+	op.Plan = func() (*planning.Batch, error) {
 		a.synced = a.synced && !c.TakesPart // the lot may have got a new id while this command waited
-		return dealer.Several(plan(s))
+		return planning.Several(plan(s))
 	}
-	op.Decide = func(b *dealer.Batch) error { return c.confirm(a, b) }
+	op.Decide = func(b *planning.Batch) error { return c.confirm(a, b) }
 	done, err := s.Execute(ctx, op)
 	switch {
 	case a.DryRun:
@@ -164,22 +168,22 @@ func (c *Action) Commit(ctx context.Context, a *App, plan func(*shop.Service) ([
 }
 
 // operation returns the shop, and the options that the command line gives.
-func (c *Action) operation(a *App) (*shop.Service, dealer.Operation, error) {
+func (c *Action) operation(a *App) (*shop.Service, outbox.Operation, error) {
 	if a.running.Flags().Lookup("dry-run") == nil {
 		panic("cli: " + a.running.CommandPath() + " signs for goods, and lacks DryRunFlag")
 	}
 	s, err := a.OwnShop()
 	if err != nil {
-		return nil, dealer.Operation{}, err
+		return nil, outbox.Operation{}, err
 	}
 	key, err := a.RequestKey(c.requestID)
-	return s, dealer.Operation{
+	return s, outbox.Operation{
 		Key:          key,
 		Strict:       c.strict,
 		LedgerJudges: a.OldScript(),
 		TakesPart:    c.TakesPart,
 		Attended:     c.asks(a) || a.Interactive() && s.Secret() == nil,
-		Cosign:       &dealer.Cosigning{ByFile: c.Draft != "", Keys: c.with},
+		Cosign:       &outbox.Cosigning{ByFile: c.Draft != "", Keys: c.with},
 		WaitFinal:    a.WaitFinal,
 		OpeningsFile: OpeningsFile(c.Openings),
 	}, err
@@ -189,7 +193,7 @@ func (c *Action) operation(a *App) (*shop.Service, dealer.Operation, error) {
 func (c *Action) asks(a *App) bool { return a.Interactive() && !c.Yes }
 
 // confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
-func (c *Action) confirm(a *App, b *dealer.Batch) error {
+func (c *Action) confirm(a *App, b *planning.Batch) error {
 	if b.NeedsDraft() && c.requestID != "" && (c.Draft != "" || a.shop.MayPost()) {
 		return fault.New(fault.Invalid, "request-id", "a draft records nothing; give the id to 'custody countersign' instead")
 	}
@@ -206,15 +210,15 @@ func (c *Action) confirm(a *App, b *dealer.Batch) error {
 }
 
 // warningText adds the next step to a routine warning. That of any other is for when it stops the command.
-func warningText(w dealer.Warning) string {
+func warningText(w business.Warning) string {
 	if w.Routine || w.Code == workshop.LinesLost {
-		return Advised([]dealer.Warning{w})[0]
+		return Advised([]business.Warning{w})[0]
 	}
 	return w.Message
 }
 
 // warnOf prints a warning that does not stop the command. A dry run has it in its output instead.
-func (a *App) warnOf(w dealer.Warning) {
+func (a *App) warnOf(w business.Warning) {
 	// Every first offer has this one, and a script may read its JSON together with standard error.
 	inResult := w.Code == shipping.OfferReveals && a.Output == "json"
 	if !a.DryRun && !inResult {
@@ -222,13 +226,13 @@ func (a *App) warnOf(w dealer.Warning) {
 	}
 }
 
-func confirmByAsking(a *App, p *dealer.Plan) error {
+func confirmByAsking(a *App, p *planning.Plan) error {
 	if len(p.Warnings) == 0 || a.DryRun {
 		return nil
 	}
 	var lines []string
 	for _, w := range p.Warnings {
-		if w.Code != dealer.Irreversible {
+		if w.Code != planning.Irreversible {
 			lines = append(lines, warningText(w))
 		}
 	}
@@ -237,18 +241,18 @@ func confirmByAsking(a *App, p *dealer.Plan) error {
 
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
 var stopScripts = []fault.Code{
-	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, dealer.SoldBefore, registry.DeliveredBefore, retail.Further,
+	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, retail.Further,
 }
 
-func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
+func (c *Action) confirmUnasked(a *App, p *planning.Plan) error {
 	for _, w := range p.Warnings {
 		switch {
-		case w.Code == dealer.Irreversible:
+		case w.Code == planning.Irreversible:
 			if a.OldScript() && !c.Yes && a.Output != "json" && p.Obstacle == nil && !a.DryRun {
 				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", p.Question))
 			}
-		case w.Code == dealer.PartlyExposed: // the command explains it at length
-		case w.Routine, c.Yes, w.Code == dealer.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):
+		case w.Code == planning.PartlyExposed: // the command explains it at length
+		case w.Routine, c.Yes, w.Code == planning.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):
 			a.warnOf(w)
 		default:
 			return w.Err()
@@ -257,7 +261,7 @@ func (c *Action) confirmUnasked(a *App, p *dealer.Plan) error {
 	return nil
 }
 
-func (c *Action) print(a *App, results []*dealer.Result) error {
+func (c *Action) print(a *App, results []*outbox.Result) error {
 	for _, result := range results {
 		if err := c.printOne(a, result); err != nil {
 			return err
@@ -266,7 +270,7 @@ func (c *Action) print(a *App, results []*dealer.Result) error {
 	return nil
 }
 
-func (c *Action) printOne(a *App, result *dealer.Result) error {
+func (c *Action) printOne(a *App, result *outbox.Result) error {
 	if c.Print != nil {
 		return c.Print(result)
 	}
@@ -287,9 +291,9 @@ func (c *Action) printOne(a *App, result *dealer.Result) error {
 
 type performed struct {
 	*Written
-	Duplicates []dealer.Duplicate `json:"duplicates,omitempty"`
-	Exposed    string             `json:"nodes_see,omitempty"`
-	Screening  string             `json:"screening,omitempty"`
+	Duplicates []records.Duplicate `json:"duplicates,omitempty"`
+	Exposed    string              `json:"nodes_see,omitempty"`
+	Screening  string              `json:"screening,omitempty"`
 	brief      bool
 }
 

@@ -1,7 +1,8 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -22,12 +23,12 @@ var aloneAdvice = advice{
 		"Without that sheet, no restore helps: the computer that has the records can still read them, and 'custody start' with another name begins new ones.",
 	backup.SheetUnusable:  "'custody recover --new-sheet FILE' makes a new sheet, with your passphrase.",
 	enroll.AlreadyStarted: "'custody profile use $profile' has commands act for it.",
-	dealer.CarriedOver:    "Switch to it with 'custody profile use NAME'. If goods are missing there, run 'custody join --carry'.",
+	business.CarriedOver:  "Switch to it with 'custody profile use NAME'. If goods are missing there, run 'custody join --carry'.",
 }
 
 // aloneSteps take the place of the steps after an error that name an association.
 var aloneSteps = advice{
-	dealer.GoodsStopped:    "Nothing was signed, because of --strict. Ask your supplier about these goods.",
+	planning.GoodsStopped:  "Nothing was signed, because of --strict. Ask your supplier about these goods.",
 	enroll.SheetIncomplete: "Name a file with all of the sheet's text, or run this on a terminal to type it. " + NewSheetAdvice,
 	enroll.RecoveryRefused: "Check that this is the sheet of this shop. " + NewSheetAdvice,
 	retail.NoSale:          "If your records have it in stock, use 'custody sell', also for a sale that only another copy of them has.",

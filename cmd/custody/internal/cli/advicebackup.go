@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -31,7 +32,7 @@ var backupAdvice = advice{
 	account.DatedAhead + "/restore": setClock + "name a folder that has a backup from before the wrong date. " +
 		"Without such a backup, you can still read the records: set the clock to the date of that entry, and recover with that date as --today. " +
 		"Then set the clock right, and run 'custody start --today YYYY-MM-DD'.",
-	dealer.GoodsDatedAhead: "If the clock is wrong, set it, and run 'custody start --today YYYY-MM-DD' with today's date. " +
+	planning.GoodsDatedAhead: "If the clock is wrong, set it, and run 'custody start --today YYYY-MM-DD' with today's date. " +
 		"If it is right, try again after that time; other goods can be sold and changed now.",
 
 	backup.Newer:                 recoverBackup + goOnWithout,

@@ -1,7 +1,10 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -12,53 +15,53 @@ const checkTheStone = "Nothing was signed. Check the stone against its report; s
 const sellFromMemo = "If it is on memo, you can sell it to a customer now: custody sell $item --from-memo"
 
 var dealerAdvice = advice{
-	dealer.DuplicateNumber: checkTheStone,
-	typedgoods.GrownReport: checkTheStone,
-	dealer.StolenNumber:    checkTheStone,
-	dealer.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
+	planning.DuplicateNumber: checkTheStone,
+	typedgoods.GrownReport:   checkTheStone,
+	planning.StolenNumber:    checkTheStone,
+	planning.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
 
-	dealer.GoodsStopped:    "Nothing was signed, because of --strict. Ask your association about these goods.",
-	dealer.GoodsNotChecked: "Nothing was signed, because of --strict. Try again later; memo goods are never checked in full.",
+	planning.GoodsStopped:    "Nothing was signed, because of --strict. Ask your association about these goods.",
+	planning.GoodsNotChecked: "Nothing was signed, because of --strict. Try again later; memo goods are never checked in full.",
 
-	dealer.ItemPending:     "It is sent again by itself. Try again when 'custody' no longer lists it.",
-	dealer.ItemChanged:     "Run the command again if you still want this.",
-	dealer.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",
+	planning.ItemPending:   "It is sent again by itself. Try again when 'custody' no longer lists it.",
+	planning.ItemChanged:   "Run the command again if you still want this.",
+	outbox.RequestIDReused: "Repeat the first request unchanged, or give this one an id of its own.",
 
-	dealer.UnknownItem:    "'custody list' shows your stock, and 'custody find' searches it.",
-	dealer.UnknownLine:    "; 'custody' shows the inbox",
-	dealer.MistypedItem:   "'custody list --ids' shows item ids.",
-	dealer.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
-	dealer.NameTaken:      "'custody contact add' lets you choose another name.",
-	dealer.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
-	retail.NoSale:         "If it is unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
+	business.UnknownItem:    "'custody list' shows your stock, and 'custody find' searches it.",
+	business.UnknownLine:    "; 'custody' shows the inbox",
+	business.MistypedItem:   "'custody list --ids' shows item ids.",
+	business.UnknownPartner: "Ask them for their card ('custody card' prints it), and give that in place of the name once.",
+	business.NameTaken:      "'custody contact add' lets you choose another name.",
+	planning.NoSecret:       "Use a key made by 'custody join' or 'custody recover'.",
+	retail.NoSale:           "If it is unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
 
 	shipping.UnknownShipment:   "'custody shipment list' shows your shipments.",
 	retail.SaleHeld:            "To record it: custody sell $item --record-waiting. If it is off: custody shipment cancel-sale $item",
 	shipping.NothingToWithdraw: "If the goods never left: custody undo $shipment",
-	dealer.SoldAlready:         "If that sale is off: custody shipment cancel-sale $item",
+	stock.SoldAlready:          "If that sale is off: custody shipment cancel-sale $item",
 
-	dealer.OfferEnded:     "Ask the sender to send it again.",
-	dealer.NamedTwice:     "Name each item once.",
-	dealer.NotAMemo:       "Leave out --may-memo-on.",
-	dealer.NotOnMemo:      "Wait until the memo is received, or sell with --mode sale.",
-	dealer.DueTooEarly:    "Choose a later --until, such as 5d.",
-	dealer.DueTooLate:     "Choose an earlier --until.",
-	dealer.DueDatesDiffer: "Record their return with 'custody return', and ask the owner to send them all again with --until $until.",
-	dealer.AnswerTooLate:  "Leave out --expires.",
+	business.OfferEnded:     "Ask the sender to send it again.",
+	business.NamedTwice:     "Name each item once.",
+	business.NotAMemo:       "Leave out --may-memo-on.",
+	business.NotOnMemo:      "Wait until the memo is received, or sell with --mode sale.",
+	business.DueTooEarly:    "Choose a later --until, such as 5d.",
+	business.DueTooLate:     "Choose an earlier --until.",
+	business.DueDatesDiffer: "Record their return with 'custody return', and ask the owner to send them all again with --until $until.",
+	business.AnswerTooLate:  "Leave out --expires.",
 
-	dealer.ItemMissing:       "If it has been found: custody incident $item recovered",
-	dealer.OthersItemMissing: "Call its owner, who can report it found.",
-	dealer.ItemWaiting:       "Look at the terms with 'custody', then answer: custody receive $item, or custody decline $item",
-	dealer.ItemSent:          "Wait for the answer, or withdraw that first: custody withdraw $item",
-	dealer.ItemSent + "/part": "Wait for the answer, or withdraw that first: custody withdraw $item\n" +
+	business.ItemMissing:       "If it has been found: custody incident $item recovered",
+	business.OthersItemMissing: "Call its owner, who can report it found.",
+	business.ItemWaiting:       "Look at the terms with 'custody', then answer: custody receive $item, or custody decline $item",
+	business.ItemSent:          "Wait for the answer, or withdraw that first: custody withdraw $item",
+	business.ItemSent + "/part": "Wait for the answer, or withdraw that first: custody withdraw $item\n" +
 		"To keep the rest free, take the part out before you send it: custody transform split $item --take AMOUNT",
-	dealer.ItemReleased:          "If it has come back: custody take-in $item",
-	dealer.ItemOut:               "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
-	dealer.ItemBorrowed:          "It is not yours. " + sellFromMemo + "\nOr ask the owner to sell it to you, or send it back: custody return $item",
-	dealer.ItemInRepair:          "It belongs to your customer. When it is ready: custody repair $item --hand-back",
-	dealer.RepairOut:             "It belongs to your customer. Ask for it back, and receive it first.",
-	dealer.ItemSet:               "Name the piece instead, or take the stone out with 'custody transform rework'.",
-	dealer.ItemInStock + "/void": "If its description is wrong, fix it with --set: see 'custody correct --help'.",
-	dealer.ItemInStock:           "It is in your stock. 'custody' shows what is waiting for you.",
-	dealer.ItemGone:              "Check the number: 'custody list' shows what you have.",
+	business.ItemReleased:          "If it has come back: custody take-in $item",
+	business.ItemOut:               "Ask for it back, or sell it to them: custody send $item --mode memo-to-sale",
+	business.ItemBorrowed:          "It is not yours. " + sellFromMemo + "\nOr ask the owner to sell it to you, or send it back: custody return $item",
+	business.ItemInRepair:          "It belongs to your customer. When it is ready: custody repair $item --hand-back",
+	business.RepairOut:             "It belongs to your customer. Ask for it back, and receive it first.",
+	business.ItemSet:               "Name the piece instead, or take the stone out with 'custody transform rework'.",
+	business.ItemInStock + "/void": "If its description is wrong, fix it with --set: see 'custody correct --help'.",
+	business.ItemInStock:           "It is in your stock. 'custody' shows what is waiting for you.",
+	business.ItemGone:              "Check the number: 'custody list' shows what you have.",
 }

@@ -1,7 +1,9 @@
 package cli
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -27,8 +29,8 @@ var goodsAdvice = advice{
 	workshop.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +
 		"'custody transform disassemble $item --out line=1' makes an item of line 1.",
 
-	dealer.NameThePart:       "'custody show $item' numbers its lines.",
-	dealer.BecomesStock:      "Use 'custody repair' for that.",
+	planning.NameThePart:     "'custody show $item' numbers its lines.",
+	business.BecomesStock:    "Use 'custody repair' for that.",
 	retail.WeightLost:        "Check the stones, then say --yes to record the loss.",
 	retail.WeightGained:      "Take it back without --mass, then record what was added with 'custody transform rework'; for a new piece, use --setter-added.",
 	retail.NotPolishing:      "Check the weight and the goods. Take them back without --mass, then record what happened with 'custody transform' or 'custody incident'.",
@@ -40,10 +42,10 @@ var goodsAdvice = advice{
 	origin.OtherIssuer:       "Nothing was signed. Say --yes if the document is yours all the same.",
 	origin.OtherDocument:     "Nothing was signed. Ask for the copy and compare it; say --yes if it reads the same.",
 
-	dealer.OthersMustSign:      ": say --draft FILE, where it waits for them",
-	dealer.UnknownDraft:        "'custody inbox' and 'custody countersign list' show the drafts. For a file of that name, check the folder.",
-	dealer.DraftNotPosted:      "Try again later, or say --draft FILE and send the file to the other signers.",
-	dealer.DraftEnded:          "If the matter is still open, the association makes a new draft.",
-	dealer.NoCountersigner:     "; name one with --with",
-	dealer.DraftForOtherLedger: "Name the genesis file of that ledger with --genesis.",
+	planning.OthersMustSign:      ": say --draft FILE, where it waits for them",
+	outbox.UnknownDraft:          "'custody inbox' and 'custody countersign list' show the drafts. For a file of that name, check the folder.",
+	outbox.DraftNotPosted:        "Try again later, or say --draft FILE and send the file to the other signers.",
+	outbox.DraftEnded:            "If the matter is still open, the association makes a new draft.",
+	planning.NoCountersigner:     "; name one with --with",
+	planning.DraftForOtherLedger: "Name the genesis file of that ledger with --genesis.",
 }

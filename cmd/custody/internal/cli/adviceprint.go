@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -15,7 +15,7 @@ import (
 var printAdvice = advice{
 	papers.NoSite:         "; say which one answers your links with --site",
 	papers.AnswerNotFiled: "; ask the supplier which is right, or file its answer with 'custody answer SUPPLIER --file-finding'",
-	dealer.NoLetterhead:   "; set them with 'custody business --name NAME --address ADDRESS'",
+	business.NoLetterhead: "; set them with 'custody business --name NAME --address ADDRESS'",
 	papers.UnusablePhoto:  "; give a JPEG or PNG with 'custody label --photo'",
 	papers.LabelCount:     "; name the items, or choose them with --search",
 	papers.HistoryReveals: " 'custody bundle ITEM --summary -o FILE' saves it.",
@@ -41,9 +41,9 @@ var printAdvice = advice{
 	papers.LetterheadMissing:     "Set them with 'custody business --name NAME --address ADDRESS'.",
 	papers.RecordDiffers:         "Check which is right.",
 
-	dealer.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
-	declaration.Ended:       "; leave it out, or declare what was made of it",
-	declaration.TooLarge:    "; declare the goods in several parts, with --list or --supplier",
+	business.NothingToDeclare: "; 'custody list', 'custody purchases' and 'custody sales' show what there is",
+	declaration.Ended:         "; leave it out, or declare what was made of it",
+	declaration.TooLarge:      "; declare the goods in several parts, with --list or --supplier",
 
 	proof.NodesOutdated: "Ask your association to upgrade its node. Until then, declare without --for.",
 	proof.NoSummary:     "The goods are not checked, because too few associations sign summaries just now. Try again later.",
@@ -55,7 +55,7 @@ var printAdvice = advice{
 }
 
 // Advise prints warnings that need no decision, each with its next step.
-func (a *App) Advise(warnings []dealer.Warning) {
+func (a *App) Advise(warnings []business.Warning) {
 	for _, w := range warnings {
 		a.Warn(errors.New(w.Message + nextStep(w.Code, w.Values)))
 	}

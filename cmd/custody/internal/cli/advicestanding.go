@@ -4,27 +4,30 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 var standingAdvice = advice{
-	dealer.KeysToBeReplaced: "If that is wrong, run 'custody party object' now.",
-	dealer.OriginsMisread:   "'custody correct --misread' corrects them; with --dry-run it only lists them.",
-	dealer.EntriesLost:      "'custody book lost --record' records them again.",
-	dealer.KeyRevived:       "Run 'custody book lost --record' now.",
-	dealer.KeyLost:          "Run 'custody book lost --record' now.",
-	dealer.AdmissionLost: "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book. " +
+	dealer.KeysToBeReplaced:   "If that is wrong, run 'custody party object' now.",
+	unrecorded.OriginsMisread: "'custody correct --misread' corrects them; with --dry-run it only lists them.",
+	business.EntriesLost:      "'custody book lost --record' records them again.",
+	syncing.KeyRevived:        "Run 'custody book lost --record' now.",
+	syncing.KeyLost:           "Run 'custody book lost --record' now.",
+	syncing.AdmissionLost: "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book. " +
 		"If you joined by a request file, hand that in again.",
-	dealer.LostInRecovery:  "'custody book lost' lists your lost entries, and records them again with --record.",
-	dealer.SoldBefore:      "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
-	dealer.BookIncomplete:  "To go on with the book as it is, run 'custody book status --dismiss'.",
-	dealer.BackupOverdue:   "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
-	dealer.TextReworded:    "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
-	dealer.SponsorshipEnds: "; 'custody gov show' lists them.",
+	business.LostInRecovery: "'custody book lost' lists your lost entries, and records them again with --record.",
+	business.SoldBefore:     "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
+	dealer.BookIncomplete:   "To go on with the book as it is, run 'custody book status --dismiss'.",
+	dealer.BackupOverdue:    "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	business.TextReworded:   "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
+	dealer.SponsorshipEnds:  "; 'custody gov show' lists them.",
 }
 
 // Advised returns each warning with its next step.
-func Advised(warnings []dealer.Warning) (sentences []string) {
+func Advised(warnings []business.Warning) (sentences []string) {
 	for _, w := range warnings {
 		if step := nextStep(w.Code, w.Values); strings.IndexAny(step, ":;") == 0 {
 			sentences = append(sentences, strings.TrimSuffix(w.Message, ".")+step)

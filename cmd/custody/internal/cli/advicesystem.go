@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"syscall"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -48,7 +48,7 @@ func stepForError(reader words.Reader, err error) string {
 		return "Run the command again when you are ready."
 	case isAny(err, enroll.ErrNoInvitation, enroll.ErrDamagedInvitation):
 		return enrollAdvice[enroll.NotAnInvitation]
-	case isAny(err, dealer.ErrDraft, enroll.ErrRequest):
+	case isAny(err, business.ErrDraft, enroll.ErrRequest):
 		return "Ask whoever sent the file to make it again."
 	case isAny(err, proof.ErrForeign, proof.ErrDamaged):
 		return "Export into a new, empty folder, and keep this one as it is."

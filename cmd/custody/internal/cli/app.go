@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -39,7 +39,7 @@ type App struct {
 	// same: it is not final in time, or the answer was an old one.
 	AfterOutput error
 	// Omitted has the chosen items that the output leaves out; see Omit.
-	Omitted   dealer.Omissions
+	Omitted   records.Omissions
 	WaitFinal bool // --wait
 	DryRun    bool // --dry-run
 	// writes tells whether the command records events.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -57,8 +58,8 @@ type lateWarning struct {
 }
 
 // warnOfBackup leaves mere reminders to the inbox. With -o json, an error stays the only object on standard error.
-func (a *App) warnOfBackup(warnings []dealer.Warning, outcome error) {
-	warnings = slices.DeleteFunc(warnings, func(w dealer.Warning) bool {
+func (a *App) warnOfBackup(warnings []business.Warning, outcome error) {
+	warnings = slices.DeleteFunc(warnings, func(w business.Warning) bool {
 		reported := w.Code == fault.CodeOf(outcome) || w.Code == backup.BookDamaged && fault.CodeOf(outcome) == book.BadBook
 		return reported || w.Code == backup.None || w.Code == backup.Stale || w.Code == dealer.SalesMissing
 	})

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -23,7 +23,7 @@ func (on *BuildOn) AddOffer(cmd *cobra.Command) {
 }
 
 // target reads the flags, and the argument that names the item.
-func (on BuildOn) target(a *App, item string, prefer ...dealer.State) (dealer.Target, error) {
+func (on BuildOn) target(a *App, item string, prefer ...stock.State) (stock.Target, error) {
 	t, err := a.Target(item, prefer...)
 	if err == nil && on.prev != "" {
 		t.Prev, err = ledger.ParseEventID(on.prev)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
@@ -118,12 +118,12 @@ func (a *App) FetchSelection(c *client.Client, ids []ledger.ItemID, fetch func([
 	if s := a.shopIfAny(); s != nil {
 		label = s.ItemName
 	}
-	a.Omit(dealer.NameOmissions(omitted, label))
+	a.Omit(records.NameOmissions(omitted, label))
 	return err
 }
 
 // Omit names the items that a command leaves out, and makes it fail once it has printed the rest.
-func (a *App) Omit(omitted dealer.Omissions) {
+func (a *App) Omit(omitted records.Omissions) {
 	a.Omitted = omitted
 	a.AfterOutput = cmp.Or(omitted.Err(), a.AfterOutput)
 	for _, note := range omitted.Notes() {

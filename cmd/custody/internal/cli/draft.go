@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -30,14 +30,14 @@ func (r *drafted) Text(w io.Writer) {
 func (c *Action) AddDraftFlags(cmd *cobra.Command) { DraftFlags(cmd, &c.Draft, &c.with) }
 
 // PrintPosting prints where a posted draft stands, and warns of the nodes that missed it.
-func (a *App) PrintPosting(p *dealer.Posting) error {
+func (a *App) PrintPosting(p *outbox.Posting) error {
 	for _, w := range p.Warnings {
 		a.Warn(errors.New(w.Message))
 	}
 	return a.Print(posted{p.Draft})
 }
 
-type posted struct{ *dealer.PostedDraft }
+type posted struct{ *outbox.PostedDraft }
 
 func (r posted) Text(w io.Writer) {
 	if r.Open() {

@@ -10,7 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -29,9 +32,9 @@ type Preview struct {
 }
 
 type previewPlan struct {
-	Events   []previewEvent       `json:"events"`
-	Warnings []previewWarning     `json:"warnings"`
-	Concerns []dealer.ItemConcern `json:"concerns"`
+	Events   []previewEvent      `json:"events"`
+	Warnings []previewWarning    `json:"warnings"`
+	Concerns []stock.ItemConcern `json:"concerns"`
 }
 
 type previewEvent struct {
@@ -41,15 +44,15 @@ type previewEvent struct {
 }
 
 type previewWarning struct {
-	dealer.CodedWarning
+	business.CodedWarning
 	Message string `json:"message"`
 }
 
 // NewPreview describes the outcome of a dry run.
-func NewPreview(o dealer.Outcome) Preview {
-	b := cmp.Or(o.Planned, &dealer.Batch{})
+func NewPreview(o outbox.Outcome) Preview {
+	b := cmp.Or(o.Planned, &planning.Batch{})
 	r := Preview{DryRun: true, Duplicate: o.Duplicate}
-	r.Plan = previewPlan{[]previewEvent{}, previewWarnings(b.Warnings), append([]dealer.ItemConcern{}, b.Concerns...)}
+	r.Plan = previewPlan{[]previewEvent{}, previewWarnings(b.Warnings), append([]stock.ItemConcern{}, b.Concerns...)}
 	for _, p := range b.Plans {
 		e := previewEvent{Question: p.Question, Warnings: previewWarnings(p.Warnings)}
 		if p.Item != (ledger.ItemID{}) {
@@ -64,7 +67,7 @@ func NewPreview(o dealer.Outcome) Preview {
 	return r
 }
 
-func previewWarnings(warnings []dealer.Warning) []previewWarning {
+func previewWarnings(warnings []business.Warning) []previewWarning {
 	all := []previewWarning{}
 	for _, w := range warnings {
 		all = append(all, previewWarning{w.Coded(), warningText(w)})
@@ -78,7 +81,7 @@ func (r Preview) Text(w io.Writer) {
 		fmt.Fprintln(w, "Planned:", strings.TrimRight(line, "?.")+".")
 	}
 	for _, warning := range r.Plan.Warnings {
-		if warning.Code != dealer.Irreversible {
+		if warning.Code != planning.Irreversible {
 			fmt.Fprintln(w, "Attention:", warning.Message)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -49,7 +49,7 @@ func codeOf(err error) fault.Code {
 	case isUsage:
 		return codeUsage
 	case errors.Is(err, money.ErrUnclear):
-		return dealer.BadPrice
+		return business.BadPrice
 	case errors.Is(err, keyfile.ErrPassphrase):
 		return codeWrongPassphrase
 	case errors.Is(err, keyfile.ErrNoTerminal):

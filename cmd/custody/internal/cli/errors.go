@@ -8,7 +8,10 @@ import (
 	"io"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -31,8 +34,8 @@ type errorReport struct {
 	Index    *uint64       `json:"index,omitempty"`
 	Hint     string        `json:"hint,omitempty"` // what to do
 	// Happened says all that a person needs, where more is known than the reason.
-	Happened string               `json:"happened,omitempty"`
-	Concerns []dealer.ItemConcern `json:"concerns,omitempty"` // with --strict
+	Happened string              `json:"happened,omitempty"`
+	Concerns []stock.ItemConcern `json:"concerns,omitempty"` // with --strict
 }
 
 // reportOf explains an error by its type and code.
@@ -45,7 +48,7 @@ func (a *App) reportOf(err error) errorReport {
 	if value, ok := errors.AsType[*valueError](err); ok {
 		f.Field = value.flag
 	}
-	if stopped, ok := errors.AsType[*dealer.Stopped](err); ok {
+	if stopped, ok := errors.AsType[*planning.Stopped](err); ok {
 		f.Concerns = stopped.Concerns
 	}
 	var (
@@ -78,10 +81,10 @@ func (a *App) reportOf(err error) errorReport {
 			f.Message = words.InTradeUnits(refused.Message)
 		}
 		f.Sentence = reader.Sentence(refused.Reason)
-		if told, ok := errors.AsType[*dealer.Refusal](err); ok {
+		if told, ok := errors.AsType[*business.Refusal](err); ok {
 			f.Happened = told.Error()
 			// The ledger's own words name no cure for a wrong date.
-			if code := told.Fault.Code; code == account.DatedAhead || code == dealer.GoodsDatedAhead {
+			if code := told.Fault.Code; code == account.DatedAhead || code == planning.GoodsDatedAhead {
 				f.Sentence = f.Happened
 				f.Message = f.Happened
 			}
@@ -140,12 +143,12 @@ func (a *App) explain(err error) errorReport {
 		}
 	}
 	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid
-	if unknown && a.shop != nil && dealer.IsKeyLost(a.sync(a.shop)) {
+	if unknown && a.shop != nil && syncing.IsKeyLost(a.sync(a.shop)) {
 		f.Happened = a.syncErr.Error()
 		f.Hint = nextStep(fault.CodeOf(a.syncErr), nil)
 	}
 	if f.Reason == ledger.MissingScope && a.shop != nil && a.shop.Mail != nil {
-		if limit := dealer.CheckScopes(a.shop.Mail.SavedScopes(), ledger.ScopeAdminister); limit != nil {
+		if limit := business.CheckScopes(a.shop.Mail.SavedScopes(), ledger.ScopeAdminister); limit != nil {
 			f.Happened = telling.Capital(limit.Error()) + "."
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -36,8 +36,8 @@ func (l *LabelFlags) Add(cmd *cobra.Command) {
 }
 
 // Read checks the flags and reads the picture.
-func (l *LabelFlags) Read(a *App) (label dealer.Label, err error) {
-	label = dealer.Label{Stock: l.Stock, Name: words.OneLine(l.Name), Details: map[string]string{"size": l.Size, "model": l.Model, "note": l.Note}}
+func (l *LabelFlags) Read(a *App) (label business.Label, err error) {
+	label = business.Label{Stock: l.Stock, Name: words.OneLine(l.Name), Details: map[string]string{"size": l.Size, "model": l.Model, "note": l.Note}}
 	maps.DeleteFunc(label.Details, func(_, value string) bool { return value == "" })
 	if label.Price, err = a.Price(l.Price); err != nil || l.Photo == "" {
 		return label, err

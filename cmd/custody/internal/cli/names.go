@@ -8,7 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -52,7 +53,7 @@ func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.naming =
 // Named replaces the ids in a text for people with names.
 func (a *App) Named(text string) string {
 	switch {
-	case a.wantsIDs() || !dealer.MayHaveID(text) || a.shopIfAny() == nil || a.shop.Storage.Absent():
+	case a.wantsIDs() || !business.MayHaveID(text) || a.shopIfAny() == nil || a.shop.Storage.Absent():
 		return text
 	case !a.ShowsIDs():
 		return a.shop.Named(text)
@@ -70,12 +71,12 @@ func (a *App) Item(text string) (ledger.ItemID, error) {
 
 // Target reads an id, a number of the inbox, or whatever shop.ResolveItem takes. Of several items
 // that fit, one in a preferred state is meant.
-func (a *App) Target(text string, prefer ...dealer.State) (t dealer.Target, err error) {
+func (a *App) Target(text string, prefer ...stock.State) (t stock.Target, err error) {
 	defer func() { a.items = append(a.items, t.Item) }()
 	if t.Item, err = ledger.ParseItemID(words.Unspaced(text)); err == nil {
 		return t, nil
 	}
-	if dealer.DamagedID(text) && a.BookPath() == "" {
+	if business.DamagedID(text) && a.BookPath() == "" {
 		return t, fmt.Errorf("%w; 'custody list --ids' shows item ids", err)
 	}
 	s, err := a.Shop()
@@ -100,7 +101,7 @@ func (a *App) Target(text string, prefer ...dealer.State) (t dealer.Target, err 
 // Party reads an argument that names a party: as shop.ResolveParty does, or a file with its card.
 func (a *App) Party(text string) (ledger.PartyID, error) {
 	id, err := ParseParty(text)
-	if err == nil || dealer.DamagedID(text) && a.BookPath() == "" && !isFile(text) {
+	if err == nil || business.DamagedID(text) && a.BookPath() == "" && !isFile(text) {
 		return id, err
 	}
 	s, err := a.Shop()
@@ -118,12 +119,12 @@ func (a *App) Party(text string) (ledger.PartyID, error) {
 }
 
 // ReadCards gives the cards in an argument, or in the file that it names.
-func ReadCards(argument string) []dealer.Card {
+func ReadCards(argument string) []business.Card {
 	if isFile(argument) {
 		content, _ := keyfile.ReadLimited(argument, parse.EmailBytesMax) // what cannot be read has none
 		argument = string(content)
 	}
-	return dealer.Cards(argument)
+	return business.Cards(argument)
 }
 
 func isFile(path string) bool {

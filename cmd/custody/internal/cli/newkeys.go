@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -35,7 +35,7 @@ func Compose(a *App, party ledger.PartyID, body proto.Message, keys []sign.Priva
 
 // WriteDraft puts a draft into a new file.
 func WriteDraft(path string, d *ledger.Draft) error {
-	b, err := dealer.EncodeDraft(d)
+	b, err := business.EncodeDraft(d)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
@@ -28,7 +28,7 @@ func (a *App) Print(r Result) error {
 	if a.DryRun {
 		b.WriteString(dryRunLimits)
 	}
-	if a.writes && a.shop != nil && !a.ShowsIDs() && dealer.MayHaveID(b.String()) {
+	if a.writes && a.shop != nil && !a.ShowsIDs() && business.MayHaveID(b.String()) {
 		_ = a.shop.SyncCopy(a.Context()) // so that new items have names; their ids do otherwise
 	}
 	_, err := io.WriteString(a.Out, a.notice()+a.Named(b.String()))

@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -38,9 +40,9 @@ type Written struct {
 	Final *format.FinalAt `json:"final,omitempty"`
 	Done  string          `json:"done"` // in a sentence
 	// Concerns are those of the goods when the event was planned; absent for an event that does not trade or work them.
-	Concerns []dealer.ItemConcern `json:"concerns,omitzero"`
+	Concerns []stock.ItemConcern `json:"concerns,omitzero"`
 	// Warnings are those that were accepted; absent for an event that is not about goods.
-	Warnings []dealer.CodedWarning `json:"warnings,omitzero"`
+	Warnings []business.CodedWarning `json:"warnings,omitzero"`
 	// ClaimedElsewhere are numbers of the goods that others' goods claim too.
 	ClaimedElsewhere []format.Claim `json:"claimed_elsewhere,omitempty"`
 }
@@ -160,13 +162,13 @@ func (a *App) Written(receipt ledger.Receipt, proof *client.Proof, done string) 
 }
 
 // Executed is Written for the result of a plan.
-func (a *App) Executed(r *dealer.Result, done string) *Written {
+func (a *App) Executed(r *outbox.Result, done string) *Written {
 	w := a.Written(r.Receipt, r.Proof, done)
 	for _, n := range r.Numbered {
 		w.StockNumbers = append(w.StockNumbers, stockNumber{n.Item.String(), n.Stock})
 	}
 	w.Concerns = r.Concerns
-	w.Warnings = append([]dealer.CodedWarning{}, r.Accepted...)
+	w.Warnings = append([]business.CodedWarning{}, r.Accepted...)
 	return w
 }
 

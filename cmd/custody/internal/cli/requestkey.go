@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
@@ -19,10 +19,10 @@ func RequestIDFlag(cmd *cobra.Command, id *string) {
 
 // RequestKey identifies the command line, whatever the order of its flags. Flags that only say
 // how to connect, ask, wait or print do not count.
-func (a *App) RequestKey(id string) (dealer.RequestKey, error) {
+func (a *App) RequestKey(id string) (planning.RequestKey, error) {
 	flags := a.running.Flags()
 	if flags.Changed("request-id") && strings.TrimSpace(id) == "" { // a script's variable is unset
-		return dealer.RequestKey{}, fault.New(fault.Missing, "request-id", "it is empty: expected an id such as an order number")
+		return planning.RequestKey{}, fault.New(fault.Missing, "request-id", "it is empty: expected an id such as an order number")
 	}
 	values := map[string][]string{}
 	// Parse again: not every flag can print its value as it was typed.
@@ -37,11 +37,11 @@ func (a *App) RequestKey(id string) (dealer.RequestKey, error) {
 		return nil
 	})
 	if err != nil {
-		return dealer.RequestKey{}, err
+		return planning.RequestKey{}, err
 	}
 	request := again.Args()
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		request = append(request, values[name]...)
 	}
-	return dealer.NewRequestKey(id, request...)
+	return planning.NewRequestKey(id, request...)
 }

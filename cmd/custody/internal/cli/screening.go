@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -23,7 +23,7 @@ var screeningAdvice = advice{
 	screening.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
 	screening.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
 	screening.GoodsFlagged:     "Get legal advice before you pay for these goods or pass them on.",
-	dealer.GoodsListed:         "Get advice before you pay for these goods or pass them on. 'custody sanctions rules none' turns this warning off.",
+	stock.GoodsListed:          "Get advice before you pay for these goods or pass them on. 'custody sanctions rules none' turns this warning off.",
 	screening.GoodsNotScreened: "Try 'custody screen' on it later.",
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -59,12 +59,12 @@ var needOthers = []string{"card", "dispute", "rule", "hold", "recall", "reclaim"
 // checkNeedsOthers refuses those to a shop on its own.
 func (a *App) checkNeedsOthers(path string) error {
 	if path == "custody party recover" && a.IsSelfKept() {
-		noAssociation := fault.New(dealer.SelfKept, "", "you keep your records alone, so no association can replace your keys")
+		noAssociation := fault.New(business.SelfKept, "", "you keep your records alone, so no association can replace your keys")
 		return &ExitError{Err: noAssociation, Code: ExitLocal, Hint: NewSheetAdvice + " With the sheet, 'custody recover' replaces a forgotten passphrase."}
 	}
 	names := strings.Fields(path)
 	if len(names) < 2 || !slices.Contains(needOthers, names[1]) || !a.IsSelfKept() {
 		return nil
 	}
-	return dealer.ErrSelfKept
+	return business.ErrSelfKept
 }

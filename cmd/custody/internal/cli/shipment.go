@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -33,12 +36,12 @@ func (c *Action) CommitShipment(
 // ExecuteShipment is CommitShipment without the output.
 func (c *Action) ExecuteShipment(
 	a *App, shown func(*shipping.ShipmentPlan) Result, plan func(*shop.Service) (*shipping.ShipmentPlan, error),
-) (dealer.Outcome, error) {
+) (outbox.Outcome, error) {
 	s, op, err := c.operation(a)
 	if err != nil {
-		return dealer.Outcome{}, err
+		return outbox.Outcome{}, err
 	}
-	op.Plan = func() (*dealer.Batch, error) {
+	op.Plan = func() (*planning.Batch, error) {
 		if _, err := a.CopiedShop(); err != nil {
 			return nil, err
 		}
@@ -47,7 +50,7 @@ func (c *Action) ExecuteShipment(
 		}
 		return shipping.OfShipment(plan(s))
 	}
-	op.Decide = func(b *dealer.Batch) error { return c.confirmShipment(a, shipping.PlanOf(b), shown) }
+	op.Decide = func(b *planning.Batch) error { return c.confirmShipment(a, shipping.PlanOf(b), shown) }
 	return s.Execute(a.Context(), op)
 }
 
@@ -65,7 +68,7 @@ func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*s
 		}
 		return a.Confirm(question.String() + p.Question)
 	}
-	if at := slices.IndexFunc(p.Warnings, func(w dealer.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
+	if at := slices.IndexFunc(p.Warnings, func(w business.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
 		return &ExitError{Code: ExitLocal, Err: p.Warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
 	}
 	for _, w := range p.Warnings {
@@ -77,18 +80,18 @@ func (c *Action) confirmShipment(a *App, p *shipping.ShipmentPlan, shown func(*s
 }
 
 type shipped struct {
-	Shipment  string                `json:"shipment,omitempty"`
-	Done      string                `json:"done"`
-	Duplicate bool                  `json:"duplicate,omitempty"`
-	Events    []*Written            `json:"events"`
-	Concerns  []dealer.ItemConcern  `json:"concerns"`
-	Warnings  []dealer.CodedWarning `json:"warnings"`
+	Shipment  string                  `json:"shipment,omitempty"`
+	Done      string                  `json:"done"`
+	Duplicate bool                    `json:"duplicate,omitempty"`
+	Events    []*Written              `json:"events"`
+	Concerns  []stock.ItemConcern     `json:"concerns"`
+	Warnings  []business.CodedWarning `json:"warnings"`
 }
 
-func printShipped(a *App, result dealer.Outcome) error {
+func printShipped(a *App, result outbox.Outcome) error {
 	r := shipped{Shipment: result.Shipment, Done: result.Text, Duplicate: result.Duplicate, Events: []*Written{}}
-	r.Concerns = append([]dealer.ItemConcern{}, result.Concerns...)
-	r.Warnings = append([]dealer.CodedWarning{}, result.Warnings...)
+	r.Concerns = append([]stock.ItemConcern{}, result.Concerns...)
+	r.Warnings = append([]business.CodedWarning{}, result.Warnings...)
 	for _, event := range result.Results {
 		w := a.Executed(event, event.Text)
 		w.Item = event.Item.String()
@@ -111,8 +114,8 @@ func (r shipped) Text(w io.Writer) {
 }
 
 // RunBatch is Run for one item whose batch has a dealer.Action. It asks and prints as for a shipment.
-func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, dealer.Target) (*dealer.Batch, error)) error {
-	return c.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
+func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, stock.Target) (*planning.Batch, error)) error {
+	return c.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
 		t, err := c.target(a, item, c.Prefer...)
 		if err != nil {
 			return nil, err
@@ -122,14 +125,14 @@ func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, dealer.T
 }
 
 // CommitBatch is RunBatch for a planner that finds its goods itself.
-func (c *Action) CommitBatch(a *App, plan func(*shop.Service) (*dealer.Batch, error)) error {
+func (c *Action) CommitBatch(a *App, plan func(*shop.Service) (*planning.Batch, error)) error {
 	s, op, err := c.operation(a)
 	if err != nil {
 		return err
 	}
-	op.Plan = func() (*dealer.Batch, error) { return plan(s) }
-	op.Decide = func(b *dealer.Batch) error {
-		warnings := slices.DeleteFunc(slices.Clone(b.Warnings), func(w dealer.Warning) bool { return w.Code == dealer.Irreversible })
+	op.Plan = func() (*planning.Batch, error) { return plan(s) }
+	op.Decide = func(b *planning.Batch) error {
+		warnings := slices.DeleteFunc(slices.Clone(b.Warnings), func(w business.Warning) bool { return w.Code == planning.Irreversible })
 		return c.confirmShipment(a, &shipping.ShipmentPlan{Question: b.Action.Question, Warnings: warnings}, nil)
 	}
 	done, err := s.Execute(a.Context(), op)

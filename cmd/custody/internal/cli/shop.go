@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -112,7 +112,7 @@ func (a *App) sync(s *shop.Service) error {
 	if !a.synced && s.Party != (ledger.PartyID{}) {
 		a.synced, a.syncErr = true, s.SyncCopy(a.Context())
 		if revived := s.LossCheck.RevivedKeys(); revived != "" && a.syncErr == nil && a.Output != "json" && !a.isInbox {
-			a.Warn(errors.New(revived + " " + nextStep(dealer.KeyRevived, nil)))
+			a.Warn(errors.New(revived + " " + nextStep(syncing.KeyRevived, nil)))
 		}
 	}
 	return a.syncErr

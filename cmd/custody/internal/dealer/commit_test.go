@@ -11,7 +11,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -21,11 +24,11 @@ import (
 )
 
 // sell does what a front end does.
-func sell(s *Shop, id string, item dealer.Target, sale retail.Sale) ([]*dealer.Result, error) {
+func sell(s *Shop, id string, item stock.Target, sale retail.Sale) ([]*outbox.Result, error) {
 	ctx := context.Background()
-	done, err := s.Execute(ctx, dealer.Operation{
-		Key: Must(dealer.NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: dealer.AcceptAll, LedgerJudges: true,
-		Plan: func() (*dealer.Batch, error) { return dealer.One(s.Retail.PlanSale(ctx, item, sale)) },
+	done, err := s.Outbox.Execute(ctx, outbox.Operation{
+		Key: Must(planning.NewRequestKey(id, item.Item.String(), sale.Customer)), Decide: outbox.AcceptAll, LedgerJudges: true,
+		Plan: func() (*planning.Batch, error) { return planning.One(s.Retail.PlanSale(ctx, item, sale)) },
 	})
 	return done.Results, err
 }
@@ -60,7 +63,7 @@ func TestRequestIDOutlivesTakeBack(t *testing.T) {
 	if again := Must(sell(m.Restart(s), "1001", item, Order))[0]; again.Receipt.Event != first.Receipt.Event || again.Text != first.Text {
 		t.Errorf("repeat = %+v, want %+v", again, first)
 	}
-	if _, err := sell(s, "1001", item, retail.Sale{Customer: "Another"}); fault.CodeOf(err) != dealer.RequestIDReused {
+	if _, err := sell(s, "1001", item, retail.Sale{Customer: "Another"}); fault.CodeOf(err) != outbox.RequestIDReused {
 		t.Errorf("another request with the same id: %v", err)
 	}
 	Must(0, s.Book.Forget(Must(s.Book.Mentions(Order.Customer))))
@@ -105,7 +108,7 @@ func TestUnsentSaleLeavesNothing(t *testing.T) {
 	item := s.Stone("A-1")
 	seller := m.Restart(s)
 	seller.AfterStep = func(string) { seller.Client = m.Offline(s).Client }
-	if _, err := sell(seller, "1001", item, Order); !dealer.IsFailure(err) {
+	if _, err := sell(seller, "1001", item, Order); !outbox.IsFailure(err) {
 		t.Fatal(err)
 	}
 	s.CheckSales(t, item, 0)
@@ -119,7 +122,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	second := Must(s.Retail.PlanSale(t.Context(), item, retail.Sale{Customer: "Another"}))
 	s.KillAfter(t, "stored", func() { sell(s, "", item, Order) })
 	offline := m.Offline(s)
-	if _, err := offline.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemPending {
+	if _, err := offline.Commit(t.Context(), "", second); fault.CodeOf(err) != planning.ItemPending {
 		t.Errorf("a second sale while no node answers: %v", err)
 	}
 	if _, err := sell(offline, "", item, Order); !errors.Is(err, client.ErrOutcomeUnknown) || len(Must(s.Unsettled())) != 1 {
@@ -128,7 +131,7 @@ func TestPendingSaleLocksItsItem(t *testing.T) {
 	if _, err := offline.Retail.Pay(t.Context(), retail.PaymentRequest{Item: item.Item}); !errors.Is(err, client.ErrOutcomeUnknown) {
 		t.Errorf("a payment while no node answers: %v", err)
 	}
-	if _, err := s.Commit(t.Context(), "", second); fault.CodeOf(err) != dealer.ItemChanged {
+	if _, err := s.Commit(t.Context(), "", second); fault.CodeOf(err) != planning.ItemChanged {
 		t.Errorf("a second sale: %v", err)
 	}
 	s.CheckSales(t, item, 1)
@@ -154,10 +157,10 @@ func TestSeveralPlansAreAllOrNone(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	terms := MemoTo(m.Open(m.Dealer()), 5)
-	memo := func(item dealer.Target) *dealer.Plan { return Must(s.Shipping.PlanOffer(t.Context(), item, terms)) }
+	memo := func(item stock.Target) *planning.Plan { return Must(s.Shipping.PlanOffer(t.Context(), item, terms)) }
 	first := s.Stone("A-1")
 	second := s.Stone("A-2")
-	if _, err := s.Commit(t.Context(), "", memo(first), memo(second), memo(first)); fault.CodeOf(err) != dealer.NamedTwice {
+	if _, err := s.Commit(t.Context(), "", memo(first), memo(second), memo(first)); fault.CodeOf(err) != business.NamedTwice {
 		t.Errorf("an item twice: %v", err)
 	}
 	stale := memo(second)
@@ -167,10 +170,10 @@ func TestSeveralPlansAreAllOrNone(t *testing.T) {
 			Must(sell(counter, "", second, Order))
 		}
 	}
-	if _, err := s.Commit(t.Context(), "", memo(first), stale); fault.CodeOf(err) != dealer.ItemReleased {
+	if _, err := s.Commit(t.Context(), "", memo(first), stale); fault.CodeOf(err) != business.ItemReleased {
 		t.Errorf("a sold item: %v", err)
 	}
-	if state := Must(s.Fresh().Item(first.Item)).State; state != dealer.InStock {
+	if state := Must(s.Fresh().Stock.Item(first.Item)).State; state != stock.InStock {
 		t.Errorf("the first item is %s", state)
 	}
 }
@@ -182,18 +185,18 @@ func TestWarningsMustBeAccepted(t *testing.T) {
 	item := s.Stone("A-1")
 	Must(0, s.AddressBook.AddContact(m.Dealer().Party(), "North Gems"))
 	sale := Must(s.Retail.PlanSale(t.Context(), item, retail.Sale{Customer: "north gems"}))
-	if _, err := s.Execute(t.Context(), dealer.Operation{Plan: dealer.Planned(sale)}); fault.CodeOf(err) != dealer.BuyerIsMember {
+	if _, err := s.Outbox.Execute(t.Context(), outbox.Operation{Plan: planning.Planned(sale)}); fault.CodeOf(err) != planning.BuyerIsMember {
 		t.Error(err)
 	}
 	s.CheckSales(t, item, 0)
 }
 
 func TestRequestIDLimit(t *testing.T) {
-	id := strings.Repeat("x", dealer.RequestIDBytesMax)
-	if Must(dealer.NewRequestKey(id, "a", "b")) == Must(dealer.NewRequestKey(id, "ab")) {
+	id := strings.Repeat("x", planning.RequestIDBytesMax)
+	if Must(planning.NewRequestKey(id, "a", "b")) == Must(planning.NewRequestKey(id, "ab")) {
 		t.Error("two requests have one key")
 	}
-	if _, err := dealer.NewRequestKey(id + "x"); err == nil {
+	if _, err := planning.NewRequestKey(id + "x"); err == nil {
 		t.Error("an id above the limit was accepted")
 	}
 }

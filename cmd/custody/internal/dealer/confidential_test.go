@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -39,15 +41,15 @@ func onBothLedgers(t *testing.T, test func(t *testing.T, m Market, confidential 
 }
 
 // sellLine ships and accepts one line, and returns what the buyer got.
-func sellLine(seller, buyer *Shop, line shipping.LineRequest) dealer.Target {
+func sellLine(seller, buyer *Shop, line shipping.LineRequest) stock.Target {
 	id := seller.Ship(shipping.SaleShipment, buyer, line)
 	buyer.AcceptAll(id)
-	return dealer.Target{Item: Must(buyer.Book.OffersOf(id))[0].Received}
+	return stock.Target{Item: Must(buyer.Book.OffersOf(id))[0].Received}
 }
 
 func fixValues(t *testing.T, s *Shop, item ledger.ItemID, values typedgoods.Values) {
-	Must(s.Execute(t.Context(), dealer.Operation{Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) {
-		return s.Registry.PlanFix(t.Context(), dealer.Target{Item: item}, registry.Fix{Values: values})
+	Must(s.Outbox.Execute(t.Context(), outbox.Operation{Decide: outbox.AcceptAll, Plan: func() (*planning.Batch, error) {
+		return s.Registry.PlanFix(t.Context(), stock.Target{Item: item}, registry.Fix{Values: values})
 	}}))
 }
 
@@ -68,15 +70,15 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 		ring := shop.SetInPiece(sellLine(wholesaler, shop, PartOf(lot, "1ct/50")), "gold 18k 4g")
 		kept := sellLine(wholesaler, shop, PartOf(lot, "0.4ct/20"))
 		shop.Do(shop.Retail.PlanSale(ctx, ring, Order))
-		WantEqual(t, "concerns before", len(Must(shop.Fresh().Item(kept.Item)).Concerns.Adverse()), 0)
+		WantEqual(t, "concerns before", len(Must(shop.Fresh().Stock.Item(kept.Item)).Concerns.Adverse()), 0)
 
 		fixValues(t, wholesaler, lot, typedgoods.Values{"origin": "NA"})
 		Must(0, shop.SyncCopy(ctx))
-		WantText(t, dealer.WarningCodes(Must(shop.Retail.PlanSale(ctx, kept, Order))), string(dealer.GoodsInDoubt))
+		WantText(t, planning.WarningCodes(Must(shop.Retail.PlanSale(ctx, kept, Order))), string(planning.GoodsInDoubt))
 		for _, item := range []ledger.ItemID{ring.Item, kept.Item} {
 			c := Must(certify(t, shop, item))
 			WantText(t, book.JSONText(c), `"code":"lot-amended"`, `"checked":"signatures"`)
-			WantEqual(t, "listed as amended", Must(shop.Fresh().Item(item)).Concerns.Has(summary.LotAmended), true)
+			WantEqual(t, "listed as amended", Must(shop.Fresh().Stock.Item(item)).Concerns.Has(summary.LotAmended), true)
 			if p, err := shop.Papers.Printout(ctx, item); confidential {
 				WantEqual(t, "report", fault.CodeOf(err), proof.Confidential)
 			} else {
@@ -92,7 +94,7 @@ func TestWhileNoQuorumSignsSummaries(t *testing.T) {
 		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "1ct/50")).Item
 		wholesaler.Stone("any later entry")
 		shop = m.WithoutSummaries(shop).Fresh()
-		WantEqual(t, "listed as not checked", Must(shop.Item(item)).Concerns.Has(summary.NotChecked), confidential)
+		WantEqual(t, "listed as not checked", Must(shop.Stock.Item(item)).Concerns.Has(summary.NotChecked), confidential)
 		c, err := certify(t, shop, item)
 		r, screenErr := shop.Screening.ScreenItem(t.Context(), Must(shop.Screening.Screener(screening.ScreenOptions{})), item, false)
 		if confidential {
@@ -110,11 +112,11 @@ func TestFirstOfferSaysWhatItReveals(t *testing.T) {
 		seller, buyer := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		for i, line := range m.Stones(seller, 2, "100 USD") {
 			terms := shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
-			one := Must(seller.Shipping.PlanOffer(t.Context(), dealer.Target{Item: line.Item}, terms))
+			one := Must(seller.Shipping.PlanOffer(t.Context(), stock.Target{Item: line.Item}, terms))
 			all := Must(seller.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
 				Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{line},
 			}))
-			for _, codes := range [][]fault.Code{dealer.WarningCodes(one), all.Codes()} {
+			for _, codes := range [][]fault.Code{planning.WarningCodes(one), all.Codes()} {
 				WantEqual(t, "warned", slices.Contains(codes, shipping.OfferReveals), i == 0 && !confidential)
 			}
 			seller.Do(one, nil)
@@ -130,7 +132,7 @@ func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
 	fixValues(t, seller, stone.Item, typedgoods.Values{"origin": "BW"})
 	Must(0, shop.Watchlists.SetRules(watchlist.Rules{Name: "us-russian-diamonds"}))
 	sellLine(seller, shop, shipping.LineRequest{Item: stone.Item})
-	WantEqual(t, "once Russian", Must(shop.Fresh().Item(stone.Item)).Concerns.Has(summary.ScreeningFlagged), true)
+	WantEqual(t, "once Russian", Must(shop.Fresh().Stock.Item(stone.Item)).Concerns.Has(summary.ScreeningFlagged), true)
 
 	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "1ct/50"))
 	shop.Do(shop.Workshop.PlanTransform(t.Context(), RingOf(lot.Item, "R-1")))
@@ -156,7 +158,7 @@ rules:
 
 func fileReport(t *testing.T, s *Shop, item ledger.ItemID, content string) ledger.EventID {
 	hash := sha256.Sum256([]byte(content))
-	p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: item}, origin.Document{
+	p := Must(s.Documents.PlanDocument(t.Context(), stock.Target{Item: item}, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, SHA256: hash[:], Claims: []string{"nature"},
 		Issuer: "Example Laboratory", Number: content, File: &book.File{Name: "for Example Cutter.pdf", Data: []byte(content)},
 	}))
@@ -195,7 +197,7 @@ func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
 	Must(0, wholesaler.Fresh().Shipping.PrintShipment(got, id, false))
 	Must(0, shop.Shipping.PrintShipment(got, id, true))
 	for _, o := range Must(shop.Book.OffersOf(id)) {
-		WantEqual(t, "discreet color", Must(shop.Fresh().Item(o.Received)).Goods.Description.GetColour(), "G")
+		WantEqual(t, "discreet color", Must(shop.Fresh().Stock.Item(o.Received)).Goods.Description.GetColour(), "G")
 		Must(0, Must(certify(t, shop, o.Received)).HTML(got))
 		file, _, err := shop.Client.SummaryFile(ctx, o.Received)
 		got.Write(Must(file, err))
@@ -234,14 +236,14 @@ func TestDocumentsOnConfidentialGoods(t *testing.T) {
 	sellLine(seller, shop, shipping.LineRequest{Item: rough.Item})
 	shop.Do(shop.Registry.PlanBorders(ctx, registry.Consignment{Items: []ledger.ItemID{rough.Item}, Kimberley: "BW1"},
 		registry.Crossing{From: "BW", To: "BE"}))
-	WantText(t, Must(shop.Fresh().Item(rough.Item)).Route.Countries(), "BW", "BE")
+	WantText(t, Must(shop.Fresh().Stock.Item(rough.Item)).Route.Countries(), "BW", "BE")
 
 	lot := sellLine(seller, shop, PartOf(m.Melee(seller, false), "1ct/50"))
 	filing := fileReport(t, shop, lot.Item, "7001")
 	shop.Do(shop.Workshop.PlanTransform(ctx, RingOf(lot.Item, "R-1")))
-	ring := dealer.Target{Item: Must(shop.Fresh().ResolveItem(ctx, "R-1"))}
+	ring := stock.Target{Item: Must(shop.Fresh().Stock.ResolveItem(ctx, "R-1"))}
 	shop.Do(shop.Documents.PlanDocumentWithdrawal(ctx, ring, origin.DocumentWithdrawal{
 		Attestation: filing, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_FORGED,
 	}))
-	WantEqual(t, "forged", Must(shop.Fresh().Item(ring.Item)).Concerns.Has(summary.DocumentForged), true)
+	WantEqual(t, "forged", Must(shop.Fresh().Stock.Item(ring.Item)).Concerns.Has(summary.DocumentForged), true)
 }

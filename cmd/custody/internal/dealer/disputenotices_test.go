@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -58,11 +60,11 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	single, shipped, clean, lot := lines[0].Item, lines[1].Item, lines[2].Item, lines[3].Item
 	for _, item := range []ledger.ItemID{single, shipped, lot} {
-		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item},
+		plan := Must(vendor.Fresh().Oversight.PlanDispute(ctx, stock.Target{Item: item},
 			oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))
 		m.Rule(item, Must(vendor.Commit(ctx, "", plan))[0].Receipt.Event, custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	}
-	warned := func(step string, warnings []dealer.Warning, want int) {
+	warned := func(step string, warnings []business.Warning, want int) {
 		t.Helper()
 		if text := fmt.Sprint(warnings); strings.Count(text, "upheld a dispute about") != want || strings.Contains(text, "could not be checked") {
 			t.Errorf("%s: want %d upheld disputes, got %s", step, want, text)
@@ -70,12 +72,12 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 	}
 	sale := shipping.Sending{OfferTerms: client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}}
 
-	warned("selling other goods", Must(shop.Fresh().Retail.PlanSale(ctx, dealer.Target{Item: clean}, retail.Sale{})).Warnings, 0)
-	warned("selling", Must(shop.Retail.PlanSale(ctx, dealer.Target{Item: single}, retail.Sale{})).Warnings, 1)
-	offer := Must(shop.Shipping.PlanOffer(ctx, dealer.Target{Item: single}, sale))
+	warned("selling other goods", Must(shop.Fresh().Retail.PlanSale(ctx, stock.Target{Item: clean}, retail.Sale{})).Warnings, 0)
+	warned("selling", Must(shop.Retail.PlanSale(ctx, stock.Target{Item: single}, retail.Sale{})).Warnings, 1)
+	offer := Must(shop.Shipping.PlanOffer(ctx, stock.Target{Item: single}, sale))
 	warned("offering", offer.Warnings, 1)
 	shop.Do(offer, nil)
-	warned("receiving", Must(buyer.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
+	warned("receiving", Must(buyer.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: single}, shipping.Receipt{})).Warnings, 1)
 
 	invoice := Must(shop.Fresh().Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
 		Kind: shipping.SaleShipment, To: buyer.Book.Party,
@@ -88,11 +90,11 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 
 	// The part is a new item, which inherits the ruling.
 	part := buyer.AcceptAll(id).Lines[2].Received
-	buyer.Do(buyer.Shipping.PlanOffer(ctx, dealer.Target{Item: part}, shipping.Sending{
+	buyer.Do(buyer.Shipping.PlanOffer(ctx, stock.Target{Item: part}, shipping.Sending{
 		OfferTerms: client.OfferTerms{To: shop.Book.Party, Mode: custodyv1.Mode_MODE_SALE},
 	}))
 	warned("receiving a part of a disputed lot",
-		Must(shop.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
+		Must(shop.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: part}, shipping.Receipt{})).Warnings, 1)
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {
@@ -103,7 +105,7 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	shop.AcceptAll(vendor.Fresh().Ship(shipping.SaleShipment, shop, lines...))
 	dispute := func(by *Shop, item ledger.ItemID, event []byte) ledger.EventID {
 		m.Backend.Advance(time.Minute)
-		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, dealer.Target{Item: item}, oversight.Dispute{
+		plan := Must(by.Fresh().Oversight.PlanDispute(ctx, stock.Target{Item: item}, oversight.Dispute{
 			Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE, Event: event,
 		}))
 		return Must(by.Commit(ctx, "", plan))[0].Receipt.Event
@@ -115,10 +117,12 @@ func TestLaterRulingReplacesTheNotice(t *testing.T) {
 	WantEqual(t, "rulings", strings.Count(shop.Attention(), "upheld a dispute"), 2)
 
 	again := dispute(vendor, settled, nil)
-	vendor.Do(vendor.Oversight.PlanRuling(ctx, dealer.Target{Item: settled}, oversight.Ruling{
+	vendor.Do(vendor.Oversight.PlanRuling(ctx, stock.Target{Item: settled}, oversight.Ruling{
 		Dispute: again[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED,
 	}))
-	ruling := Must(shop.DisputeNotes())[first].Ruling
+	var noted struct{ Ruling []byte }
+	Must(shop.Book.DecodeNote("dispute", first.String(), &noted))
+	ruling := noted.Ruling
 	m.Rule(appealed, dispute(shop, appealed, ruling), custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD)
 	text := shop.Attention()
 	WantText(t, text, "was settled", "upheld your appeal", "no longer counts")
@@ -130,12 +134,12 @@ func TestRecordTellsAnOutageFromARefusal(t *testing.T) {
 	m := NewMarket(t)
 	shop, rival := m.Open(m.Dealer()), m.Open(m.Dealer())
 	item := shop.Stone("A-1").Item
-	if g, unavailable := dealer.Entries(t.Context(), rival.Client, item); g != nil || unavailable {
+	if g, unavailable := records.Entries(t.Context(), rival.Client, item); g != nil || unavailable {
 		t.Errorf("a rival gets %v, unavailable: %t", g, unavailable)
 	}
 	late, cancel := context.WithDeadline(t.Context(), time.Time{}.Add(1))
 	defer cancel()
-	if g, unavailable := dealer.Entries(late, shop.Client, item); g != nil || !unavailable {
+	if g, unavailable := records.Entries(late, shop.Client, item); g != nil || !unavailable {
 		t.Errorf("without an answer, the owner gets %v, unavailable: %t", g, unavailable)
 	}
 }

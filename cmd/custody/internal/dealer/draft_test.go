@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -42,11 +42,11 @@ func halfSigned(t testing.TB) (*ledger.Draft, sign.PrivateKey) {
 // signature makes an event that verifies.
 func TestRoundTrip(t *testing.T) {
 	d, second := halfSigned(t)
-	file, err := dealer.EncodeDraft(d)
+	file, err := business.EncodeDraft(d)
 	if err != nil {
 		t.Fatal(err)
 	}
-	back, event, err := dealer.DecodeDraft(1, file)
+	back, event, err := business.DecodeDraft(1, file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,21 +74,21 @@ func TestRoundTrip(t *testing.T) {
 
 func TestRefused(t *testing.T) {
 	d, _ := halfSigned(t)
-	good, err := dealer.EncodeDraft(d)
+	good, err := business.EncodeDraft(d)
 	if err != nil {
 		t.Fatal(err)
 	}
 	id := ledger.KeyIDText(newKey(t, 1).Public().ID())
 	other := ledger.KeyIDText(newKey(t, 3).Public().ID())
 	for name, change := range map[string]func(string) string{
-		"another format":         func(s string) string { return strings.Replace(s, dealer.DraftFormat, "custody-draft/v2", 1) },
+		"another format":         func(s string) string { return strings.Replace(s, business.DraftFormat, "custody-draft/v2", 1) },
 		"a field more":           func(s string) string { return strings.Replace(s, "{", `{"more": 1,`, 1) },
 		"something behind":       func(s string) string { return s + "x" },
 		"cut short":              func(s string) string { return s[:len(s)/2] },
 		"a stranger's signature": func(s string) string { return strings.Replace(s, id, other, 1) },
 		"an event that is none":  func(s string) string { return strings.Replace(s, `"event": "`, `"event": "AAAA`, 1) },
 	} {
-		if _, _, err := dealer.DecodeDraft(1, []byte(change(string(good)))); !errors.Is(err, dealer.ErrDraft) {
+		if _, _, err := business.DecodeDraft(1, []byte(change(string(good)))); !errors.Is(err, business.ErrDraft) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -102,11 +102,11 @@ func TestEveryBit(t *testing.T) {
 		changed := *d
 		changed.Event = bytes.Clone(d.Event)
 		changed.Event[at/8] ^= 1 << (at % 8)
-		file, err := dealer.EncodeDraft(&changed)
+		file, err := business.EncodeDraft(&changed)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := dealer.DecodeDraft(1, file); !errors.Is(err, dealer.ErrDraft) {
+		if _, _, err := business.DecodeDraft(1, file); !errors.Is(err, business.ErrDraft) {
 			t.Fatalf("bit %d: %v", at, err)
 		}
 	}
@@ -114,17 +114,17 @@ func TestEveryBit(t *testing.T) {
 
 func FuzzDecode(f *testing.F) {
 	d, _ := halfSigned(f)
-	file, err := dealer.EncodeDraft(d)
+	file, err := business.EncodeDraft(d)
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(file)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		d, _, err := dealer.DecodeDraft(1, b)
+		d, _, err := business.DecodeDraft(1, b)
 		if err != nil {
 			return
 		}
-		if _, err := dealer.EncodeDraft(d); err != nil {
+		if _, err := business.EncodeDraft(d); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,10 +18,10 @@ func TestDryRunSendsNoPendingRequest(t *testing.T) {
 	s := m.Open(m.Dealer())
 	item := s.Stone("A")
 	s.KillAfter(t, "stored", func() { _, _ = sell(s, "1", item, Order) })
-	dry := NewShop(&dealer.Service{Book: s.Book, Config: dealer.Config{Client: s.Client, Now: s.Now, DryRun: true}})
+	dry := NewShop(&dealer.Core{Business: business.New(s.Book, business.Config{Client: s.Client, Now: s.Now, DryRun: true})})
 	_, err := sell(dry.Fresh(), "2", item, Order)
-	WantEqual(t, "refusal", fault.CodeOf(err), dealer.ItemPending)
-	WantEqual(t, "pending requests", len(Must(dry.PendingRequests())), 1)
+	WantEqual(t, "refusal", fault.CodeOf(err), planning.ItemPending)
+	WantEqual(t, "pending requests", len(Must(dry.Outbox.PendingRequests())), 1)
 }
 
 func TestExecuteChecksBeforeItAsks(t *testing.T) {
@@ -28,12 +31,12 @@ func TestExecuteChecksBeforeItAsks(t *testing.T) {
 	sale := Must(s.Retail.PlanSale(t.Context(), s.Stone("A"), Order))
 	s.Signer = nil
 	refusal := func() fault.Code {
-		_, err := s.Execute(t.Context(), dealer.Operation{Plan: dealer.Planned(sale)})
+		_, err := s.Outbox.Execute(t.Context(), outbox.Operation{Plan: planning.Planned(sale)})
 		return fault.CodeOf(err)
 	}
-	WantEqual(t, "without a decision", refusal(), dealer.Irreversible)
+	WantEqual(t, "without a decision", refusal(), planning.Irreversible)
 	s.Scopes = ledger.ScopeHandOver
-	WantEqual(t, "without a scope", refusal(), dealer.LimitedKey)
-	sale.Obstacle = fault.New(dealer.ItemBlocked, "", "made up")
-	WantEqual(t, "with an obstacle", refusal(), dealer.ItemBlocked)
+	WantEqual(t, "without a scope", refusal(), business.LimitedKey)
+	sale.Obstacle = fault.New(business.ItemBlocked, "", "made up")
+	WantEqual(t, "with an obstacle", refusal(), business.ItemBlocked)
 }

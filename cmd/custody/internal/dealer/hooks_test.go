@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 )
 
 func TestConnectRefusesEachMissingHook(t *testing.T) {
@@ -16,7 +16,7 @@ func TestConnectRefusesEachMissingHook(t *testing.T) {
 			}
 		}
 		defer func() { ok = recover() == nil }()
-		(&Service{Book: new(book.Book)}).Connect(hooks)
+		(&Core{Business: new(business.Business)}).Connect(hooks)
 		return
 	}
 	if !connects("") {

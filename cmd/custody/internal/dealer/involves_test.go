@@ -20,7 +20,7 @@ func TestLocalReadsDoNotWidenWhatConcernsAShop(t *testing.T) {
 	}
 	for entry, err := range other.Client.WatchMine(ctx, from) { // as an older node would send it to s
 		WantEqual(t, "the other's entry", Must(entry, err).Names(foreign.Item), true)
-		WantEqual(t, "it concerns the shop", Must(s.Fresh().Involves(ctx, entry)), false)
+		WantEqual(t, "it concerns the shop", Must(s.Fresh().Records.Involves(ctx, entry)), false)
 		break
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -44,7 +44,7 @@ func TestLastRingOfALargeLot(t *testing.T) {
 	if _, advised := record.Graph.Item(parcel).Advisories(); !advised {
 		t.Error("the buyer gets no advisories of the parcel")
 	}
-	shop.Do(shop.Retail.PlanSale(ctx, dealer.Target{Item: last}, retail.Sale{Customer: "A Customer"}))
+	shop.Do(shop.Retail.PlanSale(ctx, stock.Target{Item: last}, retail.Sale{Customer: "A Customer"}))
 	terms := papers.LinkTerms{Site: "https://ledger.example.org", Until: time.Now().AddDate(1, 0, 0)}
 	if c, _, err := shop.Fresh().Papers.Certificate(ctx, papers.CertificateRequest{Item: last, LinkTerms: terms}); err != nil ||
 		len(c.Warnings) > 0 {

@@ -3,66 +3,74 @@ package dealer
 import (
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // This file has the sequences that use both directions of the core, so that neither direction has to call the other.
 
 // SyncLedger sends the pending requests again, and then brings the book's copy of the ledger up to date.
 // It exchanges no mail, and signs nothing.
-func (s *Service) SyncLedger(ctx context.Context) error {
-	if err := s.Flush(ctx); err != nil {
+func (s *Core) SyncLedger(ctx context.Context) error {
+	if err := s.Outbox.Flush(ctx); err != nil {
 		return err
 	}
-	_, err := s.CopyLedger(ctx)
+	_, err := s.Syncer.CopyLedger(ctx)
 	return err
 }
 
 // SyncCopy runs shop.Service.SyncCopy, which syncs the book, exchanges mail and records queued sales.
-func (s *Service) SyncCopy(ctx context.Context) error { return s.hooks.SyncCopy(ctx) }
+func (s *Core) SyncCopy(ctx context.Context) error { return s.hooks.SyncCopy(ctx) }
 
 // Sync is SyncCopy, and also refreshes the summaries of the goods that have changed.
-func (s *Service) Sync(ctx context.Context) error {
+func (s *Core) Sync(ctx context.Context) error {
 	if err := s.SyncCopy(ctx); err != nil {
 		return err
 	}
-	return s.SyncSummaries(ctx)
+	return s.Syncer.SyncSummaries(ctx)
 }
 
 // SyncBook syncs and backs up the private book, however long that takes, and then calls Sync. A front end that stays
 // open calls it every half minute or so, and after each change. While syncing is off, it only calls Sync.
-func (s *Service) SyncBook(ctx context.Context) error {
-	if syncer := s.BookSyncer(); syncer != nil {
+func (s *Core) SyncBook(ctx context.Context) error {
+	if syncer := s.Syncer.BookSyncer(); syncer != nil {
 		if err := syncer.Background(ctx); err != nil {
 			return err
 		}
 	}
 	if s.OwnBackup != nil {
-		defer s.BackUp(ctx)
+		defer s.Syncer.BackUp(ctx)
 	}
 	return s.Sync(ctx)
 }
 
 // StartPlan starts a plan on the current state of an item. It first sends the pending requests again, since one of
 // them may change the item.
-func (s *Service) StartPlan(ctx context.Context, t Target) (*Plan, error) {
-	if err := s.Flush(ctx); err != nil {
+func (s *Core) StartPlan(ctx context.Context, t stock.Target) (*planning.Plan, error) {
+	if err := s.Outbox.Flush(ctx); err != nil {
 		return nil, err
 	}
-	return s.fetchPlan(ctx, t, t.Prev != ledger.EventID{})
+	return s.Planner.Start(ctx, t, t.Prev != ledger.EventID{})
 }
 
 // StartPlanAbout is StartPlan for an event that does not advance the item, so that the node need not show the item.
-func (s *Service) StartPlanAbout(ctx context.Context, t Target) (*Plan, error) {
-	if err := s.Flush(ctx); err != nil {
+func (s *Core) StartPlanAbout(ctx context.Context, t stock.Target) (*planning.Plan, error) {
+	if err := s.Outbox.Flush(ctx); err != nil {
 		return nil, err
 	}
-	return s.fetchPlan(ctx, t, true)
+	return s.Planner.Start(ctx, t, true)
 }
 
 // WhileLotsRest calls read with an up-to-date copy of the ledger, while no operation with TakesPart runs on this
 // computer. The stock number of a lot then names its present rest. It must not be called from an Operation.
-func (s *Service) WhileLotsRest(ctx context.Context, read func() error) error {
+func (s *Core) WhileLotsRest(ctx context.Context, read func() error) error {
 	unlock, err := s.Book.LockLots(ctx)
 	if err != nil {
 		return err
@@ -72,4 +80,45 @@ func (s *Service) WhileLotsRest(ctx context.Context, read func() error) error {
 		return err
 	}
 	return read()
+}
+
+// SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
+// rules and lists, ContraryAnswers, BookCorrections, and what speaks against a part that a repair has set. It syncs only
+// if the book has rules, lists, contrary answers or corrections.
+func (s *Core) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+	needsSync, err := s.Unrecorded.MayHaveConcerns()
+	if err != nil {
+		return nil, err
+	}
+	if needsSync {
+		if err := s.Sync(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return s.Stock.CachedPrivateConcerns(items)
+}
+
+// SealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
+func (s *Core) SealedDuplicates(ctx context.Context, numbers []*custodyv1.OutsideId, discreet bool) ([]records.Duplicate, error) {
+	sealed, err := s.Book.Notes(book.Sealed)
+	if err != nil || len(numbers) == 0 || len(sealed) == 0 && !discreet {
+		return nil, err
+	}
+	if err := s.Sync(ctx); err != nil {
+		return nil, err
+	}
+	for _, number := range numbers {
+		rows, err := s.Book.Rows(book.WithReport(records.NumberText(number)))
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			if d, err := s.Records.DuplicateAt(ctx, row.ID, number); d != nil {
+				return []records.Duplicate{*d}, nil
+			} else if err != nil && !wire.RefusedFor(err, contract.ReasonNotFound) {
+				return nil, err
+			}
+		}
+	}
+	return nil, nil
 }

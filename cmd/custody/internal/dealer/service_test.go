@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -27,11 +29,11 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 	t.Parallel()
 	m, ctx, random := NewMarket(t), t.Context(), rand.New(rand.NewPCG(1, 2))
 	shops := []*Shop{m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Dealer())}
-	var items []dealer.Target
+	var items []stock.Target
 	standing := func(s *Shop) map[ledger.ItemID]string {
 		all := map[ledger.ItemID]string{}
-		for _, l := range Must(s.Fresh().Stock(dealer.Query{Past: true})).Lines {
-			if l.State != dealer.Gone {
+		for _, l := range Must(s.Fresh().Stock.List(stock.Query{Past: true})).Items {
+			if l.State != stock.Gone {
 				all[l.ID] = fmt.Sprint(l.State, l.With, l.Entry, l.Problems())
 			}
 		}
@@ -43,7 +45,7 @@ func TestCopyEqualsAFreshListing(t *testing.T) {
 			items = append(items, s.Stone("", typedgoods.OutsideIDs("GIA", fmt.Sprint(2300000000+random.IntN(5)), "")...))
 		}
 		item := items[random.IntN(len(items))]
-		var a *dealer.Plan
+		var a *planning.Plan
 		switch choice := random.IntN(10); choice {
 		case 0, 1, 2: // sale, return, memo to sale
 			a, _ = s.Shipping.PlanOffer(ctx, item, shipping.Sending{
@@ -77,11 +79,11 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	owner, s := m.Open(m.Dealer()), m.Open(m.Dealer())
 	long, short := owner.Stone("A-1"), owner.Stone("A-2")
-	for window, item := range []dealer.Target{long, short} {
+	for window, item := range []stock.Target{long, short} {
 		owner.Do(owner.Shipping.PlanOffer(ctx, item, MemoTo(s, 10-5*window)))
-		Must(0, s.Number(window, Must(s.Fresh().Inbox())))
+		Must(0, s.Number(window, Must(s.Fresh().Stock.Inbox())))
 	}
-	first, second := Must(s.ResolveTarget(ctx, 0, "1")), Must(s.ResolveTarget(ctx, 1, "1"))
+	first, second := Must(s.Stock.ResolveTarget(ctx, 0, "1")), Must(s.Stock.ResolveTarget(ctx, 1, "1"))
 	if first.Item != long.Item || second.Item != short.Item {
 		t.Fatal("one window has changed the numbers of another")
 	}
@@ -91,12 +93,12 @@ func TestNumbersKeepTheirMeaningAndLateComesFirst(t *testing.T) {
 		t.Errorf("terms that were never shown: %v", err)
 	}
 	s.Stone("1")
-	if _, err := s.Fresh().ResolveTarget(ctx, 1, "1"); err == nil {
+	if _, err := s.Fresh().Stock.ResolveTarget(ctx, 1, "1"); err == nil {
 		t.Error("it chose between a line and a stock number")
 	}
 	s.Do(s.Shipping.PlanReceipt(ctx, second, shipping.Receipt{}))
 	owner.Fresh().Now = func() time.Time { return m.Now().AddDate(0, 0, 6) }
-	if top := Must(owner.Stock(dealer.Query{})).Lines[0]; top.Label != "A-2" || !top.Late || Must(owner.Inbox())[0].Kind != dealer.Late {
+	if top := Must(owner.Stock.List(stock.Query{})).Items[0]; top.Label != "A-2" || !top.Late || Must(owner.Stock.Inbox())[0].Kind != stock.Late {
 		t.Errorf("the first line is %s, %s", top.Label, top.Standing())
 	}
 }
@@ -109,7 +111,7 @@ func TestNothingIsSentThatTheBookCannotKeep(t *testing.T) {
 	s.Book = Must(book.Absent(s.Book.Owner, syscall.ENOSPC))
 	defer s.Book.Close()
 	_, err := s.Commit(ctx, "", Must(s.Retail.PlanSale(ctx, item, retail.Sale{Customer: "A Customer"})))
-	if !errors.Is(err, syscall.ENOSPC) || Must(s.Fresh().Item(item.Item)).State != dealer.InStock {
+	if !errors.Is(err, syscall.ENOSPC) || Must(s.Fresh().Stock.Item(item.Item)).State != stock.InStock {
 		t.Errorf("it was sold: %v", err)
 	}
 }
@@ -119,9 +121,9 @@ func TestPartyNames(t *testing.T) {
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	for i, name := range []string{"North Gems BV", "North Star", "Émile & Fils"} {
-		Must(s.AddressBook.ResolveParty(dealer.Card{Party: ledger.PartyID{byte(i + 1)}, Name: name}.String()))
+		Must(s.AddressBook.ResolveParty(business.Card{Party: ledger.PartyID{byte(i + 1)}, Name: name}.String()))
 	}
-	impostor := dealer.Card{Party: ledger.PartyID{9}, Name: "NORTH-STAR"}.String()
+	impostor := business.Card{Party: ledger.PartyID{9}, Name: "NORTH-STAR"}.String()
 	for typed, want := range map[string]byte{"north gems": 1, "northstar ltd": 2, "emile": 3, "North": 0, "North Gems Ltd": 0, "Nort Star": 0, "": 0, impostor: 0} {
 		if got, err := s.AddressBook.ResolveParty(typed); (err == nil) != (want != 0) || err == nil && got[0] != want {
 			t.Errorf("%q: %v, %v", typed, got, err)
@@ -148,10 +150,10 @@ func BenchmarkLargeStock(b *testing.B) {
 	s.Fresh()
 	b.Log("the first Sync took", time.Since(began))
 	for name, ask := range map[string]func(){
-		"inbox":   func() { Must(s.Fresh().Inbox()) },
-		"page":    func() { Must(s.Fresh().Stock(dealer.Query{Limit: 50})) },
-		"search":  func() { Must(s.Stock(dealer.Query{Text: "a 77", Limit: 50})) },
-		"resolve": func() { Must(s.ResolveItem(b.Context(), "A-777")) },
+		"inbox":   func() { Must(s.Fresh().Stock.Inbox()) },
+		"page":    func() { Must(s.Fresh().Stock.List(stock.Query{Limit: 50})) },
+		"search":  func() { Must(s.Stock.List(stock.Query{Text: "a 77", Limit: 50})) },
+		"resolve": func() { Must(s.Stock.ResolveItem(b.Context(), "A-777")) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -24,12 +24,12 @@ func TestNewAddressOutdatesTheSheet(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	moved := at("new.example.org:7402")
 	got := []bool{
-		dealer.IsSheetOutdated(b, at("old.example.org:7402"), now),
-		dealer.IsSheetOutdated(b, moved, now),
-		dealer.IsSheetOutdated(b, moved, now.Add(dealer.SheetNews)),
+		business.IsSheetOutdated(b, at("old.example.org:7402"), now),
+		business.IsSheetOutdated(b, moved, now),
+		business.IsSheetOutdated(b, moved, now.Add(30*24*time.Hour)),
 	}
-	Must(0, dealer.DataOf(b).Settings.NoteSheetPrinted(moved))
-	if got = append(got, dealer.IsSheetOutdated(b, moved, now)); !slices.Equal(got, []bool{false, true, false, false}) {
+	Must(0, business.DataOf(b).Settings.NoteSheetPrinted(moved))
+	if got = append(got, business.IsSheetOutdated(b, moved, now)); !slices.Equal(got, []bool{false, true, false, false}) {
 		t.Errorf("at first, after a move, later, and after printing: %v", got)
 	}
 }

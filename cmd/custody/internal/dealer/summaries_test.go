@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
@@ -21,11 +23,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func checkCached(t *testing.T, s *Shop, item ledger.ItemID) *dealer.ItemSummary {
+func checkCached(t *testing.T, s *Shop, item ledger.ItemID) *records.Summary {
 	t.Helper()
-	cached := Must(s.Fresh().Summaries(item))[item]
-	r := Must(s.FreshSummary(t.Context(), dealer.WithEntries, item))
-	fresh := &dealer.ItemSummary{Summary: r.Summary, Places: dealer.PlacesInEntries(r.Entries), Basis: cached.Basis, Digest: cached.Digest}
+	cached := Must(s.Fresh().Records.Summaries(item))[item]
+	r := Must(s.Records.FreshSummary(t.Context(), records.WithEntries, item))
+	fresh := &records.Summary{Summary: r.Summary, Places: records.PlacesInEntries(r.Entries), Basis: cached.Basis, Digest: cached.Digest}
 	if got, want := Must(json.Marshal(cached)), Must(json.Marshal(fresh)); !cached.Current || !bytes.Equal(got, want) {
 		t.Errorf("current: %t\ncached %s\nfresh  %s", cached.Current, got, want)
 	}
@@ -73,7 +75,7 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 		return nil
 	}))
 	rest := Must(s.Commit(t.Context(), "",
-		Must(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))))[0].Made()[0]
+		Must(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: 5}, business.Label{}))))[0].Made()[0]
 	ring := Must(s.Commit(t.Context(), "", Must(s.Fresh().Workshop.PlanTransform(t.Context(), RingOf(rest, "R-1")))))[0].Made()[0]
 	goods := apitest.Stone()
 	goods.ExportedFrom = "RU"
@@ -82,9 +84,9 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	checkCached(t, s, ring)
 	want := func(item ledger.ItemID, codes ...summary.Code) {
 		t.Helper()
-		lines := Must(s.Stock(dealer.Query{Brief: true})).Lines
+		lines := Must(s.Stock.List(stock.Query{Brief: true})).Items
 		var got []summary.Code
-		for _, c := range lines[slices.IndexFunc(lines, func(l *dealer.Line) bool { return l.ID == item })].Problems() {
+		for _, c := range lines[slices.IndexFunc(lines, func(l *stock.Item) bool { return l.ID == item })].Problems() {
 			got = append(got, c.Code)
 		}
 		if !slices.Equal(got, codes) {
@@ -116,15 +118,15 @@ func TestStaleSummarySaysItsAge(t *testing.T) {
 	read := checkCached(t, s, stone.Item).At
 	holder.Do(holder.Shipping.PlanReceipt(t.Context(), stone, shipping.Receipt{}))
 	Must(0, s.SyncCopy(t.Context()))
-	if got := Must(s.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked ||
+	if got := Must(s.Stock.Item(stone.Item)).Concerns; len(got) != 1 || got[0].Code != summary.NotChecked ||
 		got[0].At != uint64(read.UnixMilli()) {
 		t.Errorf("concerns: %+v", got)
 	}
-	WantEqual(t, "section", Must(s.Inbox())[0].Kind, dealer.Out)
+	WantEqual(t, "section", Must(s.Stock.Inbox())[0].Kind, stock.Out)
 
 	Must(0, s.Book.UpdateCopy(func(tx *book.Tx) error {
 		tx.ReadAllAgain()
 		return nil
 	}))
-	WantEqual(t, "summary after a recovery", Must(s.Item(stone.Item)).Cached.At, 0)
+	WantEqual(t, "summary after a recovery", Must(s.Stock.Item(stone.Item)).Cached.At, 0)
 }

@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -30,7 +32,7 @@ func TestStockTotalCountsEachPiece(t *testing.T) {
 	p := Must(s.PlanGoods("form=piece count=5", "silver 925 10g form=part count=5"))
 	p.Change().Label.Price = money.Stored("677 USD each")
 	s.Do(p, nil)
-	if got := Must(s.Fresh().Stock(dealer.Query{})).Totals.Prices; len(got) != 1 || got[0] != "3385 USD" {
+	if got := Must(s.Fresh().Stock.List(stock.Query{})).Totals.Prices; len(got) != 1 || got[0] != "3385 USD" {
 		t.Errorf("five at 677 USD each come to %q", got)
 	}
 }
@@ -47,7 +49,7 @@ func TestEqualPiecesGoByCount(t *testing.T) {
 		if got := s.Matter(chains); got.Count != 4 || got.Micrograms != left {
 			t.Errorf("%s: left with %v", line, got)
 		}
-		if note := Must(s.TradesOf(chains.Item, book.AllTrades))[0].Note; !strings.Contains(note, "less arrived") {
+		if note := Must(s.Lineage.TradesOf(chains.Item, book.AllTrades))[0].Note; !strings.Contains(note, "less arrived") {
 			t.Errorf("%s: the sale has the note %q", line, note)
 		}
 	}
@@ -65,7 +67,7 @@ func TestBuyerSeesTreatmentsAndDowngrades(t *testing.T) {
 	WantWarnings(t, p, registry.LessValuable)
 	s.Do(p, nil)
 	s.Do(s.Shipping.PlanOffer(ctx, ring, MemoTo(buyer, 5)))
-	notice := Must(buyer.Fresh().Inbox())[0]
+	notice := Must(buyer.Fresh().Stock.Inbox())[0]
 	if !strings.Contains(notice.Text, "ruby dyed and heated") || !strings.Contains(notice.Stone, "laboratory-grown ruby") {
 		t.Errorf("the inbox has %s: %s", notice.Stone, notice.Text)
 	}
@@ -94,7 +96,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	}
 	s.Do(s.Shipping.PlanOffer(ctx, ruby, MemoTo(lab, 5)))
 	p := Must(lab.Documents.PlanReview(ctx, ruby, denial))
-	WantWarnings(t, p, dealer.PublicWord, origin.OtherIssuer)
+	WantWarnings(t, p, business.PublicWord, origin.OtherIssuer)
 	lab.Do(p, nil)
 	second.Do(second.Oversight.PlanAccreditationEnd(ctx, oversight.AccreditationEnd{Party: lab.Book.Party, ForCause: true}))
 	if _, err := lab.Documents.PlanReview(ctx, ruby, denial); !wire.RefusedFor(err, ledger.NotAccredited) {
@@ -104,7 +106,7 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	recall := oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: second.Book.Party}
 	event := first.Jointly(Must(first.Oversight.PlanRecall(ctx, recall)), second)
 	first.Jointly(Must(first.Oversight.PlanDismissal(ctx, oversight.Dismissal{Event: event, Second: second.Book.Party})), second)
-	history := Must(lab.Fetch(ctx, ruby.Item, nil, 0)).History
+	history := Must(lab.Records.Fetch(ctx, ruby.Item, nil, 0)).History
 	if _, lifted := history[len(history)-1].Event.Body.(*custodyv1.Dismiss); !lifted {
 		t.Error("whoever is offered the stone does not see that the recall was lifted")
 	}
@@ -115,7 +117,7 @@ func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	ruby := s.Do(s.PlanGoods(HeatedRuby))
-	check := func(p *dealer.Plan, err error) {
+	check := func(p *planning.Plan, err error) {
 		t.Helper()
 		if fault.CodeOf(err) != account.OldRules {
 			t.Errorf("got %v, want the vote that is needed", err)

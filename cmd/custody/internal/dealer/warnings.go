@@ -6,8 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -16,9 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// recoveryNews is for how long a recovery of the ledger stays in the inbox.
-const recoveryNews = 30 * 24 * time.Hour
 
 // Codes of warnings about the business itself.
 const (
@@ -34,61 +32,51 @@ const (
 
 // Warnings says what concerns the business itself rather than an item. It asks a node.
 // It gives the warnings of the features their place in the list.
-func (s *Service) Warnings(ctx context.Context, members client.Members, ofFeatures []Warning) ([]Warning, error) {
+func (s *Core) Warnings(ctx context.Context, members client.Members, ofFeatures []business.Warning) ([]business.Warning, error) {
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
-	if revived := s.LossCheck.RevivedKeys(); revived != "" {
-		warnings = slices.Insert(warnings, 0, Warning{Code: KeyRevived, Message: revived})
+	if revived := s.Syncer.LossCheck.RevivedKeys(); revived != "" {
+		warnings = slices.Insert(warnings, 0, business.Warning{Code: syncing.KeyRevived, Message: revived})
 	}
 	if moved, ok := errors.AsType[*fault.Error](s.CheckNotCarried(ledger.ItemID{})); ok {
-		warnings = append(warnings, Warning{Code: CarriedOver, Message: moved.Error()})
+		warnings = append(warnings, business.Warning{Code: business.CarriedOver, Message: moved.Error()})
 	}
 	if ahead := s.OwnBackup.CheckLedgerTime(own.GetReadAt().GetLedgerTimeMs()); ahead != nil {
-		warnings = append(warnings, Warning{Code: ahead.Code, Values: ahead.Values, Message: telling.Capital(ahead.Error()) + "."})
+		warnings = append(warnings, business.Warning{Code: ahead.Code, Values: ahead.Values, Message: telling.Capital(ahead.Error()) + "."})
 	}
 	if own.GetParty().GetSuspended() {
-		warnings = append(warnings, Warning{
+		warnings = append(warnings, business.Warning{
 			Code:    Suspended,
 			Message: "This business is suspended: it can only return goods, decline and withdraw. Call your association.",
 		})
 	}
 	if behind, _ := s.Book.AdvisoriesBehind(); behind && s.Synced() > 0 {
-		warnings = append(warnings, Warning{
-			Code:    AdvisoriesBehind,
+		warnings = append(warnings, business.Warning{
+			Code:    syncing.AdvisoriesBehind,
 			Message: "New recalls and other advisories could not be fetched just now. Look again in a few minutes.",
 		})
 	}
-	warnings = append(warnings, s.lateNewsWarnings()...)
+	warnings = append(warnings, s.Records.LateNewsWarnings()...)
 	for _, at := range s.RecentRecoveries() {
-		warnings = append(warnings, Warning{
+		warnings = append(warnings, business.Warning{
 			Code: LedgerRecovered,
 			Message: "The ledger was restored after a breakdown and began anew. That recovery was prepared at " +
 				telling.Moment(at) + ". Check that your last trades before the breakdown are there.",
 		})
 	}
 	if s.OwnBackup != nil && s.OwnBackup.Status().Overdue { // the first change after a quiet day is no cause for alarm
-		s.BackUp(ctx)
+		s.Syncer.BackUp(ctx)
 	}
 	ofBook, bookErr := s.bookWarnings(own.GetParty(), ofFeatures)
-	reworded, rewordedErr := s.rewordedTexts()
-	misread, misreadErr := s.misreadWarnings()
+	reworded, rewordedErr := s.RewordedTexts()
+	misread, misreadErr := s.Unrecorded.MisreadWarnings()
 	return slices.Concat(warnings, misread, ofBook, reworded), cmp.Or(err, bookErr, misreadErr, rewordedErr)
 }
 
-// RecentRecoveries returns the times, in Unix milliseconds, of the known recoveries that are still news.
-func (s *Service) RecentRecoveries() (times []uint64) {
-	for _, r := range s.Client.Members().Recoveries {
-		if s.Now().Sub(time.UnixMilli(int64(r.At))) < recoveryNews {
-			times = append(times, r.At)
-		}
-	}
-	return times
-}
-
 // Standing words a party's notice, successor and loss of its sponsors.
-func Standing(v *custodyv1.PartyView, members client.Members) (warnings []Warning) {
+func Standing(v *custodyv1.PartyView, members client.Members) (warnings []business.Warning) {
 	say := func(code fault.Code, format string, args ...any) {
-		warnings = append(warnings, Warning{Code: code, Message: fmt.Sprintf(format, args...)})
+		warnings = append(warnings, business.Warning{Code: code, Message: fmt.Sprintf(format, args...)})
 	}
 	if n := v.GetNotice(); n != nil {
 		by, _ := members.Association(format.Party(n.Association))

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -106,7 +106,7 @@ func findAlone(a *account.Account, folder, name string) *account.Profile {
 // BusinessName returns the name on the letterhead, if the account has a book that opens.
 func BusinessName(a *account.Account) string {
 	var own book.Business
-	dealer.Peek(a, func(d dealer.Data) { own, _ = d.Settings.Letterhead() })
+	business.Peek(a, func(d business.Data) { own, _ = d.Settings.Letterhead() })
 	return own.Name
 }
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -47,7 +47,7 @@ func AdmitComputerFrom(ctx context.Context, a *account.Account, file SealedFile)
 	if err != nil {
 		return nil, err
 	}
-	d, event, err := dealer.DecodeDraft(ledger.RulesVersionNewest, answer)
+	d, event, err := business.DecodeDraft(ledger.RulesVersionNewest, answer)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +135,7 @@ func Computers(ctx context.Context, a *account.Account) ([]Computer, error) {
 // RemovalPlan is another computer whose key is to be revoked.
 type RemovalPlan struct {
 	Computer Computer
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 
 	account *account.Account
 }
@@ -152,7 +152,7 @@ func PlanRemoval(ctx context.Context, a *account.Account, name string) (*Removal
 	if len(found) != 1 {
 		return nil, fault.New(UnknownComputer, "", "%q fits %s", name, telling.Count(len(found), "other computer"))
 	}
-	return &RemovalPlan{Computer: found[0], account: a, Warnings: []dealer.Warning{
+	return &RemovalPlan{Computer: found[0], account: a, Warnings: []business.Warning{
 		{Code: BookNotMerged, Message: "What that computer has not synced yet is only in its own private book.", Routine: true},
 	}}, nil
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"os"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -101,7 +101,7 @@ func newComputer(a *account.Account, file SealedFile, code string, options KeyOp
 	if err != nil {
 		return nil, err
 	}
-	d, _, err := dealer.DecodeDraft(ledger.RulesVersionNewest, answer)
+	d, _, err := business.DecodeDraft(ledger.RulesVersionNewest, answer)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +127,7 @@ func (i *computerInvitation) answer(a *account.Account, key keyfile.Key) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	return dealer.EncodeDraft(d)
+	return business.EncodeDraft(d)
 }
 
 func (c *joiningComputer) install(a *account.Account, folder string) error {

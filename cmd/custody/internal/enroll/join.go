@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -208,7 +208,7 @@ func fillBook(a *account.Account, p *pendingJoin) error {
 	if err := a.SaveScopes(key.Public.ID(), ledger.Scopes(p.request.Admit.Scopes)); err != nil { // no node knows them yet
 		return err
 	}
-	for _, card := range dealer.Cards(strings.Join(p.Cards, " ")) {
+	for _, card := range business.Cards(strings.Join(p.Cards, " ")) {
 		if card.Party == s.Party {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -38,8 +38,8 @@ const (
 // JoinRequest asks to join by an invitation. With Account.Discreet it adds a separate party to the chosen business.
 type JoinRequest struct {
 	Invitation *Invitation
-	Cards      []dealer.Card  // that came with the invitation
-	Role       custodyv1.Role // by default as invited, or else dealer
+	Cards      []business.Card // that came with the invitation
+	Role       custodyv1.Role  // by default as invited, or else dealer
 }
 
 // JoinPlan is a usable invitation. No key exists yet.
@@ -279,7 +279,7 @@ func (p *pendingJoin) makeDiscreet(a *account.Account, folder string) error {
 	defer s.Close()
 	for party, name := range s.Names() {
 		if party != s.Party {
-			p.Cards = append(p.Cards, dealer.Card{Party: party, Name: name}.String())
+			p.Cards = append(p.Cards, business.Card{Party: party, Name: name}.String())
 		}
 	}
 	return pinProfile(folder)

@@ -6,6 +6,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
@@ -29,17 +33,17 @@ func (g *guild) counter(a *account.Account) counter {
 	return counter{s, g.t}
 }
 
-func (c counter) do(p *dealer.Plan, err error) dealer.Target {
+func (c counter) do(p *planning.Plan, err error) stock.Target {
 	c.t.Helper()
 	noError(c.t, err)
-	done, err := c.Execute(c.t.Context(), dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, LedgerJudges: true})
+	done, err := c.Outbox.Execute(c.t.Context(), outbox.Operation{Plan: planning.Planned(p), Decide: outbox.AcceptAll, LedgerJudges: true})
 	results := done.Results
 	noError(c.t, err)
-	return dealer.Target{Item: results[0].Item}
+	return stock.Target{Item: results[0].Item}
 }
 
-func (c counter) stone(number string) dealer.Target {
-	r := registry.Registration{Goods: apitest.Stone(), Label: dealer.Label{Stock: number}}
+func (c counter) stone(number string) stock.Target {
+	r := registry.Registration{Goods: apitest.Stone(), Label: business.Label{Stock: number}}
 	return c.do(c.Registry.PlanRegistration(c.t.Context(), r))
 }
 
@@ -47,7 +51,7 @@ func (c counter) wantStock(want ...string) {
 	c.t.Helper()
 	noError(c.t, c.Sync(c.t.Context()))
 	var got []string
-	for _, l := range must(c.Stock(dealer.Query{})).Lines {
+	for _, l := range must(c.Stock.List(stock.Query{})).Items {
 		got = append(got, l.Label)
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
@@ -73,7 +77,7 @@ func (c counter) recordAgain(count int) {
 }
 
 func (c counter) warns(code fault.Code) bool {
-	return slices.ContainsFunc(must(c.Warnings(c.t.Context())), func(w dealer.Warning) bool { return w.Code == code })
+	return slices.ContainsFunc(must(c.Warnings(c.t.Context())), func(w business.Warning) bool { return w.Code == code })
 }
 
 func TestBookNoticesALossWithoutARecord(t *testing.T) {
@@ -99,7 +103,7 @@ func TestBookNoticesALossWithoutARecord(t *testing.T) {
 					c.stone(number)
 				}
 				c.wantStock(append([]string{"A"}, later...)...)
-				if !c.warns(dealer.LedgerChanged) || !c.warns(dealer.EntriesLost) {
+				if !c.warns(business.LedgerChanged) || !c.warns(business.EntriesLost) {
 					t.Error("the inbox does not name the loss")
 				}
 				c.recordAgain(2)
@@ -119,7 +123,7 @@ func TestLossOfOthersEntriesHidesNoGoods(t *testing.T) {
 	restore := g.backUp()
 	g.member()
 	c.wantStock()
-	if c.warns(dealer.LedgerChanged) {
+	if c.warns(business.LedgerChanged) {
 		t.Error("a warning before the loss")
 	}
 	restore()
@@ -154,7 +158,7 @@ func TestCopyNamesTheWritesThatItLacks(t *testing.T) {
 		t.Errorf("uncopied %q, want the sale", titles)
 	}
 	c.Service.CopyWrites(t.Context())
-	if titles, lines := must(c.Book.Uncopied()), must(c.Stock(dealer.Query{})).Lines; len(titles)+len(lines) > 0 {
+	if titles, lines := must(c.Book.Uncopied()), must(c.Stock.List(stock.Query{})).Items; len(titles)+len(lines) > 0 {
 		t.Errorf("uncopied %q, and %d in stock", titles, len(lines))
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
@@ -34,7 +34,7 @@ func (g *guild) addComputer(first *account.Account, name, may string) *account.A
 func (c counter) wantRevoked() {
 	c.t.Helper()
 	err := c.Sync(c.t.Context())
-	if !errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid}) || dealer.IsKeyLost(err) {
+	if !errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid}) || syncing.IsKeyLost(err) {
 		c.t.Errorf("the removed computer gets %v", err)
 	}
 }
@@ -73,7 +73,7 @@ func TestLostRemovalComesFirst(t *testing.T) {
 			noError(t, cmp.Or(thief.SyncBook(ctx), c.SyncBook(ctx)))
 
 			losses := c.wantLosses(2)
-			if !losses[0].Revocation || must(c.Warnings(ctx))[0].Code != dealer.KeyRevived {
+			if !losses[0].Revocation || must(c.Warnings(ctx))[0].Code != syncing.KeyRevived {
 				t.Fatalf("the removal is not first: %v", losses)
 			}
 			_, err := c.Recovery.PlanAgain(ctx, losses[1].Event)
@@ -81,7 +81,7 @@ func TestLostRemovalComesFirst(t *testing.T) {
 			wantCode(t, c.Recovery.DismissLoss(losses[0].Event), fault.Invalid)
 			c.recordAgain(2)
 			thief.wantRevoked()
-			noError(t, c.BookSyncer().Sync(ctx))
+			noError(t, c.Syncer.BookSyncer().Sync(ctx))
 			if got := must(c.Book.Note(book.Telephone, "forged")); got != "" {
 				t.Errorf("merged %q from the removed computer", got)
 			}
@@ -98,7 +98,7 @@ func TestLostRecoveryBySheet(t *testing.T) {
 	c := g.counter(a)
 	c.stone("A")
 	restore()
-	wantCode(t, c.Sync(t.Context()), dealer.KeyLost)
+	wantCode(t, c.Sync(t.Context()), syncing.KeyLost)
 	c.do(c.Recovery.PlanAgain(t.Context(), c.wantLosses(2)[0].Event))
 	c.recordAgain(2)
 	c.wantStock("A")
@@ -115,7 +115,7 @@ func TestLostAdditionIsNoRemoval(t *testing.T) {
 	witness.wantStock()
 	restore()
 	witness.stone("A") // at the index of the addition
-	wantCode(t, added.Sync(t.Context()), dealer.KeyLost)
+	wantCode(t, added.Sync(t.Context()), syncing.KeyLost)
 	witness.wantLosses(1)
 	g.counter(first).recordAgain(1)
 	witness.wantLosses(0)
@@ -137,7 +137,7 @@ func TestLostAdmission(t *testing.T) {
 				noError(t, os.RemoveAll(c.Mail.KeyLog().Dir))
 			}
 			restore()
-			wantCode(t, c.Sync(ctx), dealer.AdmissionLost)
+			wantCode(t, c.Sync(ctx), syncing.AdmissionLost)
 			clerk := g.counter(g.clerk)
 			clerk.wantLosses(1)
 			if way == "journal" {
@@ -205,8 +205,8 @@ func TestRecoveryAfterARevivedKey(t *testing.T) {
 				t.Errorf("merged the forgery: %t, and reported %+v", merged, backup)
 			}
 			c := g.counter(a)
-			noError(t, c.BookSyncer().Sync(t.Context()))
-			if status := must(c.BookStatus()); status.Unreadable > 0 || removedAgain != (status.Refused > 0) {
+			noError(t, c.Syncer.BookSyncer().Sync(t.Context()))
+			if status := must(c.Syncer.BookStatus()); status.Unreadable > 0 || removedAgain != (status.Refused > 0) {
 				t.Errorf("status %+v after %+v", status, backup)
 			}
 		})
@@ -235,8 +235,8 @@ func TestInboxNamesWhatARevivedKeySigned(t *testing.T) {
 
 func (c counter) wantMisuseNamed() {
 	c.t.Helper()
-	text := fmt.Sprint(c.LossCheck.SignedAfterRemoval(10))
-	if !c.warns(dealer.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
+	text := fmt.Sprint(c.Syncer.LossCheck.SignedAfterRemoval(10))
+	if !c.warns(syncing.KeyMisused) || strings.Count(text, "TAKEN-") != 2 || strings.Contains(text, "OWN-1") {
 		c.t.Errorf("the notices are %s", text)
 	}
 }
@@ -249,7 +249,7 @@ func TestKeysThatARevivedKeyAddsGoWithIt(t *testing.T) {
 	third := g.counter(g.addComputer(second, "Third", "all"))
 	third.forge()
 	noError(t, owner.Book.SetNote(book.Telephone, "secret", "555-0100"))
-	noError(t, owner.BookSyncer().Sync(ctx))
+	noError(t, owner.Syncer.BookSyncer().Sync(ctx))
 	syncBooks(third)
 	if owner.hasForgery() || must(third.Book.Note(book.Telephone, "secret")) != "" {
 		t.Error("the owner syncs with a computer that the removed one let in")

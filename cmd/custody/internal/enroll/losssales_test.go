@@ -4,7 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -16,8 +19,8 @@ import (
 func (c counter) carryOut(p *shipping.ShipmentPlan, err error) string {
 	c.t.Helper()
 	noError(c.t, err)
-	plan := func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
-	return must(c.Execute(c.t.Context(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})).Shipment
+	plan := func() (*planning.Batch, error) { return shipping.OfShipment(p, nil) }
+	return must(c.Outbox.Execute(c.t.Context(), outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})).Shipment
 }
 
 // deliver ships an item for 100 EUR, and has it accepted.
@@ -69,11 +72,11 @@ func TestLostMemoSale(t *testing.T) {
 	shop.wantStock()
 	restore()
 	syncBooks(shop)
-	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})).Codes(); !slices.Contains(codes, dealer.SoldBefore) {
+	if codes := must(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})).Codes(); !slices.Contains(codes, business.SoldBefore) {
 		t.Errorf("a second sale has only the warnings %v", codes)
 	}
 	owner.recordAgain(1)
-	shop.do(shop.Shipping.PlanReceipt(ctx, dealer.Target{Item: item}, shipping.Receipt{}))
+	shop.do(shop.Shipping.PlanReceipt(ctx, stock.Target{Item: item}, shipping.Receipt{}))
 	syncBooks(shop)
 	shop.recordAgain(1)
 	shop.wantUnpaid("800 EUR")
@@ -166,7 +169,7 @@ func TestWaitingSaleFollowsLostGoods(t *testing.T) {
 			}
 			item := memo.Lines[0].Received
 			_, err := shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{})
-			wantCode(t, err, dealer.SoldAlready)
+			wantCode(t, err, stock.SoldAlready)
 			must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: card("30")}))
 			if end == "cancel" {
 				must(shop.Shipping.CancelMemoSale(ctx, item, ""))
@@ -191,11 +194,11 @@ func TestPaymentForASaleThatOnlyTheLedgerHas(t *testing.T) {
 	r := retail.PaymentRequest{Item: stone.Item, Payment: card("30 EUR")}
 	_, err := office.Retail.Pay(ctx, r)
 	wantCode(t, err, retail.NoSale)
-	noError(t, till.BookSyncer().SetOff(true))
+	noError(t, till.Syncer.BookSyncer().SetOff(true))
 	till.do(till.Retail.PlanSale(ctx, stone, saleWithDeposit))
 	must(office.Retail.Pay(ctx, r))
 	office.wantUnpaid("")
-	noError(t, till.BookSyncer().SetOff(false))
+	noError(t, till.Syncer.BookSyncer().SetOff(false))
 	syncBooks(office, till, office)
 	for _, c := range []counter{office, till} {
 		c.wantUnpaid("770 EUR")

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -19,7 +21,7 @@ import (
 )
 
 // ship sends stones as I-1, for 100 EUR each.
-func (c counter) ship(kind shipping.ShipmentKind, to counter, stones ...dealer.Target) string {
+func (c counter) ship(kind shipping.ShipmentKind, to counter, stones ...stock.Target) string {
 	must(to.Signer()) // to read the manifest
 	r := shipping.ShipmentRequest{Kind: kind, To: to.Book.Party, Number: "I-1"}
 	for _, stone := range stones {
@@ -72,11 +74,11 @@ func TestLostShipmentStaysWhole(t *testing.T) {
 				buyer.acceptAll(sh.ID)
 			default:
 				for _, l := range sh.Lines {
-					buyer.do(buyer.Shipping.PlanReceipt(ctx, dealer.Target{Item: l.Item}, shipping.Receipt{}))
+					buyer.do(buyer.Shipping.PlanReceipt(ctx, stock.Target{Item: l.Item}, shipping.Receipt{}))
 				}
 			}
-			second := must(buyer.Retail.PlanSale(ctx, dealer.Target{Item: sh.Lines[2].Item}, retail.Sale{}))
-			if !slices.Contains(dealer.WarningCodes(second), dealer.SoldBefore) {
+			second := must(buyer.Retail.PlanSale(ctx, stock.Target{Item: sh.Lines[2].Item}, retail.Sale{}))
+			if !slices.Contains(planning.WarningCodes(second), business.SoldBefore) {
 				t.Error("no warning of a second sale")
 			}
 			buyer.recordAgain(1)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -25,7 +25,7 @@ type NewSheetPlan struct {
 	Sheet RecoverySheet
 	KeyID string // of the sheet's key; it is no secret
 	// Warnings are to be shown before the sheet. Commit needs their approval.
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 
 	record     *backup.Sheet
 	earlier    *backup.Sheet // nil while the shop has its first sheet
@@ -91,7 +91,7 @@ func PlanNewSheet(ctx context.Context, a *account.Account, passphrase []byte) (*
 
 // dateWarnings warns of a clock that may be far ahead. A restore undoes other entries with a wrong date, but the
 // backups from before a new sheet need the sheet that was lost.
-func dateWarnings(ctx context.Context, c *client.Client, keeper *backup.Keeper, now time.Time) ([]dealer.Warning, error) {
+func dateWarnings(ctx context.Context, c *client.Client, keeper *backup.Keeper, now time.Time) ([]business.Warning, error) {
 	status, err := c.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func dateWarnings(ctx context.Context, c *client.Client, keeper *backup.Keeper, 
 	message := fmt.Sprintf("This computer says that today is %s, but your records show a long pause after %s. Check the date on a calendar. "+
 		"If you make a sheet under a date in the future, nothing can be signed until shortly before that date, and only the old sheet could undo that.",
 		now.Format(layout), last.In(now.Location()).Format(layout))
-	return []dealer.Warning{{Code: SheetDateDoubtful, Message: message}}, nil
+	return []business.Warning{{Code: SheetDateDoubtful, Message: message}}, nil
 }
 
 // sign adds the new sheet's key, and revokes that of an earlier replacement. Only the first sheet's key can revoke

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -27,7 +27,7 @@ type AdmissionPlan struct {
 	Words     string   // to compare: four for an invitation, eight for a file
 	Number    uint64   // of the invitation, if any
 	Namesakes []string // numbers of other requests with the same name
-	Warnings  []dealer.Warning
+	Warnings  []business.Warning
 	// Obstacle, if set, is why Commit will refuse.
 	Obstacle error
 
@@ -88,7 +88,7 @@ func (p *AdmissionPlan) apply(options AdmissionOptions, wordsDiffer error) {
 	p.shareName = options.ShareName
 	p.Obstacle = checkExpectedRole(options.Role, p.Request.Admit.Role)
 	if options.Words == "" {
-		p.Warnings = []dealer.Warning{{
+		p.Warnings = []business.Warning{{
 			Code: WordsNotCompared, Field: "words", Message: "Admit the dealer only if it reads the same words to you by telephone.",
 		}}
 	} else if !SameWords(p.Words, options.Words) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -25,16 +25,16 @@ const invitationDaysMax = 90
 type InviteRequest struct {
 	Members   []Member // name and country may be empty, and a country may be given by name
 	Days      int
-	Role      custodyv1.Role // if unset, the dealer chooses any role but auditor
-	Address   string         // of the node; by default what the node reports
-	Telephone string         // of the association; by default that in its book
-	Introduce []dealer.Card  // for the dealers' address books
-	Email     string         // if set, the node mails the only member's letter there
+	Role      custodyv1.Role  // if unset, the dealer chooses any role but auditor
+	Address   string          // of the node; by default what the node reports
+	Telephone string          // of the association; by default that in its book
+	Introduce []business.Card // for the dealers' address books
+	Email     string          // if set, the node mails the only member's letter there
 }
 
 // InvitePlan is a checked InviteRequest.
 type InvitePlan struct {
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 
 	account *account.Account
 	request InviteRequest
@@ -164,7 +164,7 @@ func (o *Office) cards(r InviteRequest) (string, error) {
 	own, err := s.Settings.Letterhead()
 	var cards []string
 	if telephone := cmp.Or(r.Telephone, own.Telephone); telephone != "" {
-		cards = append(cards, dealer.Card{Party: o.signer.party, Name: o.association.Name, Telephone: telephone}.String())
+		cards = append(cards, business.Card{Party: o.signer.party, Name: o.association.Name, Telephone: telephone}.String())
 	}
 	for _, card := range r.Introduce {
 		cards = append(cards, card.String())

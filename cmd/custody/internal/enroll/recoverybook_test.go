@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -104,7 +105,7 @@ func TestIncompleteBookIsReportedUntilSettled(t *testing.T) {
 			s := g.backUpNote(fresh, "second")
 			warns := func() bool {
 				noError(t, s.SyncBook(t.Context()))
-				return slices.ContainsFunc(must(s.Warnings(t.Context())), func(w dealer.Warning) bool { return w.Code == dealer.BookIncomplete })
+				return slices.ContainsFunc(must(s.Warnings(t.Context())), func(w business.Warning) bool { return w.Code == dealer.BookIncomplete })
 			}
 			if !warns() {
 				t.Fatal("no warning after the recovery")

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -50,7 +50,7 @@ type RecoveryPlan struct {
 	Party     ledger.PartyID
 	Business  string // names a new profile and book; the caller may set it
 	NewLedger bool   // the ledger is not the account's, and came from a node
-	Warnings  []dealer.Warning
+	Warnings  []business.Warning
 
 	account *account.Account
 	request RecoveryRequest
@@ -96,7 +96,7 @@ func PlanRecovery(ctx context.Context, a *account.Account, request RecoveryReque
 			return nil, err
 		}
 	}
-	r.Warnings = []dealer.Warning{
+	r.Warnings = []business.Warning{
 		{Code: RevokesKeys, Message: "This makes a new key here, and revokes those of all computers that you do not keep.", Routine: true},
 	}
 	return r, nil

@@ -6,7 +6,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -47,7 +47,7 @@ func (r *RecoveryPlan) Reprint(ctx context.Context) (sheet RecoverySheet, err er
 	sheet = RecoverySheet{
 		Business: cmp.Or(r.Business, own.Name), Key: EncodePaperKey(r.key), Party: r.Party.String(),
 		Ledger: s.Client.Genesis().Name, Fingerprint: s.Client.LedgerID().Fingerprint(),
-		Association: r.sponsor(response.Party), Nodes: dealer.NodeAddresses(members),
+		Association: r.sponsor(response.Party), Nodes: business.NodeAddresses(members),
 	}
 	if err != nil {
 		return sheet, err

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -48,7 +48,7 @@ func (r *RecoveryPlan) compareCopies(ctx context.Context, result *Recovered) err
 	}
 	defer restored.Close()
 	for i, line := range result.OtherLines {
-		lack, err := restored.Records.Lacks(line.Sales)
+		lack, err := restored.Lookups.Lacks(line.Sales)
 		if err != nil {
 			return err
 		}
@@ -64,7 +64,7 @@ func (r *RecoveryPlan) compareCopies(ctx context.Context, result *Recovered) err
 	if err != nil {
 		return err
 	}
-	result.MissingSales = dealer.Labels(missing)
+	result.MissingSales = stock.Labels(missing)
 	for i, line := range result.OtherLines {
 		if result.OtherLines[i].AlsoNotRestored, err = lackOf(ctx, r.client, restored, line.Inventory); err != nil {
 			return err
@@ -77,7 +77,7 @@ func (r *RecoveryPlan) compareCopies(ctx context.Context, result *Recovered) err
 }
 
 func lackOf(ctx context.Context, c *client.Client, restored *shop.Service, other book.Inventory) (backup.Lack, error) {
-	own, err := restored.Records.Inventory()
+	own, err := restored.Lookups.Inventory()
 	if err != nil {
 		return backup.Lack{}, err
 	}
@@ -101,15 +101,15 @@ func (r *RecoveryPlan) compareEarlier(ctx context.Context, restored *shop.Servic
 	sales := earlierSales(earlier, restored)
 	result.EarlierSales = sales.Missing
 	result.EarlierEnteredAgain = sales.EnteredAgain
-	inventory, _ := earlier.Records.Inventory()
+	inventory, _ := earlier.Lookups.Inventory()
 	result.EarlierRecords, err = lackOf(ctx, r.client, restored, inventory)
 	return err
 }
 
 // earlierSales names the sales that only the earlier profile has, in its book or its ledger.
 func earlierSales(earlier, restored *shop.Service) backup.SalesLack {
-	sales, _ := earlier.Records.Sales()
-	lack, _ := restored.Records.Lacks(sales)
+	sales, _ := earlier.Lookups.Sales()
+	lack, _ := restored.Lookups.Lacks(sales)
 	unbooked, _ := earlier.MissingSales()
 	for _, sold := range unbooked {
 		if now, err := restored.Item(sold.ID); err != nil {

@@ -8,8 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
-
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/strict"
@@ -56,7 +55,7 @@ type Request struct {
 }
 
 type requestFile struct {
-	dealer.DraftFile
+	business.DraftFile
 	LegalName legalName `json:"legal_name"`
 }
 
@@ -88,7 +87,7 @@ func NewRequest(config client.AdmissionConfig, name string, first, recovery sign
 
 // EncodeRequest writes a request whose draft lacks the association's signature only.
 func EncodeRequest(admission *ledger.Draft, name ledger.Opening) ([]byte, error) {
-	f := requestFile{dealer.NewDraftFile(RequestFormat, admission), legalName{Salt: hex.EncodeToString(name.Salt[:]), Value: name.Value}}
+	f := requestFile{business.NewDraftFile(RequestFormat, admission), legalName{Salt: hex.EncodeToString(name.Salt[:]), Value: name.Value}}
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -21,11 +21,11 @@ func Admits(invited, asked custodyv1.Role) bool {
 }
 
 // RoleWarnings returns what an association must accept before it grants a role.
-func RoleWarnings(role custodyv1.Role) []dealer.Warning {
+func RoleWarnings(role custodyv1.Role) []business.Warning {
 	if role != custodyv1.Role_ROLE_AUDITOR {
 		return nil
 	}
-	return []dealer.Warning{{
+	return []business.Warning{{
 		Code:    AuditorRole,
 		Message: "an auditor can read and export all trade at your node, that of other associations' dealers too.",
 	}}

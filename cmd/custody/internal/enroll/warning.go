@@ -3,7 +3,7 @@ package enroll
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -30,7 +30,7 @@ type Approval struct {
 func Accept(codes ...fault.Code) Approval { return Approval{Accepted: codes} }
 
 // check returns the first warning that was not accepted, as an error.
-func (a Approval) check(warnings []dealer.Warning) error {
+func (a Approval) check(warnings []business.Warning) error {
 	for _, w := range warnings {
 		if !slices.Contains(a.Accepted, w.Code) {
 			return fault.New(w.Code, w.Field, "%s", w.Message)

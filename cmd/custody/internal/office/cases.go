@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -142,7 +142,7 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 	if len(found.Findings) > 0 {
 		c.What = ""
 		for _, finding := range found.Findings {
-			text := dealer.UnconfirmedText(finding)
+			text := stock.UnconfirmedText(finding)
 			if kind == LotFindings {
 				text = telling.Sentence(summary.OfAdvisories([]advisory.Advisory{finding}, nil)[0])
 			}

@@ -11,7 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
@@ -74,31 +77,31 @@ func (d *desks) open(who *client.Author) *office.Service {
 	s := valueOf(office.Open(d.t.Context(), a))
 	d.t.Cleanup(func() { s.Close() })
 	s.Dealer.Now = d.Now // logins go by the real clock, events by the ledger's
-	s.Dealer.Signer = func() (dealer.Signer, error) { return dealer.Signer{Author: who, Key: d.KeyOf(who.Party())}, nil }
+	s.Dealer.Signer = func() (business.Signer, error) { return business.Signer{Author: who, Key: d.KeyOf(who.Party())}, nil }
 	return s
 }
 
 // post has the first association sign a plan that others sign too.
-func (d *desks) post(p *dealer.Plan, err error) *dealer.Posting {
-	return valueOf(d.first.Submit(d.t.Context(), dealer.AcceptAll, valueOf(p, err))).Posted
+func (d *desks) post(p *planning.Plan, err error) *outbox.Posting {
+	return valueOf(d.first.Submit(d.t.Context(), outbox.AcceptAll, valueOf(p, err))).Posted
 }
 
-func (d *desks) planRecall(producer string) (*dealer.Plan, error) {
+func (d *desks) planRecall(producer string) (*planning.Plan, error) {
 	recall := oversight.Recall{Producer: producer, Ground: custodyv1.RecallGround_RECALL_GROUND_ORIGIN, Second: d.second.Association()}
 	return d.first.Dealer.Oversight.PlanRecall(d.t.Context(), recall)
 }
 
-func (d *desks) planAccreditation(lab *office.Service) (*dealer.Plan, error) {
+func (d *desks) planAccreditation(lab *office.Service) (*planning.Plan, error) {
 	return d.first.Dealer.Oversight.PlanAccreditation(d.t.Context(), oversight.Accreditation{
 		Party: lab.Association(), Name: "Example Lab", Second: d.second.Association(),
 		Kinds: []custodyv1.DocumentKind{custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT},
 	})
 }
 
-func (d *desks) wantInbox(s *office.Service, want ...dealer.DraftState) {
+func (d *desks) wantInbox(s *office.Service, want ...outbox.DraftState) {
 	d.t.Helper()
 	drafts, _, err := s.Dealer.Drafts.DraftInbox(d.t.Context())
-	var got []dealer.DraftState
+	var got []outbox.DraftState
 	for _, draft := range drafts {
 		got = append(got, draft.State)
 	}
@@ -124,9 +127,9 @@ func TestDraftReachesExactlyItsSigners(t *testing.T) {
 	d, ctx := newDesks(t, nil), t.Context()
 	lab, other := d.open(d.Dealer()), d.open(d.Dealer())
 	id := d.post(d.planAccreditation(lab)).Draft.ID
-	d.wantInbox(d.first, dealer.DraftWaiting)
-	d.wantInbox(d.second, dealer.DraftToSign)
-	d.wantInbox(lab, dealer.DraftToSign)
+	d.wantInbox(d.first, outbox.DraftWaiting)
+	d.wantInbox(d.second, outbox.DraftToSign)
+	d.wantInbox(lab, outbox.DraftToSign)
 	d.wantInbox(d.third)
 	d.wantInbox(other)
 	if kept := valueOf(filepath.Glob(filepath.Join(d.MailDir(2), "*"))); len(kept) > 0 {
@@ -142,7 +145,7 @@ func TestDraftReachesExactlyItsSigners(t *testing.T) {
 	if valueOf(lab.Countersign(ctx, id)).Recorded.Receipt.Event != id {
 		t.Fatal("another event was recorded")
 	}
-	d.wantInbox(d.first, dealer.DraftRecorded)
+	d.wantInbox(d.first, outbox.DraftRecorded)
 	d.wantInbox(d.second)
 	accredited := valueOf(office.All(ctx, d.third.Members, office.MemberQuery{Accredited: true}))
 	if len(accredited) != 1 || accredited[0].Name != "Example Lab" || accredited[0].Own {
@@ -155,18 +158,18 @@ func TestEndedDraftsCannotBeSigned(t *testing.T) {
 	declined := d.post(d.planRecall("Declined Mining")).Draft
 	valueOf(d.second.Dealer.Drafts.CloseDraft(ctx, declined.ID))
 	valueOf(d.first.Dealer.Drafts.PostDraft(ctx, declined.Received.Draft)) // an old copy does not reopen it
-	d.wantInbox(d.first, dealer.DraftDeclined)
+	d.wantInbox(d.first, outbox.DraftDeclined)
 	d.wantInbox(d.second)
-	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, declined.ID))
+	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, declined.ID))
 
 	withdrawn := d.post(d.planRecall("Withdrawn Mining")).Draft.ID
 	valueOf(d.first.Dealer.Drafts.CloseDraft(ctx, withdrawn))
-	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, withdrawn))
+	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, withdrawn))
 
 	expired := d.post(d.planRecall("Expired Mining")).Draft.ID
-	d.second.Dealer.Now = func() time.Time { return d.Now().Add(dealer.PostedDraftLifetime + time.Hour) }
-	d.wantInbox(d.second, dealer.DraftExpired)
-	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, expired))
+	d.second.Dealer.Now = func() time.Time { return d.Now().Add(outbox.PostedDraftLifetime + time.Hour) }
+	d.wantInbox(d.second, outbox.DraftExpired)
+	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, expired))
 	if recalls := d.cases(office.Recalls); len(recalls) > 0 {
 		t.Errorf("recalled: %+v", recalls)
 	}
@@ -178,11 +181,11 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	owner := d.Dealer()
 	shop, registration := d.open(owner), d.Register(owner)
 	d.Record(registration)
-	item := dealer.Target{Item: client.RegisteredItem(registration)}
+	item := stock.Target{Item: client.RegisteredItem(registration)}
 	if _, err := d.second.History(ctx, item.Item); !errors.Is(err, client.ErrRefused) {
 		t.Errorf("history before the dispute: %v", err)
 	}
-	valueOf(shop.Submit(ctx, dealer.AcceptAll,
+	valueOf(shop.Submit(ctx, outbox.AcceptAll,
 		valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_TITLE}))))
 	own, others := valueOf(d.first.Inbox(ctx)).Disputes, valueOf(d.second.Inbox(ctx)).Disputes
 	if len(own) != 1 || own[0].Item != item.Item || own[0].Owner.ID != owner.Party() || len(others) > 0 {
@@ -199,10 +202,10 @@ func TestSettledDisputeMakesItsRulingStale(t *testing.T) {
 	}
 	id := d.post(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld)).Draft.ID
 	settled := oversight.Ruling{Dispute: own[0].Event[:], Outcome: custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED}
-	valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanRuling(ctx, item, settled))))
-	d.wantInbox(d.first, dealer.DraftStale)
-	d.wantCode(dealer.DraftEnded)(d.second.Countersign(ctx, id))
-	d.wantCode(dealer.DraftRefused)(d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld))))
+	valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Dealer.Oversight.PlanRuling(ctx, item, settled))))
+	d.wantInbox(d.first, outbox.DraftStale)
+	d.wantCode(outbox.DraftEnded)(d.second.Countersign(ctx, id))
+	d.wantCode(outbox.DraftRefused)(d.first.Submit(ctx, outbox.AcceptAll, valueOf(d.first.Dealer.Oversight.PlanRuling(ctx, item, upheld))))
 	if open := d.cases(office.Disputes); len(open) > 0 {
 		t.Errorf("open disputes: %+v", open)
 	}
@@ -213,10 +216,10 @@ func TestAppealIsListedAsOne(t *testing.T) {
 	owner := d.Dealer()
 	registration := d.Register(owner)
 	d.Record(registration)
-	shop, item := d.open(owner), dealer.Target{Item: client.RegisteredItem(registration)}
+	shop, item := d.open(owner), stock.Target{Item: client.RegisteredItem(registration)}
 	dispute := func(event ledger.EventID, wantAppeal bool) (ruling ledger.EventID) {
 		request := oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_NATURE, Event: event[:]}
-		valueOf(shop.Submit(ctx, dealer.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, request))))
+		valueOf(shop.Submit(ctx, outbox.AcceptAll, valueOf(shop.Dealer.Oversight.PlanDispute(ctx, item, request))))
 		open := d.cases(office.Disputes)
 		if len(open) != 1 || open[0].Appeal != wantAppeal || strings.Contains(open[0].What, "appeal") != wantAppeal {
 			t.Fatalf("want an appeal: %t; got %+v", wantAppeal, open)
@@ -234,8 +237,8 @@ func TestHoldsAndRecallsAreListedUntilTheyEnd(t *testing.T) {
 	d, ctx := newDesks(t, nil), t.Context()
 	registration := d.Register(d.Dealer())
 	d.Record(registration)
-	item, second := dealer.Target{Item: client.RegisteredItem(registration)}, d.second.Association()
-	decide := func(p *dealer.Plan, err error) ledger.EventID {
+	item, second := stock.Target{Item: client.RegisteredItem(registration)}, d.second.Association()
+	decide := func(p *planning.Plan, err error) ledger.EventID {
 		return valueOf(d.second.Countersign(ctx, d.post(p, err).Draft.ID)).Recorded.Receipt.Event
 	}
 	hold := decide(d.first.Dealer.Oversight.PlanHold(ctx, item, oversight.Hold{
@@ -270,8 +273,8 @@ func TestDraftOutlastsOneNode(t *testing.T) {
 	id := d.post(d.planAccreditation(lab)).Draft.ID
 	d.LoseMail(0)
 	d.wantInbox(lab)
-	d.wantInbox(d.second, dealer.DraftToSign) // which posts it again
-	d.wantInbox(lab, dealer.DraftToSign)
+	d.wantInbox(d.second, outbox.DraftToSign) // which posts it again
+	d.wantInbox(lab, outbox.DraftToSign)
 
 	apitest.Stop(d.servers[1].Server, time.Second)
 	if posting := valueOf(lab.Countersign(ctx, id)).Posted; len(posting.Warnings) != 1 || !strings.Contains(posting.Warnings[0].Message, "mumbai.example.org did not answer") {
@@ -284,8 +287,8 @@ func TestDraftOutlastsOneNode(t *testing.T) {
 
 func TestOlderNodesAreNamed(t *testing.T) {
 	d, ctx := newDesks(t, func(_ int, c *api.Config) { c.Mail, c.StatementSigner = nil, nil }), t.Context()
-	_, err := d.first.Submit(ctx, dealer.AcceptAll, valueOf(d.planRecall("Example Mining")))
-	if fault.CodeOf(err) != dealer.DraftNotPosted || !strings.Contains(err.Error(), "antwerp.example.org keeps no drafts") {
+	_, err := d.first.Submit(ctx, outbox.AcceptAll, valueOf(d.planRecall("Example Mining")))
+	if fault.CodeOf(err) != outbox.DraftNotPosted || !strings.Contains(err.Error(), "antwerp.example.org keeps no drafts") {
 		t.Errorf("posting: %v", err)
 	}
 	if said := strings.Join(valueOf(d.first.Inbox(ctx)).Incomplete, " "); !strings.Contains(said, "keeps no drafts") || !strings.Contains(said, "has no lists") {

@@ -3,21 +3,22 @@ package office
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // Outcome is what became of a signature. Exactly one of its fields is set.
 type Outcome struct {
-	Recorded *dealer.Result
-	Posted   *dealer.Posting // others have yet to sign
+	Recorded *outbox.Result
+	Posted   *outbox.Posting // others have yet to sign
 }
 
 // Submit signs a plan once decide has accepted it. It records the event or, if others must sign too,
 // posts it to their inboxes. Plans come from s.Dealer: PlanAccreditation, PlanAccreditationEnd, PlanRuling, PlanHold,
 // PlanHoldRelease, PlanRecall, PlanDismissal and PlanSuspension.
-func (s *Service) Submit(ctx context.Context, decide func(*dealer.Batch) error, p *dealer.Plan) (Outcome, error) {
-	done, err := s.Dealer.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: decide, Cosign: &dealer.Cosigning{}})
+func (s *Service) Submit(ctx context.Context, decide func(*planning.Batch) error, p *planning.Plan) (Outcome, error) {
+	done, err := s.Dealer.Execute(ctx, outbox.Operation{Plan: planning.Planned(p), Decide: decide, Cosign: &outbox.Cosigning{}})
 	if len(done.Results) == 0 {
 		return Outcome{Posted: done.Posted}, err
 	}
@@ -25,7 +26,7 @@ func (s *Service) Submit(ctx context.Context, decide func(*dealer.Batch) error, 
 }
 
 // Draft returns a posted draft, to be shown in full before Countersign. An accredited laboratory's service has it too.
-func (s *Service) Draft(ctx context.Context, id ledger.EventID) (*dealer.PostedDraft, error) {
+func (s *Service) Draft(ctx context.Context, id ledger.EventID) (*outbox.PostedDraft, error) {
 	return s.Dealer.Drafts.FindDraft(ctx, 0, id.String())
 }
 
@@ -35,5 +36,5 @@ func (s *Service) Countersign(ctx context.Context, id ledger.EventID) (Outcome, 
 	if plan == nil {
 		return Outcome{Posted: posting}, err
 	}
-	return s.Submit(ctx, dealer.AcceptAll, plan)
+	return s.Submit(ctx, outbox.AcceptAll, plan)
 }

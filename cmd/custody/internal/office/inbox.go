@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/node/client"
 )
@@ -16,7 +16,7 @@ const inboxCases = 100
 // Inbox is what waits for an association. Its cases are those that concern the association or its members.
 type Inbox struct {
 	Requests []enroll.RequestSummary `json:"requests"`
-	Drafts   []*dealer.PostedDraft   `json:"drafts"` // to sign, waiting for others, or ended in the last days
+	Drafts   []*outbox.PostedDraft   `json:"drafts"` // to sign, waiting for others, or ended in the last days
 	Votes    []*Proposal             `json:"votes"`  // that lack the association's approval
 	Health   []HealthCheck           `json:"health"` // only problems
 	Disputes []Case                  `json:"disputes"`
@@ -33,7 +33,7 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	if _, err := s.Client.RecentMembers(ctx); err != nil {
 		return nil, err
 	}
-	in := &Inbox{Requests: []enroll.RequestSummary{}, Drafts: []*dealer.PostedDraft{}}
+	in := &Inbox{Requests: []enroll.RequestSummary{}, Drafts: []*outbox.PostedDraft{}}
 	requests, err := s.requests(ctx, false)
 	in.Requests = append(in.Requests, requests...)
 	in.note("Requests to join", err)

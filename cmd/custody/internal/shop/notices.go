@@ -3,18 +3,18 @@ package shop
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 )
 
 // Unsettled describes the requests that are pending or were refused late, the disputes that have ended lately, and
 // the shipments that need attention. It asks no node.
 func (s *Service) Unsettled() ([]string, error) {
-	return collect(s.core.Unsettled, s.core.RulingNotices, s.Shipping.ShipmentNotices)
+	return collect(s.core.Outbox.Unsettled, s.core.Syncer.RulingNotices, s.Shipping.ShipmentNotices)
 }
 
 // Warnings says what concerns the business itself rather than an item. It asks a node.
 // With an error, it returns the warnings that it could find.
-func (s *Service) Warnings(ctx context.Context) ([]dealer.Warning, error) {
+func (s *Service) Warnings(ctx context.Context) ([]business.Warning, error) {
 	members, err := s.Client.RecentMembers(ctx)
 	if err != nil {
 		return nil, err

@@ -26,15 +26,10 @@ import (
 
 // Service is one business at work, as front ends see it.
 type Service struct {
-	*dealer.Config
-	dealer.Parts
-	dealer.Goods
-	dealer.Naming
-	dealer.Syncing
-	dealer.Recording
+	front
 	Features
 
-	core *dealer.Service
+	core *dealer.Core
 }
 
 // Features has a service for each kind of work.
@@ -67,8 +62,8 @@ func Open(a *account.Account) (*Service, error) {
 }
 
 // New adds the features to a core that has none yet.
-func New(core *dealer.Service) *Service {
-	s := &Service{Config: &core.Config, Goods: core, Naming: core, Syncing: core, Recording: core, core: core}
+func New(core *dealer.Core) *Service {
+	s := &Service{core: core}
 	s.Workshop = workshop.New(core)
 	s.Retail = retail.New(core, s.Workshop)
 	s.Screening = screening.New(core)
@@ -93,7 +88,7 @@ func New(core *dealer.Service) *Service {
 		StoreEnclosure: shipping.StoreManifest,
 		AfterCommit:    s.afterCommit,
 	})
-	s.Parts = core.Parts
+	s.front = frontOf(core)
 	return s
 }
 

@@ -20,12 +20,12 @@ func (s *Service) SyncCopy(ctx context.Context) error {
 	}
 
 	// 2. Merge the changes of the business's other computers. They may name goods that step 1 has not copied.
-	if merged := s.core.MergeBook(ctx); merged {
+	if merged := s.core.Syncer.MergeBook(ctx); merged {
 		if err := s.core.SyncLedger(ctx); err != nil {
 			return err
 		}
 	}
-	if err := s.core.CompleteBook(ctx); err != nil {
+	if err := s.core.Syncer.CompleteBook(ctx); err != nil {
 		return err
 	}
 	if isWritable := !s.core.Book.Absent() && s.Mail.CheckWrite() == nil; isWritable {

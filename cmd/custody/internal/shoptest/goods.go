@@ -4,7 +4,10 @@ import (
 	"context"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -15,36 +18,36 @@ import (
 )
 
 // Lot registers a made-up parcel of diamonds of 0.01 ct each.
-func Lot(s *Shop, number string, count uint32) (*dealer.Plan, error) {
+func Lot(s *Shop, number string, count uint32) (*planning.Plan, error) {
 	g := apitest.Stone()
 	g.Form = custodyv1.Form_FORM_COUNTED_PARCEL
 	g.Count = count
 	g.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	g.Mass.Micrograms = 2_000 * uint64(count)
 	g.Origin[0].Micrograms = g.Mass.Micrograms
-	return s.Registry.PlanRegistration(context.Background(), registry.Registration{Goods: g, Label: dealer.Label{Stock: number}})
+	return s.Registry.PlanRegistration(context.Background(), registry.Registration{Goods: g, Label: business.Label{Stock: number}})
 }
 
 // RingOf is the assembly of a ring with five stones of a parcel.
 func RingOf(parcel ledger.ItemID, number string) workshop.Transformation {
 	return workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{parcel}, Add: []string{"gold 18k 4g"},
-		Take: map[ledger.ItemID]*custodyv1.Portion{parcel: {Count: 5}}, Label: dealer.Label{Stock: number},
+		Take: map[ledger.ItemID]*custodyv1.Portion{parcel: {Count: 5}}, Label: business.Label{Stock: number},
 	}
 }
 
 // Melee registers a parcel of 200 stones.
-func (s *Shop) Melee(t *testing.T, number string) dealer.Target {
+func (s *Shop) Melee(t *testing.T, number string) stock.Target {
 	goods := apitest.Stone()
 	goods.CountBasis = custodyv1.CountBasis_COUNT_BASIS_COUNTED
 	goods.Form, goods.Count = custodyv1.Form_FORM_COUNTED_PARCEL, 200
-	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: goods, Label: dealer.Label{Stock: number}}))
+	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: goods, Label: business.Label{Stock: number}}))
 }
 
 // Take takes stones out of the parcel with a code.
 func (s *Shop) Take(t *testing.T, code string, count uint32) {
-	parcel := Must(s.Fresh().ResolveItem(t.Context(), code))
-	s.Do(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: count}, dealer.Label{}))
+	parcel := Must(s.Fresh().Stock.ResolveItem(t.Context(), code))
+	s.Do(s.Workshop.PlanTake(t.Context(), parcel, &custodyv1.Portion{Count: count}, business.Label{}))
 }
 
 // UnweighedGold and HeatedRuby are goods for PlanGoods.
@@ -54,34 +57,34 @@ const (
 )
 
 // PlanGoods plans the registration of typed goods.
-func (s *Shop) PlanGoods(is string, bill ...string) (*dealer.Plan, error) {
+func (s *Shop) PlanGoods(is string, bill ...string) (*planning.Plan, error) {
 	return s.Registry.PlanRegistration(context.Background(),
 		Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "produced"}, bill...)))
 }
 
 // Matter syncs, and returns what an item is.
-func (s *Shop) Matter(t dealer.Target) *custodyv1.MatterView {
-	return Must(s.Fresh().Item(t.Item)).View.Matter
+func (s *Shop) Matter(t stock.Target) *custodyv1.MatterView {
+	return Must(s.Fresh().Stock.Item(t.Item)).View.Matter
 }
 
 // SetInPiece assembles a piece of a stone and typed material.
-func (s *Shop) SetInPiece(stone dealer.Target, add string) dealer.Target {
+func (s *Shop) SetInPiece(stone stock.Target, add string) stock.Target {
 	ctx := context.Background()
 	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item}, Add: []string{add},
 	}))
-	return dealer.Target{Item: Must(s.Commit(ctx, "", p))[0].Made()[0]}
+	return stock.Target{Item: Must(s.Commit(ctx, "", p))[0].Made()[0]}
 }
 
 // Jointly drafts a plan, and has the others countersign and record it.
-func (s *Shop) Jointly(p *dealer.Plan, others ...*Shop) (recorded ledger.EventID) {
+func (s *Shop) Jointly(p *planning.Plan, others ...*Shop) (recorded ledger.EventID) {
 	ctx := context.Background()
-	draft := Must(s.Execute(ctx, dealer.Operation{
-		Plan: dealer.Planned(p), Decide: dealer.AcceptAll, Cosign: &dealer.Cosigning{ByFile: true},
+	draft := Must(s.Outbox.Execute(ctx, outbox.Operation{
+		Plan: planning.Planned(p), Decide: outbox.AcceptAll, Cosign: &outbox.Cosigning{ByFile: true},
 	})).Draft
 	for _, other := range others {
-		received := Must(other.Drafts.ReadDraft(Must(dealer.EncodeDraft(draft))))
-		if last := Must(other.Drafts.Countersign(received)); last != nil {
+		received := Must(other.Outbox.Drafts.ReadDraft(Must(business.EncodeDraft(draft))))
+		if last := Must(other.Outbox.Drafts.Countersign(received)); last != nil {
 			recorded = Must(other.Commit(ctx, "", last))[0].Receipt.Event
 		}
 		draft = received.Draft

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -62,12 +63,12 @@ func (m Market) Open(author *client.Author) *Shop {
 	}, m.Server)
 	b := newBook(filepath.Join(m.TB.TempDir(), "book"), book.Owner{Ledger: c.LedgerID(), Party: author.Party()})
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Service{Book: b, Config: dealer.Config{
+	return NewShop(&dealer.Core{Business: business.New(b, business.Config{
 		Client: c, Now: m.Now,
-		Signer: func() (dealer.Signer, error) {
-			return dealer.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
+		Signer: func() (business.Signer, error) {
+			return business.Signer{Author: author, Key: m.KeyOf(author.Party()), Secret: make([]byte, 32)}, nil
 		},
-	}})
+	})})
 }
 
 // emptyBooks has the file of a new book by its owner. Most markets have the same ids, and a copy spares the migrations.
@@ -92,10 +93,10 @@ func (m Market) RestartEmpty(s *Shop) *Shop { return m.Open(Must(s.Signer()).Aut
 func (m Market) Restart(s *Shop) *Shop {
 	b := Must(book.Open(s.Book.Path, s.Book.Owner))
 	m.TB.Cleanup(func() { b.Close() })
-	return NewShop(&dealer.Service{Book: b, Config: dealer.Config{
+	return NewShop(&dealer.Core{Business: business.New(b, business.Config{
 		Client: s.Client, Now: s.Now,
 		Signer: s.Signer, Secret: s.Secret, Mail: s.Mail,
-	}})
+	})})
 }
 
 // Offline returns the service with a client that reaches no node.

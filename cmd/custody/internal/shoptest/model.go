@@ -4,7 +4,7 @@ import (
 	"database/sql"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
@@ -21,7 +21,7 @@ func (s *Shop) KeptAndFreshModel() (kept, fresh []string) {
 }
 
 func (s *Shop) modelRows() (all []string) {
-	Must(s.Stock(dealer.Query{Limit: 1}))
+	Must(s.Stock.List(stock.Query{Limit: 1}))
 	Must(s.Supplier.CountGaps("", ""))
 	db := Must(sql.Open("sqlite", s.Book.Path))
 	defer db.Close()

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -19,8 +21,8 @@ import (
 )
 
 // Planned returns an Operation.Plan for an action on a shipment.
-func Planned(p *shipping.ShipmentPlan) func() (*dealer.Batch, error) {
-	return func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
+func Planned(p *shipping.ShipmentPlan) func() (*planning.Batch, error) {
+	return func() (*planning.Batch, error) { return shipping.OfShipment(p, nil) }
 }
 
 // Stones registers stones with the numbers N-1, N-2 and so on.
@@ -38,8 +40,8 @@ func (m Market) Stones(s *Shop, count int, price string) (lines []shipping.LineR
 }
 
 // CarryOut records an action on a shipment.
-func (s *Shop) CarryOut(p *shipping.ShipmentPlan, err error) dealer.Outcome {
-	return Must(s.Execute(context.Background(), dealer.Operation{Plan: Planned(Must(p, err)), Decide: dealer.AcceptAll}))
+func (s *Shop) CarryOut(p *shipping.ShipmentPlan, err error) outbox.Outcome {
+	return Must(s.Outbox.Execute(context.Background(), outbox.Operation{Plan: Planned(Must(p, err)), Decide: outbox.AcceptAll}))
 }
 
 // Ship sends a shipment, and returns its id.
@@ -75,8 +77,8 @@ func (s *Shop) Lots(t *testing.T) (melee, chains ledger.ItemID) {
 		Mass: &custodyv1.Mass{Micrograms: 50_000_000, Basis: parcel.Mass.Basis},
 		Bill: Must(typedgoods.ParseBill("bill", []string{"gold 585 50g form=part count=10"})),
 	}
-	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M"}})).Item,
-		s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: pieces, Label: dealer.Label{Stock: "C"}})).Item
+	return s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: parcel, Label: business.Label{Stock: "M"}})).Item,
+		s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: pieces, Label: business.Label{Stock: "C"}})).Item
 }
 
 // Melee registers 500 diamonds of 10 ct as MEL.
@@ -85,7 +87,7 @@ func (m Market) Melee(s *Shop, discreet bool) ledger.ItemID {
 	g.Form, g.Count, g.CountBasis, g.Mass.Micrograms = custodyv1.Form_FORM_COUNTED_PARCEL, 500, 1, 2_000_000
 	g.Origin[0].Micrograms = g.Mass.Micrograms
 	g.Description = &custodyv1.Description{Shape: "round", Colour: "G", Clarity: "VS2"}
-	label := dealer.Label{Stock: "MEL", Name: "Melee", Price: money.Stored("4000 USD")}
+	label := business.Label{Stock: "MEL", Name: "Melee", Price: money.Stored("4000 USD")}
 	return s.Do(s.Registry.PlanRegistration(m.TB.Context(), registry.Registration{Goods: g, Discreet: discreet, Label: label})).Item
 }
 

@@ -6,6 +6,10 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -18,7 +22,7 @@ import (
 )
 
 // Core names the embedded field of a Shop.
-type Core = dealer.Service
+type Core = dealer.Core
 
 // Shop is a business with its core laid open, and with shortcuts, most of which panic on an error.
 type Shop struct {
@@ -28,20 +32,20 @@ type Shop struct {
 }
 
 // NewShop adds the features to a core.
-func NewShop(core *dealer.Service) *Shop {
+func NewShop(core *dealer.Core) *Shop {
 	s := shop.New(core)
 	return &Shop{core, s.Features, s}
 }
 
 // Do records a plan, and returns its item.
-func (s *Shop) Do(a *dealer.Plan, err error) dealer.Target {
-	return dealer.Target{Item: Must(s.Commit(context.Background(), "", Must(a, err)))[0].Item}
+func (s *Shop) Do(a *planning.Plan, err error) stock.Target {
+	return stock.Target{Item: Must(s.Commit(context.Background(), "", Must(a, err)))[0].Item}
 }
 
 // Commit accepts all warnings.
-func (s *Shop) Commit(ctx context.Context, id string, plans ...*dealer.Plan) ([]*dealer.Result, error) {
-	key := Must(dealer.NewRequestKey(id, plans[0].Question))
-	done, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...), Decide: dealer.AcceptAll, LedgerJudges: true, Key: key})
+func (s *Shop) Commit(ctx context.Context, id string, plans ...*planning.Plan) ([]*outbox.Result, error) {
+	key := Must(planning.NewRequestKey(id, plans[0].Question))
+	done, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(plans...), Decide: outbox.AcceptAll, LedgerJudges: true, Key: key})
 	return done.Results, err
 }
 
@@ -49,9 +53,9 @@ func (s *Shop) Commit(ctx context.Context, id string, plans ...*dealer.Plan) ([]
 func (s *Shop) Fresh() *Shop { return Must(s, s.Sync(context.Background())) }
 
 // Stone registers a stone.
-func (s *Shop) Stone(number string, ids ...*custodyv1.OutsideId) dealer.Target {
+func (s *Shop) Stone(number string, ids ...*custodyv1.OutsideId) stock.Target {
 	return s.Do(s.Registry.PlanRegistration(context.Background(), registry.Registration{
-		Goods: apitest.Stone(ids...), Label: dealer.Label{Stock: number},
+		Goods: apitest.Stone(ids...), Label: business.Label{Stock: number},
 	}))
 }
 
@@ -83,11 +87,11 @@ func (s *Shop) KillAfter(t *testing.T, step string, work func()) {
 }
 
 // CheckSales demands that book and ledger both have count complete sales of an item.
-func (s *Shop) CheckSales(t *testing.T, item dealer.Target, count int) {
+func (s *Shop) CheckSales(t *testing.T, item stock.Target, count int) {
 	t.Helper()
 	sales := Must(s.Fresh().Book.TradesOf(item.Item, book.Sales))
 	releases := 0
-	for _, entry := range Must(s.Fetch(t.Context(), item.Item, nil, 0)).History {
+	for _, entry := range Must(s.Records.Fetch(t.Context(), item.Item, nil, 0)).History {
 		if _, ok := entry.Event.Body.(*custodyv1.Release); ok {
 			releases++
 		}
@@ -106,6 +110,6 @@ func (s *Shop) CheckSales(t *testing.T, item dealer.Target, count int) {
 func (s *Shop) Unsettled() ([]string, error) { return s.Service.Unsettled() }
 
 // Warnings includes the warnings of the features.
-func (s *Shop) Warnings(ctx context.Context) ([]dealer.Warning, error) {
+func (s *Shop) Warnings(ctx context.Context) ([]business.Warning, error) {
 	return s.Service.Warnings(ctx)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -29,7 +29,7 @@ var Letter = book.File{Name: "letter.txt", Data: []byte("A made-up letter from E
 // BuyRings registers rings of gold and diamonds as PREFIX-1 and so on.
 func (s *Shop) BuyRings(supplierName, prefix string, count int) (items []ledger.ItemID) {
 	ctx := context.Background()
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	for n := range count {
 		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, "gold 18k 4g", UnknownMelee))
 		r.Label.Stock = fmt.Sprintf("%s-%d", prefix, n+1)

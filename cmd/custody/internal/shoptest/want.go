@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
@@ -37,9 +37,9 @@ func WantText(t *testing.T, got any, parts ...string) {
 }
 
 // WantWarnings checks the codes of a plan's warnings.
-func WantWarnings(t *testing.T, p *dealer.Plan, want ...fault.Code) {
+func WantWarnings(t *testing.T, p *planning.Plan, want ...fault.Code) {
 	t.Helper()
-	if got := dealer.WarningCodes(p); !slices.Equal(got, want) {
+	if got := planning.WarningCodes(p); !slices.Equal(got, want) {
 		t.Errorf("%s: warnings %q, want %q", p.Title, got, want)
 	}
 }

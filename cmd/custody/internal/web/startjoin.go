@@ -3,7 +3,7 @@ package web
 import (
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -41,7 +41,7 @@ func unfinishedJoin(a *account.Account) (*enroll.Join, error) {
 
 func hasReadLedger(a *account.Account) bool {
 	var size uint64
-	dealer.Peek(a, func(d dealer.Data) { size, _ = d.Storage.Synced() })
+	business.Peek(a, func(d business.Data) { size, _ = d.Storage.Synced() })
 	return size > 0
 }
 
@@ -72,7 +72,7 @@ func (v *startVisit) readInvitation() (string, error) {
 	if j != nil {
 		return v.continueJoin(a, j, false)
 	}
-	plan, err := enroll.PlanJoin(v.r.Context(), a, enroll.JoinRequest{Invitation: invitation, Cards: dealer.Cards(parse.EmailText(text))})
+	plan, err := enroll.PlanJoin(v.r.Context(), a, enroll.JoinRequest{Invitation: invitation, Cards: business.Cards(parse.EmailText(text))})
 	if err != nil {
 		return "", err
 	}

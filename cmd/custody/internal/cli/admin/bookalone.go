@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -88,7 +89,7 @@ func printOwnBackupStatus(a *cli.App, s *shop.Service, verified bool) error {
 	for _, line := range missing {
 		status.MissingSales = append(status.MissingSales, cmp.Or(line.Stock, line.ID.String()))
 	}
-	if status.labels = dealer.Labels(missing); status.Stop != nil {
+	if status.labels = stock.Labels(missing); status.Stop != nil {
 		err = nil
 	}
 	return a.Show(status, err)

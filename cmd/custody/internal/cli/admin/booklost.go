@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -59,10 +61,10 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 		Use:   "lost [ID...]",
 		Short: "List your entries that a recovery of the ledger lost, and record them again",
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, ids []string) error {
-			if _, err := a.CopiedShop(); err != nil && !dealer.IsKeyLost(err) {
+			if _, err := a.CopiedShop(); err != nil && !syncing.IsKeyLost(err) {
 				return err
 			}
-			if dealer.IsKeyLost(a.AfterOutput) { // it is the first line of the list
+			if syncing.IsKeyLost(a.AfterOutput) { // it is the first line of the list
 				a.AfterOutput = nil
 			}
 			chosen, err := chooseLosses(s, ids)
@@ -155,9 +157,9 @@ func chooseLosses(s *shop.Service, ids []string) ([]lostentries.Loss, error) {
 }
 
 func recordAgain(a *cli.App, s *shop.Service, l lostentries.Loss, yes bool, report *lossReport) error {
-	done, err := s.Execute(a.Context(), dealer.Operation{
-		Plan:         func() (*dealer.Batch, error) { return dealer.One(s.Recovery.PlanAgain(a.Context(), l.Event)) },
-		Decide:       func(b *dealer.Batch) error { return confirmAgain(a, b.Plans[0], yes) },
+	done, err := s.Execute(a.Context(), outbox.Operation{
+		Plan:         func() (*planning.Batch, error) { return planning.One(s.Recovery.PlanAgain(a.Context(), l.Event)) },
+		Decide:       func(b *planning.Batch) error { return confirmAgain(a, b.Plans[0], yes) },
 		LedgerJudges: true,
 	})
 	switch {
@@ -177,7 +179,7 @@ func recordAgain(a *cli.App, s *shop.Service, l lostentries.Loss, yes bool, repo
 
 var errSkipped = errors.New("skipped")
 
-func confirmAgain(a *cli.App, plan *dealer.Plan, yes bool) error {
+func confirmAgain(a *cli.App, plan *planning.Plan, yes bool) error {
 	if a.DryRun {
 		return nil
 	}

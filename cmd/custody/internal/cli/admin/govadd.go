@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -131,11 +131,11 @@ func addCommand(a *cli.App) *cobra.Command {
 		Short: "Propose the association or node that applied with 'custody gov apply'",
 		Args:  cli.Arguments("FILE"),
 	}, func(t *act, args []string) error {
-		file, err := keyfile.ReadText(args[0], dealer.DraftBytesMax)
+		file, err := keyfile.ReadText(args[0], business.DraftBytesMax)
 		if err != nil {
 			return err
 		}
-		d, event, err := dealer.DecodeDraft(ledger.RulesVersionNewest, file)
+		d, event, err := business.DecodeDraft(ledger.RulesVersionNewest, file)
 		if err != nil {
 			return fmt.Errorf("%s: %w; ask for the file that 'custody gov apply' wrote", args[0], err)
 		}

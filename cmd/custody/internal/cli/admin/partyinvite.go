@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -163,7 +163,7 @@ func invite(a *cli.App, flags inviteFlags, members ...enroll.Member) ([]*enroll.
 }
 
 // cardsOf returns the cards in an argument, or the card of the member that it names.
-func cardsOf(a *cli.App, member string) ([]dealer.Card, error) {
+func cardsOf(a *cli.App, member string) ([]business.Card, error) {
 	if cards := cli.ReadCards(member); cards != nil {
 		return cards, nil
 	}
@@ -175,5 +175,5 @@ func cardsOf(a *cli.App, member string) ([]dealer.Card, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []dealer.Card{{Party: party, Name: s.PartyName(party)}}, nil
+	return []business.Card{{Party: party, Name: s.PartyName(party)}}, nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -70,7 +70,7 @@ unless the business agrees.`,
 				return err
 			}
 			if succession.Agreed {
-				if t.awaited, err = dealer.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
+				if t.awaited, err = outbox.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
 					return err
 				}
 			}

@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -171,7 +172,7 @@ func warnOfUnsignedNews(a *cli.App, items []ledger.ItemID) {
 		a.Warn(fmt.Errorf("your book could not be checked for corrections and suppliers' answers: %w", err))
 	}
 	for _, c := range concerns {
-		if c.Corrects() || c.IsContraryAnswer() || dealer.IsOfRepairPart(c.Concern.Concern) {
+		if c.Corrects() || c.IsContraryAnswer() || unrecorded.IsOfRepairPart(c.Concern.Concern) {
 			a.Warn(fmt.Errorf("%s: %s The file lacks this. Send a declaration of origin with it", words.OneLine(c.Name), c.Ranked()))
 		}
 	}
@@ -187,7 +188,7 @@ type bundleWritten struct {
 	LedgerTime uint64   `json:"ledger_time_ms,omitempty"`
 	Beyond     int      `json:"upstream_items_left_out,omitempty"`
 
-	Warnings []dealer.CodedWarning `json:"warnings,omitempty"`
+	Warnings []business.CodedWarning `json:"warnings,omitempty"`
 }
 
 func (r *bundleWritten) Text(w io.Writer) {

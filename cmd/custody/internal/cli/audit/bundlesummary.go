@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -34,7 +34,7 @@ func saveSummaries(a *cli.App, c *client.Client, items []ledger.ItemID, out stri
 			omitted = append(omitted, proof.Omission{Item: item, Err: refusal})
 		}
 	}
-	a.Omit(dealer.NameOmissions(omitted, ledger.ItemID.String))
+	a.Omit(records.NameOmissions(omitted, ledger.ItemID.String))
 	return a.Show(r, cli.WriteNew(out, file))
 }
 

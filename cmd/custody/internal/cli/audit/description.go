@@ -20,5 +20,5 @@ func eventMeant(a *cli.App, text string, field custodyv1.PrivateField) (ledger.E
 	if err != nil {
 		return id, err
 	}
-	return s.Records.LastHiding(item, field)
+	return s.Lookups.LastHiding(item, field)
 }

@@ -14,7 +14,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -64,7 +64,7 @@ func saveHistory(a *cli.App, path, folder string) error {
 	}
 	r := &historyWritten{Folder: folder, Fingerprint: p.Fingerprint, Declarant: p.Declarant.Party, Signed: p.Signed}
 	refused, err := r.fetch(a.Context(), c, p.Summaries())
-	omitted := dealer.NameOmissions(refused, ledger.ItemID.String)
+	omitted := records.NameOmissions(refused, ledger.ItemID.String)
 	if err != nil || r.Items == 0 {
 		return errors.Join(cmp.Or(err, omitted.Err()), os.RemoveAll(folder))
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -29,7 +29,7 @@ import (
 // Attest is 'custody attest'.
 func Attest(a *cli.App) *cobra.Command {
 	var request origin.Document
-	action := cli.Action{Recorded: func(r *dealer.Result, w *cli.Written) {
+	action := cli.Action{Recorded: func(r *outbox.Result, w *cli.Written) {
 		w.Done = words.Join(" ", w.Done, r.Claims+".", strings.Join(r.Notes, " "))
 		warnIfStolen(a, r.Item)
 	}}

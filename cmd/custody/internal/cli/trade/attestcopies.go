@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -111,9 +112,9 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 					return err
 				}
 			}
-			action.Print = func(*dealer.Result) error { return nil }
+			action.Print = func(*outbox.Result) error { return nil }
 			for _, round := range origin.AnswerRounds(r.Answered) {
-				plan := func(s *shop.Service) ([]*dealer.Plan, error) {
+				plan := func(s *shop.Service) ([]*planning.Plan, error) {
 					return s.Documents.PlanAnswers(cmd.Context(), round)
 				}
 				if err := action.Commit(cmd.Context(), a, plan); err != nil {

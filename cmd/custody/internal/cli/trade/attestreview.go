@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -26,7 +27,7 @@ func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutco
 It needs rules version 3. Name goods that are with you or, for any others, the file that
 their owner writes with 'custody bundle'. You are shown the filing before you sign.`,
 		RunE: func(_ *cobra.Command, args []string) (err error) {
-			var target dealer.Target
+			var target stock.Target
 			if info, statErr := os.Stat(args[0]); statErr == nil && info.Mode().IsRegular() {
 				request.Bundle, err = keyfile.ReadLimited(args[0], bundle.BytesMax)
 			} else {
@@ -36,7 +37,7 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 				return err
 			}
 			return cli.PerformPlan(a, &action, func(s *shop.Service) cli.ItemlessPlanner[origin.Review] {
-				return func(ctx context.Context, r origin.Review) (*dealer.Plan, error) {
+				return func(ctx context.Context, r origin.Review) (*planning.Plan, error) {
 					return s.Documents.PlanReview(ctx, target, r)
 				}
 			}, request)

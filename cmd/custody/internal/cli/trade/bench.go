@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -89,12 +91,12 @@ func (f *transformFlags) runTask(a *cli.App, cmd *cobra.Command, action *cli.Act
 		return cli.Usage(cmd, "%s takes one item; run it once for each", name)
 	}
 	action.TakesPart = true
-	action.Print = func(r *dealer.Result) error {
+	action.Print = func(r *outbox.Result) error {
 		result := newTransformed(a, name, r)
 		result.isTask = true
 		return a.Print(result)
 	}
-	return action.Commit(cmd.Context(), a, func(s *shop.Service) (_ []*dealer.Plan, err error) {
+	return action.Commit(cmd.Context(), a, func(s *shop.Service) (_ []*planning.Plan, err error) {
 		if err := f.resolve(a, items); err != nil {
 			return nil, err
 		}
@@ -102,11 +104,11 @@ func (f *transformFlags) runTask(a *cli.App, cmd *cobra.Command, action *cli.Act
 			return nil, err
 		}
 		p, err := f.planTask(cmd.Context(), s.Workshop, name)
-		return []*dealer.Plan{p}, err
+		return []*planning.Plan{p}, err
 	})
 }
 
-func (f *transformFlags) planTask(ctx context.Context, w *workshop.Service, name string) (*dealer.Plan, error) {
+func (f *transformFlags) planTask(ctx context.Context, w *workshop.Service, name string) (*planning.Plan, error) {
 	with := workshop.Supplies{Add: f.Add}
 	for _, item := range f.Items {
 		with.Picks = append(with.Picks, workshop.Pick{Item: item, Take: f.Take[item]})
@@ -119,7 +121,7 @@ func (f *transformFlags) planTask(ctx context.Context, w *workshop.Service, name
 	case with.Picks[0].Take != nil:
 		return nil, fault.New(fault.Invalid, "take", "expected the goods that go into the piece and how much, such as MEL=1")
 	}
-	piece := dealer.Target{Item: f.Items[0]}
+	piece := stock.Target{Item: f.Items[0]}
 	with.Picks = with.Picks[1:]
 	switch name {
 	case "replace-stone":

@@ -4,7 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -28,15 +29,15 @@ of a shipment until it is accepted, and then its receiver. Open offers stay open
 			case !isSingle && cmd.Flags().Changed("prev"):
 				return cli.Usage(cmd, "--prev is about one item")
 			case !isSingle:
-				action.Print = func(r *dealer.Result) error { return a.Print(crossed{a.Executed(r, r.Text), r.Products}) }
-				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+				action.Print = func(r *outbox.Result) error { return a.Print(crossed{a.Executed(r, r.Text), r.Products}) }
+				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 					goods, err := consignment(a, s, args, shipment)
 					if err != nil {
 						return nil, err
 					}
 					goods.Kimberley = origin.DocumentNumber(kimberley)
 					p, err := s.Registry.PlanBorders(cmd.Context(), goods, request)
-					return []*dealer.Plan{p}, err
+					return []*planning.Plan{p}, err
 				})
 			}
 			planner := func(s *shop.Service) cli.Planner[registry.Crossing] { return s.Registry.PlanBorder }

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -28,7 +28,7 @@ func Contact(a *cli.App) *cobra.Command {
 }
 
 type contacts struct {
-	Contacts []dealer.Contact `json:"contacts"`
+	Contacts []business.Contact `json:"contacts"`
 	ids      bool
 }
 
@@ -48,7 +48,7 @@ func addContact(_ context.Context, a *cli.App, s *shop.Service, args []string) (
 	cards := cli.ReadCards(args[len(args)-1])
 	if len(args) == 2 {
 		if len(cards) != 1 {
-			cards = []dealer.Card{{}}
+			cards = []business.Card{{}}
 			cards[0].Party, err = a.Party(args[1])
 		}
 		if err = cmp.Or(err, s.AddressBook.CheckCard(cards[0])); err == nil {

@@ -4,7 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -89,7 +90,7 @@ func correctDown(a *cli.App, cmd *cobra.Command, action *cli.Action, items []str
 			return cli.Usage(cmd, "--%s does not go with --nature, --treatments or --line; make two corrections", name)
 		}
 	}
-	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		return s.Registry.PlanDowngrade(cmd.Context(), t, request)
 	})
 }

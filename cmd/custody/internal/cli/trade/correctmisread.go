@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 )
@@ -35,7 +35,7 @@ func (f *misreadFlags) add(cmd *cobra.Command) {
 }
 
 func (f *misreadFlags) run(a *cli.App, action *cli.Action, items []string) error {
-	return action.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
+	return action.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
 		request := registry.Misread{Right: f.right}
 		for _, item := range items {
 			t, err := a.Target(item)

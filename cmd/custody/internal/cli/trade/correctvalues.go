@@ -11,7 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -55,7 +56,7 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 		}
 		f.Values[name] = value
 	}
-	return action.RunBatch(a, item, func(s *shop.Service, t dealer.Target) (*dealer.Batch, error) {
+	return action.RunBatch(a, item, func(s *shop.Service, t stock.Target) (*planning.Batch, error) {
 		b, err := s.Registry.PlanFix(a.Context(), t, f.Fix)
 		if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field != "" {
 			err = fault.New(invalid.Code, "set", "%s: %w", invalid.Field, invalid.Err)

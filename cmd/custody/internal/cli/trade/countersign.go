@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -29,13 +31,13 @@ Name a draft by its number in 'custody inbox', by its id, or as a file. A file i
 back for the next signer, unless an association says --post.`,
 		RunE: cli.With(a.OwnShop, func(cmd *cobra.Command, s *shop.Service, args []string) error {
 			if isPostedDraft(args[0]) {
-				action.Print = func(r *dealer.Result) error { return a.Print(a.Executed(r, r.Text)) }
-				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+				action.Print = func(r *outbox.Result) error { return a.Print(a.Executed(r, r.Text)) }
+				return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 					return countersignPosted(cmd.Context(), a, s, args[0], action.Yes)
 				})
 			}
-			action.Print = func(r *dealer.Result) error { return finishDraft(a, s, args[0], r) }
-			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+			action.Print = func(r *outbox.Result) error { return finishDraft(a, s, args[0], r) }
+			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 				return countersign(a, s, args[0], action.Yes, post)
 			})
 		}),
@@ -46,8 +48,8 @@ back for the next signer, unless an association says --post.`,
 	return action.AddRequestFlags(a, cmd)
 }
 
-func readDraft(s *shop.Service, path string) (*dealer.ReceivedDraft, error) {
-	content, err := keyfile.ReadText(path, dealer.DraftBytesMax)
+func readDraft(s *shop.Service, path string) (*planning.ReceivedDraft, error) {
+	content, err := keyfile.ReadText(path, business.DraftBytesMax)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +61,7 @@ func readDraft(s *shop.Service, path string) (*dealer.ReceivedDraft, error) {
 }
 
 // confirmDraft shows all that a draft says, and asks whether to sign it.
-func confirmDraft(a *cli.App, s *shop.Service, d *dealer.ReceivedDraft, yes bool) error {
+func confirmDraft(a *cli.App, s *shop.Service, d *planning.ReceivedDraft, yes bool) error {
 	fmt.Fprintf(a.Err, "Party %s: %s. All that it says:\n\n", a.Named(d.Event.Party.String()), a.Named(format.EventText(d.Event.Body)))
 	format.EventFields(a.Err, d.Message)
 	if text := s.Drafts.Dismisses(a.Context(), d); text != "" {
@@ -78,7 +80,7 @@ func confirmDraft(a *cli.App, s *shop.Service, d *dealer.ReceivedDraft, yes bool
 }
 
 // countersign shows and signs a draft. If others have yet to sign, it writes the draft back and returns no plan.
-func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*dealer.Plan, error) {
+func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*planning.Plan, error) {
 	d, err := readDraft(s, path)
 	if err != nil {
 		return nil, err
@@ -87,7 +89,7 @@ func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*d
 		return nil, err
 	}
 	if plan, err := s.Drafts.Countersign(d); plan != nil || err != nil {
-		return []*dealer.Plan{plan}, err
+		return []*planning.Plan{plan}, err
 	}
 	if post {
 		posting, err := s.Drafts.PostDraft(a.Context(), d.Draft)
@@ -96,7 +98,7 @@ func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*d
 		}
 		return nil, a.PrintPosting(posting)
 	}
-	content, err := dealer.EncodeDraft(d.Draft)
+	content, err := business.EncodeDraft(d.Draft)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ func countersign(a *cli.App, s *shop.Service, path string, yes, post bool) ([]*d
 }
 
 // finishDraft prints the result and removes the file. On a repeat the file may be gone, or hold another draft.
-func finishDraft(a *cli.App, s *shop.Service, path string, r *dealer.Result) error {
+func finishDraft(a *cli.App, s *shop.Service, path string, r *outbox.Result) error {
 	d, err := readDraft(s, path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -27,7 +28,7 @@ func isPostedDraft(text string) bool {
 }
 
 // countersignPosted shows and signs a posted draft. If others have yet to sign, it returns no plan.
-func countersignPosted(ctx context.Context, a *cli.App, s *shop.Service, which string, yes bool) ([]*dealer.Plan, error) {
+func countersignPosted(ctx context.Context, a *cli.App, s *shop.Service, which string, yes bool) ([]*planning.Plan, error) {
 	d, err := s.Drafts.FindDraft(ctx, account.SessionLeader(), which)
 	if err != nil {
 		return nil, err
@@ -40,7 +41,7 @@ func countersignPosted(ctx context.Context, a *cli.App, s *shop.Service, which s
 	}
 	plan, posting, err := s.Drafts.SignPosted(ctx, d.ID)
 	if plan != nil || err != nil {
-		return []*dealer.Plan{plan}, err
+		return []*planning.Plan{plan}, err
 	}
 	return nil, a.PrintPosting(posting)
 }
@@ -74,7 +75,7 @@ func showDraft(ctx context.Context, a *cli.App, s *shop.Service, args []string) 
 	return a.Show(shownDraft{d}, err)
 }
 
-type shownDraft struct{ *dealer.PostedDraft }
+type shownDraft struct{ *outbox.PostedDraft }
 
 func (d shownDraft) Text(w io.Writer) {
 	fmt.Fprintf(w, "%s: %s. All that it says:\n\n%s", d.What, d.Status, d.Fields)
@@ -85,11 +86,11 @@ func listDrafts(ctx context.Context, a *cli.App, s *shop.Service, _ []string) er
 	for _, warning := range cli.Advised(warnings) {
 		a.Warn(errors.New(warning))
 	}
-	return a.Show(draftList{append([]*dealer.PostedDraft{}, drafts...)}, err)
+	return a.Show(draftList{append([]*outbox.PostedDraft{}, drafts...)}, err)
 }
 
 type draftList struct {
-	Drafts []*dealer.PostedDraft `json:"drafts"`
+	Drafts []*outbox.PostedDraft `json:"drafts"`
 }
 
 func (l draftList) Text(w io.Writer) {
@@ -99,16 +100,16 @@ func (l draftList) Text(w io.Writer) {
 }
 
 // draftHeadings have %s for the section's first number. Other states share one heading.
-var draftHeadings = map[dealer.DraftState]string{
-	dealer.DraftToSign:  "Waiting for your signature ('custody countersign %s' or 'custody countersign decline %s')",
-	dealer.DraftWaiting: "Signed by you, waiting for others ('custody countersign withdraw %s')",
-	dealer.DraftStale:   "Drafts that can no longer be recorded ('custody countersign decline %s' removes one)",
+var draftHeadings = map[outbox.DraftState]string{
+	outbox.DraftToSign:  "Waiting for your signature ('custody countersign %s' or 'custody countersign decline %s')",
+	outbox.DraftWaiting: "Signed by you, waiting for others ('custody countersign withdraw %s')",
+	outbox.DraftStale:   "Drafts that can no longer be recorded ('custody countersign decline %s' removes one)",
 }
 
 // draftIDDigits is how much of its id stands for a draft without a number.
 const draftIDDigits = 12
 
-func writeDrafts(w io.Writer, drafts []*dealer.PostedDraft) {
+func writeDrafts(w io.Writer, drafts []*outbox.PostedDraft) {
 	for i, d := range drafts {
 		name := strconv.Itoa(d.Number)
 		if d.Number == 0 {

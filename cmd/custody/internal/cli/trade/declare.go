@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -155,7 +155,7 @@ type declared struct {
 	Statements []*declaration.Statement `json:"statements"`
 	StandIns   map[string]string        `json:"stand_ins"`
 	Objections []origin.Objection       `json:"supplier_objections"`
-	Omitted    dealer.Omissions         `json:"omitted,omitempty"`
+	Omitted    records.Omissions        `json:"omitted,omitempty"`
 	Concerns   telling.ItemConcerns     `json:"concerns"` // with the private ones
 
 	Advice    []papers.Advice      `json:"advice"`

@@ -4,7 +4,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -14,14 +16,14 @@ import (
 func Decline(a *cli.App) *cobra.Command {
 	reason := custodyv1.DeclineReason_DECLINE_REASON_NOT_WANTED
 	action := cli.Action{
-		Prefer:   []dealer.State{dealer.Waiting},
-		Scripted: func(*dealer.Result) string { return "Item %s is declined (" + words.Of(reason) + ")." },
+		Prefer:   []stock.State{stock.Waiting},
+		Scripted: func(*outbox.Result) string { return "Item %s is declined (" + words.Of(reason) + ")." },
 	}
 	cmd := &cobra.Command{
 		Use:   "decline ITEM...",
 		Short: "Decline an item that was sent to you",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 				return s.Shipping.PlanDecline(cmd.Context(), t, reason)
 			})
 		},

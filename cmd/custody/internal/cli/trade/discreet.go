@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 )
 
 const lostByDiscretion = `What you lose: no alarm sounds if somebody registers the same report number, and the
@@ -37,7 +37,7 @@ internet address. Your own association knows both ids.
 	}
 }
 
-func explainDiscretion(a *cli.App, action *dealer.Plan) {
+func explainDiscretion(a *cli.App, action *planning.Plan) {
 	who := "your separate party id"
 	if a.Profile == nil || a.Profile.DiscreetOf == "" {
 		who = "your usual party id ('custody join INVITATION --discreet' gets you a separate one)"

@@ -4,7 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -25,7 +26,7 @@ count=, fineness= and nature=. --bill adds a part to a piece that was registered
 with --bill-incomplete, in the words of 'custody register'.`,
 		Example: `  custody fill-in R-1 --line "1 gold 18k 3.9g" --line "2 count=12 nature=natural"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 				return s.Registry.PlanDetails(cmd.Context(), t, request)
 			})
 		},

@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 )
 
 // Find is 'custody find'.
@@ -31,8 +33,8 @@ laboratory makes it one question instead of three.`,
 
 type searchResult struct {
 	*itemList
-	Parties []dealer.Contact   `json:"parties"`
-	Claims  []dealer.Duplicate `json:"claims,omitempty"`
+	Parties []business.Contact  `json:"parties"`
+	Claims  []records.Duplicate `json:"claims,omitempty"`
 }
 
 func find(ctx context.Context, a *cli.App, text string) error {
@@ -40,7 +42,7 @@ func find(ctx context.Context, a *cli.App, text string) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.Stock(dealer.Query{Text: text, Past: true, Brief: true})
+	found, err := s.List(stock.Query{Text: text, Past: true, Brief: true})
 	if err != nil {
 		return err
 	}
@@ -49,17 +51,17 @@ func find(ctx context.Context, a *cli.App, text string) error {
 		return err
 	}
 	r := &searchResult{itemList: list, Parties: s.AddressBook.FindContacts(text)}
-	if len(found.Lines)+len(r.Parties) == 0 {
+	if len(found.Items)+len(r.Parties) == 0 {
 		if r.Claims, err = s.Claims(ctx, text); err != nil {
 			return err
 		}
-	} else if len(found.Lines) > 0 && !slices.ContainsFunc(found.Lines, func(l *dealer.Line) bool { return l.State != dealer.Gone }) {
+	} else if len(found.Items) > 0 && !slices.ContainsFunc(found.Items, func(l *stock.Item) bool { return l.State != stock.Gone }) {
 		// The book does not know what happened to goods after they left.
 		claims, err := s.Claims(ctx, text)
 		if err != nil {
 			a.Warn(fmt.Errorf("the number was not compared with stolen goods (%w); try again later", err))
 		}
-		r.Claims = slices.DeleteFunc(claims, func(d dealer.Duplicate) bool { return !d.Stolen })
+		r.Claims = slices.DeleteFunc(claims, func(d records.Duplicate) bool { return !d.Stolen })
 	}
 	return list.print(a, r)
 }
@@ -71,7 +73,7 @@ func (r *searchResult) Text(w io.Writer) {
 	switch {
 	case len(r.lines) > 0:
 		r.itemList.Text(w)
-		if slices.ContainsFunc(r.lines, func(l *dealer.Line) bool { return l.State == dealer.Gone && !l.Price.IsZero() }) {
+		if slices.ContainsFunc(r.lines, func(l *stock.Item) bool { return l.State == stock.Gone && !l.Price.IsZero() }) {
 			fmt.Fprintln(w, "These are asking prices; 'custody sales' has what goods sold for.")
 		}
 	case len(r.Parties)+len(r.Claims) == 0:

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -56,7 +56,7 @@ Base metal, the rest of an alloy and imitation stones are left out.
 type gapList struct {
 	Suppliers []*origin.SupplierGaps  `json:"suppliers"`
 	Standing  []origin.StandingAnswer `json:"standing_answers"`
-	Concerns  []dealer.ConcernGroup   `json:"concerns"`
+	Concerns  []stock.ConcernGroup    `json:"concerns"`
 	Namesakes []origin.Namesake       `json:"namesakes,omitempty"`
 	rows      bool
 }

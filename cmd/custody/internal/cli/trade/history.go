@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -68,7 +68,7 @@ no entry from before the offer to you. The last line says what is missing.`,
 				h.Entries[i].Text = format.EventTextOf(body, now.GetItem().GetMatter())
 			}
 			if corrected {
-				if g, _ := dealer.Entries(cmd.Context(), c, item); g != nil {
+				if g, _ := records.Entries(cmd.Context(), c, item); g != nil {
 					format.AddChanges(h.Entries, g)
 				}
 			}

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
@@ -59,7 +59,7 @@ func (i *listImport) register(ctx context.Context) error {
 	if err := i.decide(ctx, s); err != nil {
 		return err
 	}
-	ctx, i.flags.bought.Action = dealer.NewAction(ctx)
+	ctx, i.flags.bought.Action = planning.NewAction(ctx)
 	return i.outcome(i.send(ctx, s, options))
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -93,9 +94,9 @@ type inbox struct {
 	Lines      []inboxLine           `json:"inbox"`
 	Warnings   []string              `json:"warnings,omitempty"`
 	Unanswered []origin.Unanswered   `json:"unanswered_requests,omitempty"`
-	Arrivals   []dealer.Arrival      `json:"arrivals,omitempty"`
+	Arrivals   []stock.Arrival       `json:"arrivals,omitempty"`
 	Customers  []*relay.Customer     `json:"customers_to_reply_to,omitempty"`
-	Drafts     []*dealer.PostedDraft `json:"drafts,omitempty"`
+	Drafts     []*outbox.PostedDraft `json:"drafts,omitempty"`
 	shop       *shop.Service
 	ids        bool
 }
@@ -113,7 +114,7 @@ func (r *inbox) addDrafts(ctx context.Context, a *cli.App) {
 
 type inboxLine struct {
 	Number     int               `json:"number,omitempty"`
-	Kind       dealer.Kind       `json:"kind"`
+	Kind       stock.Kind        `json:"kind"`
 	Item       string            `json:"item"`
 	Offer      string            `json:"offer,omitempty"`
 	Concerns   []telling.Concern `json:"concerns"`
@@ -122,13 +123,13 @@ type inboxLine struct {
 	Alerts     []string          `json:"alerts,omitempty"`
 	Remarks    []string          `json:"remarks,omitempty"`
 	lineResult
-	line *dealer.Line
+	line *stock.Item
 }
 
-func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
+func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
 	l := inboxLine{
 		Kind: n.Kind, Item: n.ID.String(), Concerns: telling.Concerns(n.Concerns), Treatments: n.Treatments, Route: n.Route,
-		Alerts: format.Alerts(n.ToCheck()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Line, names), line: n.Line,
+		Alerts: format.Alerts(n.ToCheck()), Remarks: telling.Clauses(n.Advised()), lineResult: newLineResult(n.Item, names), line: n.Item,
 	}
 	l.Standing = n.Text
 	if n.Offer != (ledger.EventID{}) {
@@ -138,16 +139,16 @@ func newInboxLine(n dealer.Notice, names map[ledger.PartyID]string) inboxLine {
 }
 
 // headings have %s for the section's first number.
-var headings = map[dealer.Kind]string{
-	dealer.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
-	dealer.Late:      "Late",
-	dealer.Contested: "Contested, or with a stop or warning ('custody show %s' says more)",
-	dealer.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
-	dealer.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
-	dealer.Out:       "Out with others",
-	dealer.Borrowed:  "Others' goods with you ('custody return %s')",
-	dealer.InRepair:  "Customers' pieces here for repair ('custody repair %s --hand-back')",
-	dealer.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
+var headings = map[stock.Kind]string{
+	stock.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
+	stock.Late:      "Late",
+	stock.Contested: "Contested, or with a stop or warning ('custody show %s' says more)",
+	stock.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
+	stock.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
+	stock.Out:       "Out with others",
+	stock.Borrowed:  "Others' goods with you ('custody return %s')",
+	stock.InRepair:  "Customers' pieces here for repair ('custody repair %s --hand-back')",
+	stock.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
 }
 
 // repeatsShown is the number of contested lines with one text that the inbox prints.
@@ -159,7 +160,7 @@ func foldRepeats(lines []inboxLine) (shown []inboxLine, more map[int]int) {
 	more = map[int]int{}
 	positions := map[string][]int{}
 	for _, l := range lines {
-		if l.Kind == dealer.Contested {
+		if l.Kind == stock.Contested {
 			if at := positions[l.Standing]; len(at) == repeatsShown {
 				more[at[repeatsShown-1]]++
 				continue

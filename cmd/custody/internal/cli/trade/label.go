@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -47,7 +47,7 @@ func Label(a *cli.App) *cobra.Command {
 				return err
 			}
 			if _, err := s.Retail.FindSale(item, ""); err == nil && !label.Price.IsZero() {
-				if l, _ := s.Item(item); l != nil && l.State == dealer.Gone {
+				if l, _ := s.Item(item); l != nil && l.State == stock.Gone {
 					a.Warn(fmt.Errorf("this changes the asking price only; for the sale: custody sales --edit %s --price AMOUNT",
 						words.Quote(args[0])))
 				}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,7 +20,7 @@ type listFlags struct {
 	held, owned, registered, offered, had bool
 	csv, xlsx, memo                       bool
 	of, with, state, cursor               string
-	query                                 dealer.Query
+	query                                 stock.Query
 }
 
 // List is 'custody list'.
@@ -64,7 +64,7 @@ Customers' pieces that are here for repair are no stock; --state repair lists th
 }
 
 func stateWords() (all []string) {
-	for _, state := range dealer.States {
+	for _, state := range stock.States {
 		all = append(all, string(state))
 	}
 	return all
@@ -95,7 +95,7 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	var found *dealer.Stock
+	var found *stock.List
 	query, by := f.ledgerQuery(&of)
 	queries := []client.ItemQuery{query}
 	if by == byHolder && !f.held && (f.query.Contested || f.query.Late || f.query.State != "" || f.with != "") {
@@ -104,13 +104,13 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if by != byStock {
 		found, err = s.Listed(cmd.Context(), of, queries, f.query)
 	} else if _, err = a.SyncedShop(); err == nil {
-		found, err = s.Stock(f.query)
+		found, err = s.List(f.query)
 	}
 	switch {
 	case err != nil:
 		return err
 	case export:
-		return exportList(a, s, of, found.Lines, f.xlsx, file)
+		return exportList(a, s, of, found.Items, f.xlsx, file)
 	}
 	list, err := newItemList(a, s, found, by, of)
 	if err != nil {
@@ -120,7 +120,7 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		list.title = "held or owned by"
 	}
 	if f.query.After != nil && found.More {
-		list.Next = found.Lines[len(found.Lines)-1].ID.String()
+		list.Next = found.Items[len(found.Items)-1].ID.String()
 	}
 	return list.print(a, list)
 }
@@ -145,10 +145,10 @@ func (f *listFlags) readCursor(a *cli.App, cmd *cobra.Command) error {
 }
 
 func (f *listFlags) readFilters(a *cli.App, cmd *cobra.Command) (err error) {
-	if f.query.State = dealer.State(f.state); f.memo {
-		f.query.State = dealer.Out
+	if f.query.State = stock.State(f.state); f.memo {
+		f.query.State = stock.Out
 	}
-	if f.state != "" && !slices.Contains(dealer.States, f.query.State) {
+	if f.state != "" && !slices.Contains(stock.States, f.query.State) {
 		return cli.Usage(cmd, "--state %q: expected %s", f.state, telling.List(words.Nearest(f.state, stateWords()), "or"))
 	}
 	if f.with != "" {

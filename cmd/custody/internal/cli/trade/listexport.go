@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -26,8 +26,8 @@ func checkExport(a *cli.App, workbook bool, path string) error {
 }
 
 // exportList writes lines, oldest first, to a new file or to standard output.
-func exportList(a *cli.App, s *shop.Service, of ledger.PartyID, lines []*dealer.Line, workbook bool, path string) error {
-	slices.SortStableFunc(lines, func(a, b *dealer.Line) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
+func exportList(a *cli.App, s *shop.Service, of ledger.PartyID, lines []*stock.Item, workbook bool, path string) error {
+	slices.SortStableFunc(lines, func(a, b *stock.Item) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
 	table, err := s.Papers.Export(of, a.Names(), lines, workbook)
 	if err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -32,7 +32,7 @@ type lineResult struct {
 	Price    string            `json:"price,omitempty"`
 	Details  map[string]string `json:"details,omitempty"`
 	Picture  bool              `json:"has_picture,omitempty"`
-	State    dealer.State      `json:"state"`
+	State    stock.State       `json:"state"`
 	Standing string            `json:"standing"`
 	With     string            `json:"with,omitempty"`
 	WithName string            `json:"with_name,omitempty"`
@@ -40,7 +40,7 @@ type lineResult struct {
 	Late     bool              `json:"late,omitempty"`
 }
 
-func newLineResult(l *dealer.Line, names map[ledger.PartyID]string) lineResult {
+func newLineResult(l *stock.Item, names map[ledger.PartyID]string) lineResult {
 	r := lineResult{
 		Label: l.Label, Stock: l.Stock, Name: l.Name, Stone: l.Stone, Report: l.Report, Price: l.Price.String(), Picture: l.HasPicture,
 		State: l.State, Standing: l.Standing(), WithName: names[l.With], Due: max(l.Due.UnixMilli(), 0), Late: l.Late,
@@ -56,32 +56,32 @@ func newLineResult(l *dealer.Line, names map[ledger.PartyID]string) lineResult {
 type listedItem struct {
 	*format.ItemReport
 	lineResult
-	PartDetails []dealer.PartDetail `json:"part_details"`
+	PartDetails []stock.PartDetail `json:"part_details"`
 }
 
 // newListedItem describes a line that has its Summary.
-func newListedItem(l *dealer.Line, names map[ledger.PartyID]string) listedItem {
-	return listedItem{l.ItemReport(), newLineResult(l, names), dealer.PartDetails(l.CorrectedSummary())}
+func newListedItem(l *stock.Item, names map[ledger.PartyID]string) listedItem {
+	return listedItem{l.ItemReport(), newLineResult(l, names), stock.PartDetails(l.CorrectedSummary())}
 }
 
 // itemList is what list and find give. With -o json it is one object.
 type itemList struct {
-	By     string        `json:"by"`
-	Party  string        `json:"party"`
-	Items  []listedItem  `json:"items"` // empty for JSON, which print streams
-	Totals dealer.Totals `json:"totals"`
-	Next   string        `json:"next_cursor,omitempty"`
+	By     string       `json:"by"`
+	Party  string       `json:"party"`
+	Items  []listedItem `json:"items"` // empty for JSON, which print streams
+	Totals stock.Totals `json:"totals"`
+	Next   string       `json:"next_cursor,omitempty"`
 
 	shop     *shop.Service
-	lines    []*dealer.Line
+	lines    []*stock.Item
 	title    string
 	ids      bool
 	scripted bool // in the layout that scripts know
 }
 
-func newItemList(a *cli.App, s *shop.Service, found *dealer.Stock, by string, of ledger.PartyID) (*itemList, error) {
+func newItemList(a *cli.App, s *shop.Service, found *stock.List, by string, of ledger.PartyID) (*itemList, error) {
 	l := &itemList{
-		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Lines, ids: a.IDs || of != s.Party,
+		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items, ids: a.IDs || of != s.Party,
 	}
 	l.title = listTitles[by]
 	if l.scripted = a.ShowsIDs() && l.title != "" && a.Output != "json"; l.scripted {
@@ -103,7 +103,7 @@ func (l *itemList) print(a *cli.App, r cli.Result) error {
 	}
 	names := l.shop.Contacts()
 	batches := slices.Collect(slices.Chunk(l.lines, listBatch))
-	return cli.StreamJSON(a.Out, r, batches, func(batch []*dealer.Line) ([]listedItem, error) {
+	return cli.StreamJSON(a.Out, r, batches, func(batch []*stock.Item) ([]listedItem, error) {
 		lines, err := l.shop.Described(batch)
 		if err = cmp.Or(err, a.Context().Err()); err != nil {
 			return nil, err
@@ -137,7 +137,7 @@ func (l *itemList) Text(w io.Writer) {
 	fmt.Fprintln(w, totalsText(l.Totals, len(l.lines)))
 }
 
-func numberOf(s *shop.Service, l *dealer.Line, ids bool) string {
+func numberOf(s *shop.Service, l *stock.Item, ids bool) string {
 	switch {
 	case ids:
 		return words.Join(" ", l.ID.String(), words.OneLine(l.Stock))
@@ -147,14 +147,14 @@ func numberOf(s *shop.Service, l *dealer.Line, ids bool) string {
 	return l.Label
 }
 
-func standingOf(l *dealer.Line, ids bool) string {
+func standingOf(l *stock.Item, ids bool) string {
 	if ids && l.With != (ledger.PartyID{}) {
 		return l.Standing() + " (" + l.With.String() + ")"
 	}
 	return l.Standing()
 }
 
-func totalsText(t dealer.Totals, shown int) string {
+func totalsText(t stock.Totals, shown int) string {
 	text := telling.Count(t.Count, "item")
 	if t.Micrograms > 0 {
 		text += ", " + parse.FormatCarats(t.Micrograms) + " ct of loose stones"

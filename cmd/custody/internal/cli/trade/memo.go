@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -37,7 +37,7 @@ them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'
 // Return is 'custody return'.
 func Return(a *cli.App) *cobra.Command {
 	flags := sendFlags{mode: custodyv1.Mode_MODE_RETURN}
-	flags.Prefer = []dealer.State{dealer.Borrowed}
+	flags.Prefer = []stock.State{stock.Borrowed}
 	cmd := &cobra.Command{
 		Use:   "return ITEM...",
 		Short: "Send memo goods back to their owner",

@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -46,7 +48,7 @@ func (f *receiverFlags) resolve(a *cli.App, mayAsk bool) (member ledger.PartyID,
 	if err == nil && f.Address+f.Country != "" {
 		return member, nil, fault.New(fault.Invalid, "", "--address and --country go with --non-member")
 	}
-	if fault.CodeOf(err) != dealer.UnknownPartner || !errors.Is(err, dealer.ErrUnknown) {
+	if fault.CodeOf(err) != business.UnknownPartner || !errors.Is(err, business.ErrUnknown) {
 		return member, nil, err
 	}
 	if mayAsk && a.Interactive() {
@@ -72,7 +74,7 @@ func sendToNonMember(a *cli.App, items []string, flags sendFlags, to *shipping.N
 		return err
 	}
 	flags.TakesPart = sale.Part != nil
-	return flags.Run(a.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	return flags.Run(a.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		switch {
 		case flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
 			return s.Retail.PlanSaleToHolder(a.Context(), t, sale)

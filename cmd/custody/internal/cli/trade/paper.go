@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger/report/paper"
@@ -79,7 +79,7 @@ The goods are an item, fetched and verified, or all items of a bundle.`,
 func receiver(a *cli.App, to string) (d papers.FormRequest, err error) {
 	_, notID := cli.ParseParty(to)
 	isPartner := slices.ContainsFunc(slices.Collect(maps.Values(a.Contacts())), func(name string) bool { return strings.EqualFold(name, to) })
-	if notID == nil || isPartner || dealer.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
+	if notID == nil || isPartner || business.DamagedID(to) || len(cli.ReadCards(to)) > 0 {
 		d.To, err = a.Party(to)
 	} else {
 		d.Customer = to

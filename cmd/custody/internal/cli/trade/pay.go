@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -50,7 +52,7 @@ func Pay(a *cli.App) *cobra.Command {
 			}
 			change := confirmedPayment(a, yes)
 			if undo {
-				change = func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+				change = func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*outbox.Result, error) {
 					return s.Retail.RemovePayment(ctx, r)
 				}
 			}
@@ -69,13 +71,13 @@ func Pay(a *cli.App) *cobra.Command {
 	return cli.Everyday(cmd)
 }
 
-type paymentChange func(*shop.Service, context.Context, retail.PaymentRequest) (*dealer.Result, error)
+type paymentChange func(*shop.Service, context.Context, retail.PaymentRequest) (*outbox.Result, error)
 
 // confirmedPayment asks a person about a payment that does not fit its sale, and warns a script.
 func confirmedPayment(a *cli.App, yes bool) paymentChange {
-	return func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*dealer.Result, error) {
+	return func(s *shop.Service, ctx context.Context, r retail.PaymentRequest) (*outbox.Result, error) {
 		result, err := s.Retail.Pay(ctx, r)
-		if fault.CodeOf(err) != dealer.PaymentMismatch {
+		if fault.CodeOf(err) != planning.PaymentMismatch {
 			return result, err
 		}
 		if yes || !a.Interactive() {
@@ -83,7 +85,7 @@ func confirmedPayment(a *cli.App, yes bool) paymentChange {
 		} else if agreed, err := a.Agrees(ctx, err.Error()+"\nNote this payment?"); !agreed {
 			return nil, cmp.Or(err, errors.New("the payment was not noted; run the command again with the right amount"))
 		}
-		r.Accepted = []fault.Code{dealer.PaymentMismatch}
+		r.Accepted = []fault.Code{planning.PaymentMismatch}
 		return s.Retail.Pay(ctx, r)
 	}
 }
@@ -93,7 +95,7 @@ func pay(a *cli.App, requestID, item string, r retail.PaymentRequest, change pay
 	if err != nil {
 		return err
 	}
-	t, err := a.Target(item, dealer.Gone)
+	t, err := a.Target(item, stock.Gone)
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -65,10 +67,10 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 	if receipt.Screen, err = flags.screen.Read(a, cmd); err != nil {
 		return err
 	}
-	flags.Prefer = []dealer.State{dealer.Waiting}
-	flags.Scripted = func(*dealer.Result) string { return "Item %s is received." }
-	var last *dealer.Plan
-	err = flags.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	flags.Prefer = []stock.State{stock.Waiting}
+	flags.Scripted = func(*outbox.Result) string { return "Item %s is received." }
+	var last *planning.Plan
+	err = flags.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		if flags.disclosure != "" {
 			content, err := keyfile.ReadText(flags.disclosure, shipping.DisclosureBytesMax)
 			if err != nil {
@@ -83,7 +85,7 @@ func receive(a *cli.App, cmd *cobra.Command, items []string, flags *receiveFlags
 		return &cli.ExitError{Code: cli.ExitTampered, Err: err}
 	}
 	if err == nil && last != nil && !flags.Yes && !a.DryRun {
-		askName(a, last.Line.With)
+		askName(a, last.Goods.With)
 	}
 	return err
 }

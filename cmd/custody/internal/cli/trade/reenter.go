@@ -4,7 +4,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -12,7 +14,7 @@ import (
 
 // Reenter is 'custody reenter'.
 func Reenter(a *cli.App) *cobra.Command {
-	action := cli.Action{Scripted: func(*dealer.Result) string { return "Item %s is back with you." }}
+	action := cli.Action{Scripted: func(*outbox.Result) string { return "Item %s is back with you." }}
 	flags := TakeBackFlags{TakingIn: retail.TakingIn{Exactly: true}}
 	cmd := &cobra.Command{
 		Use:   "reenter ITEM --identity examined [--mass 1.01ct]",
@@ -40,10 +42,10 @@ func (f *TakeBackFlags) Add(cmd *cobra.Command) {
 
 // Run takes the items back.
 func (f *TakeBackFlags) Run(a *cli.App, cmd *cobra.Command, items []string, action *cli.Action) error {
-	action.Prefer = []dealer.State{dealer.Gone, dealer.Out}
-	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	action.Prefer = []stock.State{stock.Gone, stock.Out}
+	return action.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		for _, name := range f.with {
-			item, err := s.ResolveItem(cmd.Context(), name, dealer.Out)
+			item, err := s.ResolveItem(cmd.Context(), name, stock.Out)
 			if err != nil {
 				return nil, err
 			}

@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -140,24 +142,24 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 	if err != nil {
 		return err
 	}
-	flags.action.Scripted = func(*dealer.Result) string { return "Item %s is registered: " + format.Goods(r.Goods) + "." }
-	flags.action.Recorded = func(done *dealer.Result, w *cli.Written) {
+	flags.action.Scripted = func(*outbox.Result) string { return "Item %s is registered: " + format.Goods(r.Goods) + "." }
+	flags.action.Recorded = func(done *outbox.Result, w *cli.Written) {
 		if len(r.Goods.OutsideIds) == 0 {
 			return
 		}
 		w.ClaimedElsewhere = claimsOf(a, s.Intake.CheckNumbers(ctx, map[ledger.ItemID]int{done.Item: 0}))
 		// The day's questions may have been used up before signing.
 		untold := slices.ContainsFunc(w.ClaimedElsewhere, func(c format.Claim) bool { return c.Stolen }) &&
-			!slices.ContainsFunc(done.Duplicates, func(d dealer.Duplicate) bool { return d.Stolen })
+			!slices.ContainsFunc(done.Duplicates, func(d records.Duplicate) bool { return d.Stolen })
 		if done.Duplicates == nil || untold || a.OldScript() {
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}
-	return flags.action.Commit(ctx, a, func(s *shop.Service) ([]*dealer.Plan, error) {
+	return flags.action.Commit(ctx, a, func(s *shop.Service) ([]*planning.Plan, error) {
 		plan, err := s.Registry.PlanRegistration(ctx, r)
 		if err == nil && a.Discreet && a.Output != "json" {
 			explainDiscretion(a, plan)
 		}
-		return []*dealer.Plan{plan}, err
+		return []*planning.Plan{plan}, err
 	})
 }

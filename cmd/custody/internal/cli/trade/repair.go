@@ -4,7 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 )
@@ -22,11 +23,11 @@ The piece is neither stock nor a new sale. While you have it, you can record wor
 
 Pieces that other shops sold cannot be taken in this way.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			action.Prefer = []dealer.State{dealer.Gone}
+			action.Prefer = []stock.State{stock.Gone}
 			if request.HandBack {
-				action.Prefer = []dealer.State{dealer.InRepair}
+				action.Prefer = []stock.State{stock.InRepair}
 			}
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 				return s.Workshop.PlanRepair(cmd.Context(), t, request)
 			})
 		},

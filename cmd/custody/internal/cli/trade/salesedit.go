@@ -4,7 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -52,13 +53,13 @@ func (f *saleEditFlags) run(a *cli.App, cmd *cobra.Command, sale string) (err er
 	if err != nil {
 		return err
 	}
-	t, err := a.Target(f.item, dealer.Gone)
+	t, err := a.Target(f.item, stock.Gone)
 	if err != nil {
 		return err
 	}
 	f.Item = t.Item
 	f.Sale = sale
-	text, err := s.Retail.EditSale(cmd.Context(), f.SaleEdit, func(w dealer.Warning) error {
+	text, err := s.Retail.EditSale(cmd.Context(), f.SaleEdit, func(w business.Warning) error {
 		if a.Interactive() {
 			return a.Confirm(w.Message + " --paid corrects the payments too. Save it all the same?")
 		}

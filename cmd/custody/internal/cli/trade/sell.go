@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -119,7 +120,7 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) error {
 	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
 		return f.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
-			item, err := s.ResolveItem(cmd.Context(), items[0], dealer.Borrowed)
+			item, err := s.ResolveItem(cmd.Context(), items[0], stock.Borrowed)
 			if err != nil {
 				return nil, err
 			}
@@ -127,12 +128,12 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 		})
 	}
 	f.TakesPart = f.Count > 0 || f.Cut != nil || f.Part != nil
-	f.ByNumber = func(s *shop.Service, number string) ([]*dealer.Plan, error) {
+	f.ByNumber = func(s *shop.Service, number string) ([]*planning.Plan, error) {
 		sale := f.Sale
 		sale.Number = number
 		return s.Retail.PlanByNumber(cmd.Context(), reason, sale)
 	}
-	return f.Run(cmd.Context(), a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	return f.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		return s.Retail.PlanRelease(cmd.Context(), t, reason, f.Sale)
 	})
 }
@@ -142,7 +143,7 @@ func isOnMemo(a *cli.App, items []string) bool {
 	if err != nil || len(items) != 1 {
 		return false
 	}
-	item, err := s.ResolveItem(a.Context(), items[0], dealer.InStock, dealer.Borrowed)
+	item, err := s.ResolveItem(a.Context(), items[0], stock.InStock, stock.Borrowed)
 	if err != nil {
 		return false
 	}

@@ -6,7 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -25,9 +27,9 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 		return err
 	}
 	a.AfterOutput = nil // it has not failed for want of a node
-	return f.CommitBatch(a, func(s *shop.Service) (*dealer.Batch, error) {
-		item, err := s.ResolveItem(a.Context(), name, dealer.InStock)
-		if err != nil && fault.CodeOf(err) != dealer.SeveralDeliveries {
+	return f.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
+		item, err := s.ResolveItem(a.Context(), name, stock.InStock)
+		if err != nil && fault.CodeOf(err) != business.SeveralDeliveries {
 			return nil, err
 		}
 		if shelf, _ := s.Retail.ShelfOf(name); err != nil && shelf == nil {
@@ -46,7 +48,7 @@ func (f *saleFlags) record(a *cli.App, cmd *cobra.Command, name string) error {
 			return cli.Usage(cmd, "--record-waiting records the sale as it was entered; leave out --%s", flag)
 		}
 	}
-	return f.Commit(a.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+	return f.Commit(a.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 		item, err := s.Retail.ResolveWaiting(a.Context(), name)
 		if err != nil {
 			return nil, err
@@ -55,6 +57,6 @@ func (f *saleFlags) record(a *cli.App, cmd *cobra.Command, name string) error {
 		if err != nil {
 			return nil, err
 		}
-		return []*dealer.Plan{p}, p.Obstacle
+		return []*planning.Plan{p}, p.Obstacle
 	})
 }

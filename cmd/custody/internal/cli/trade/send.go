@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -100,10 +102,10 @@ func send(ctx context.Context, a *cli.App, items []string, flags sendFlags) erro
 	if err := flags.read(a, &terms); err != nil {
 		return err
 	}
-	flags.Scripted = func(sent *dealer.Result) string {
+	flags.Scripted = func(sent *outbox.Result) string {
 		return "Item %s is sent (" + words.Of(flags.mode) + "); the answer is due by " + telling.Moment(uint64(sent.Due.UnixMilli())) + "."
 	}
-	return flags.Run(ctx, a, items, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+	return flags.Run(ctx, a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 		if l, err := s.Item(t.Item); err == nil && retail.OnOutsideMemo(l) && flags.mode == custodyv1.Mode_MODE_MEMO_TO_SALE && flags.to.Name == "" {
 			return nil, fault.New(fault.Missing, "", "%s is %s; to sell it to them, add --non-member", l.Title(), l.Status)
 		}

@@ -14,7 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -52,7 +53,7 @@ their signatures are verified here.`,
 				return fmt.Errorf("%w; --final shows an item", itemErr)
 			}
 			party, err := a.Party(args[0])
-			if !errors.Is(itemErr, dealer.ErrUnknown) || errors.Is(err, dealer.ErrUnknown) {
+			if !errors.Is(itemErr, business.ErrUnknown) || errors.Is(err, business.ErrUnknown) {
 				return itemErr
 			}
 			if err != nil {
@@ -120,7 +121,7 @@ func showFinal(ctx context.Context, a *cli.App, item ledger.ItemID, details bool
 
 type shownItem struct {
 	listedItem
-	Duplicates []dealer.Duplicate      `json:"duplicates,omitempty"`
+	Duplicates []records.Duplicate     `json:"duplicates,omitempty"`
 	Reported   []origin.ReportedOrigin `json:"reported_origins,omitempty"`
 	CostShare  string                  `json:"cost_share,omitempty"`
 	trades     []book.Trade

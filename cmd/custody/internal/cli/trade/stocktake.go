@@ -125,7 +125,7 @@ func printScans(a *cli.App, s *shop.Service, latest int, changeErr error) error 
 	for i, one := range seen {
 		r.Latest[len(seen)-1-i] = scanLineOf(one)
 	}
-	if r.Scanned, err = s.Records.ScansCount(); err != nil {
+	if r.Scanned, err = s.Lookups.ScansCount(); err != nil {
 		return err
 	}
 	return a.Print(r)

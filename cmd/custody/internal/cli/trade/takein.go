@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -67,11 +67,11 @@ func takeBack(a *cli.App, cmd *cobra.Command, item []string, back *TakeBackFlags
 		return err
 	}
 	err = back.Run(a, cmd, item, &flags.action)
-	if code := fault.CodeOf(err); code == dealer.ItemInRepair || code == dealer.RepairOut {
+	if code := fault.CodeOf(err); code == business.ItemInRepair || code == business.RepairOut {
 		return err
 	}
 	refused, _ := errors.AsType[*client.Refused](err)
-	if errors.Is(err, dealer.ErrUnknown) || refused != nil && slices.Contains([]ledger.Reason{ledger.ItemNotOutside, ledger.NotReleaser, contract.ReasonNotFound}, refused.Reason) {
+	if errors.Is(err, business.ErrUnknown) || refused != nil && slices.Contains([]ledger.Reason{ledger.ItemNotOutside, ledger.NotReleaser, contract.ReasonNotFound}, refused.Reason) {
 		return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "Only what you sold to a customer can be taken back. Anything else is a trade-in: " +
 			"custody take-in --carat 0.50 --nature natural, or custody take-in --is \"gold 18k 4.2g\""}
 	}

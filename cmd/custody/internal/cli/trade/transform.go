@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -78,8 +80,8 @@ A line of --out or --add is made of key=value words:
 				return err
 			}
 			action.TakesPart = (len(flags.take) > 0 || process == custodyv1.Process_PROCESS_SPLIT) && !flags.asksName(a)
-			action.Print = func(r *dealer.Result) error { return a.Print(newTransformed(a, words.Of(process), r)) }
-			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*dealer.Plan, error) {
+			action.Print = func(r *outbox.Result) error { return a.Print(newTransformed(a, words.Of(process), r)) }
+			return action.Commit(cmd.Context(), a, func(s *shop.Service) ([]*planning.Plan, error) {
 				if err := flags.resolve(a, args[1:]); err != nil {
 					return nil, err
 				}
@@ -92,7 +94,7 @@ A line of --out or --add is made of key=value words:
 					return nil, err
 				}
 				plan, err := s.Workshop.PlanTransform(cmd.Context(), flags.Transformation)
-				return []*dealer.Plan{plan}, err
+				return []*planning.Plan{plan}, err
 			})
 		},
 		ValidArgs: append(words.All[custodyv1.Process](), "replace-stone", "size", "add", "take-apart", "cut-length"),
@@ -142,7 +144,7 @@ func (r *transformed) Text(w io.Writer) {
 	}
 }
 
-func newTransformed(a *cli.App, process string, r *dealer.Result) *transformed {
+func newTransformed(a *cli.App, process string, r *outbox.Result) *transformed {
 	result := &transformed{Written: a.Executed(r, r.Text), Process: process, Lost: r.Lost, brief: !a.ShowsIDs()}
 	for _, item := range r.Made() {
 		result.Outputs = append(result.Outputs, item.String())
@@ -233,13 +235,13 @@ func (f *transformFlags) asksName(a *cli.App) bool {
 	return f.Process == custodyv1.Process_PROCESS_ASSEMBLE && a.Interactive() && !a.DryRun && f.label == (cli.LabelFlags{})
 }
 
-func (f *transformFlags) readLabel(a *cli.App) (_ dealer.Label, err error) {
+func (f *transformFlags) readLabel(a *cli.App) (_ business.Label, err error) {
 	if l := &f.label; f.asksName(a) {
 		if l.Name, err = a.Ask("What is the piece called, such as solitaire ring? Enter skips this", ""); err == nil && l.Name != "" {
 			l.Stock, err = a.Ask("Its stock number ('custody label' adds size, model and picture)", "")
 		}
 		if err != nil {
-			return dealer.Label{}, err
+			return business.Label{}, err
 		}
 	}
 	return f.label.Read(a)

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
@@ -70,7 +70,7 @@ it again.`,
 }
 
 func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {
-	t, err := a.Target(f.sale, dealer.Gone)
+	t, err := a.Target(f.sale, stock.Gone)
 	if err != nil {
 		return err
 	}

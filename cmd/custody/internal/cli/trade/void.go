@@ -4,7 +4,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -12,13 +14,13 @@ import (
 // Void is 'custody void' and 'custody item void'.
 func Void(a *cli.App) *cobra.Command {
 	reason := custodyv1.VoidReason_VOID_REASON_MISTAKE
-	action := cli.Action{Scripted: func(*dealer.Result) string { return "The registration of item %s is taken back." }}
+	action := cli.Action{Scripted: func(*outbox.Result) string { return "The registration of item %s is taken back." }}
 	var strict bool
 	cmd := &cobra.Command{
 		Use:   "void ITEM",
 		Short: "Take back your own registration, before the item was ever sent or sold",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t dealer.Target) (*dealer.Plan, error) {
+			return action.Run(cmd.Context(), a, args, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
 				if strict {
 					return s.Registry.PlanStrictVoid(cmd.Context(), t, reason)
 				}

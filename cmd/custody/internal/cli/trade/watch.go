@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/feed"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -190,19 +190,19 @@ func (w *watcher) tell(u feed.Update) error {
 
 // watched is one update. Its event is empty if only the inbox has changed.
 type watched struct {
-	Index      uint64          `json:"index"`
-	RecordedAt uint64          `json:"recorded_at_ms"`
-	Event      string          `json:"event"`
-	Party      string          `json:"party"` // whose entry it is
-	Own        bool            `json:"own"`   // it is the caller's
-	Items      []string        `json:"items"`
-	What       string          `json:"what"`
-	Inbox      *inboxLine      `json:"inbox,omitempty"` // the item's line now
-	Arrival    *dealer.Arrival `json:"arrival,omitempty"`
+	Index      uint64         `json:"index"`
+	RecordedAt uint64         `json:"recorded_at_ms"`
+	Event      string         `json:"event"`
+	Party      string         `json:"party"` // whose entry it is
+	Own        bool           `json:"own"`   // it is the caller's
+	Items      []string       `json:"items"`
+	What       string         `json:"what"`
+	Inbox      *inboxLine     `json:"inbox,omitempty"` // the item's line now
+	Arrival    *stock.Arrival `json:"arrival,omitempty"`
 
 	// Key is the same if an update is repeated: its event, or else a digest of what it says.
 	Key      string                `json:"key"`
-	Concerns []dealer.ItemConcern  `json:"concerns"` // that the items have now
+	Concerns []stock.ItemConcern   `json:"concerns"` // that the items have now
 	Shipment *shipping.ShipmentRef `json:"shipment,omitempty"`
 
 	said string // Party and What, for a person

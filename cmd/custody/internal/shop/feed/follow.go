@@ -15,7 +15,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -31,9 +32,9 @@ const (
 type Business interface {
 	Sync(context.Context) error
 	Synced() uint64
-	Inbox() ([]dealer.Notice, error)
-	Arrivals() ([]dealer.Arrival, error)
-	Item(ledger.ItemID) (*dealer.Line, error)
+	Inbox() ([]stock.Notice, error)
+	Arrivals() ([]stock.Arrival, error)
+	Item(ledger.ItemID) (*stock.Item, error)
 	Involves(context.Context, client.Entry) (bool, error)
 }
 
@@ -45,8 +46,8 @@ type Update struct {
 	Offer ledger.EventID // that it is about, if any
 
 	Entry   *client.Entry
-	Notice  *dealer.Notice // the item's line of the inbox now, also beside an entry
-	Arrival *dealer.Arrival
+	Notice  *stock.Notice // the item's line of the inbox now, also beside an entry
+	Arrival *stock.Arrival
 	// Left means that the item has left the inbox, where it had Title.
 	Left  bool
 	Title string
@@ -86,8 +87,8 @@ type Follower struct {
 
 	covered  uint64 // size of the ledger that inbox reflects
 	lookedAt time.Time
-	inbox    []dealer.Notice
-	arrivals []dealer.Arrival
+	inbox    []stock.Notice
+	arrivals []stock.Arrival
 }
 
 // Look syncs and reads the inbox, and returns the size of the ledger that it reflects.
@@ -282,7 +283,7 @@ func (f *Follower) tellInbox(before uint64) error {
 	return f.Save(false)
 }
 
-func (f *Follower) toldLine(n dealer.Notice) ToldLine {
+func (f *Follower) toldLine(n stock.Notice) ToldLine {
 	offer := ""
 	if n.Offer != (ledger.EventID{}) {
 		offer = n.Offer.String()
@@ -300,11 +301,11 @@ func digest(parts ...any) string {
 }
 
 // Concerns returns those that the items have now.
-func (u Update) Concerns(goods dealer.Goods) ([]dealer.ItemConcern, error) {
-	all := []dealer.ItemConcern{}
+func (u Update) Concerns(goods Business) ([]stock.ItemConcern, error) {
+	all := []stock.ItemConcern{}
 	for _, item := range u.Items {
 		l, err := goods.Item(item)
-		if errors.Is(err, dealer.ErrUnknown) {
+		if errors.Is(err, business.ErrUnknown) {
 			continue
 		}
 		if err != nil {

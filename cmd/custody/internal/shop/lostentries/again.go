@@ -9,7 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -29,12 +30,12 @@ const (
 // PlanAgain plans a new event that says what a lost one said. Labels, photos, prices and payments move to it.
 // The lines of a shipment are one plan, which names those that it leaves out.
 // Execute each plan before the next, in the order of Losses: a later event may need the ids of an earlier one.
-func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*dealer.Plan, error) {
+func (s *Service) PlanAgain(ctx context.Context, event ledger.EventID) (*planning.Plan, error) {
 	return s.planAgain(ctx, event, false)
 }
 
 // PlanJointAgain is PlanAgain that also plans a Joint loss, for the other association to countersign.
-func (s *Service) PlanJointAgain(ctx context.Context, event ledger.EventID) (*dealer.Plan, error) {
+func (s *Service) PlanJointAgain(ctx context.Context, event ledger.EventID) (*planning.Plan, error) {
 	return s.planAgain(ctx, event, true)
 }
 
@@ -51,8 +52,8 @@ func (s *Service) otherAssociation(event *custodyv1.Event) ledger.PartyID {
 	return ledger.PartyID{}
 }
 
-func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint bool) (*dealer.Plan, error) {
-	if err := s.core.Flush(ctx); err != nil {
+func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint bool) (*planning.Plan, error) {
+	if err := s.core.Outbox.Flush(ctx); err != nil {
 		return nil, err
 	}
 	for _, c := range s.core.Mail.KeyLog().Lost() {
@@ -78,7 +79,7 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 			return nil, fault.New(LossWaits, "", "This must be recorded first: %s.", first.Text)
 		}
 	}
-	if lost, err := s.core.LossCheck.IsLost(ctx, l); !lost {
+	if lost, err := s.core.Syncer.LossCheck.IsLost(ctx, l); !lost {
 		return nil, cmp.Or[error](err, fault.New(LossWaits, "", "The ledger has this entry again. Take it off the list."))
 	}
 	switch wire.Body(book.LostEvent(l)).(type) {
@@ -87,15 +88,15 @@ func (s *Service) planAgain(ctx context.Context, event ledger.EventID, joint boo
 	case *custodyv1.Accept, *custodyv1.Decline:
 		return s.planAnswerAgain(ctx, g)
 	}
-	return s.planEventAgain(ctx, l, s.core.LossCheck.ReplacedIDs(all))
+	return s.planEventAgain(ctx, l, s.core.Syncer.LossCheck.ReplacedIDs(all))
 }
 
-func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*dealer.Plan, error) {
+func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[string][]byte) (*planning.Plan, error) {
 	told := s.describeLoss(l)
 	p := newPlanAgain(l.Title, told)
 	if signed := s.resendable(s.book.SignedEvent(l)); signed != nil {
 		p.Resend(signed)
-		p.Change().Replaces = &dealer.Replacement{Event: l.Event}
+		p.Change().Replaces = &planning.Replacement{Event: l.Event}
 		return p, nil
 	}
 	openings, err := s.book.EventOpenings(l.Event)
@@ -116,7 +117,7 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 		m := body.ProtoReflect()
 		m.Set(m.Descriptor().Fields().ByName("second"), protoreflect.ValueOfBytes(p.CosignWith(s.otherAssociation(book.LostEvent(l)))))
 	}
-	p.Change().Replaces = &dealer.Replacement{Event: l.Event, Outputs: wire.Outputs(body)}
+	p.Change().Replaces = &planning.Replacement{Event: l.Event, Outputs: wire.Outputs(body)}
 	var refs []*custodyv1.ItemRef
 	wire.ReplaceIDs(body.ProtoReflect(), newIDs, &refs)
 	if _, isNew := body.(*custodyv1.ItemRegister); !isNew && l.Item != (ledger.ItemID{}) {
@@ -136,7 +137,7 @@ func (s *Service) planEventAgain(ctx context.Context, l book.Loss, newIDs map[st
 			return nil, err
 		}
 		if ref.Prev != nil && !bytes.Equal(prev, ref.Prev) && !bothRegister(ref, prev, newIDs) {
-			p.Warn(dealer.Warning{Code: ChangedSince, Message: s.core.ItemName(wire.ItemID(ref.Item)) +
+			p.Warn(business.Warning{Code: ChangedSince, Message: s.core.ItemName(wire.ItemID(ref.Item)) +
 				" has another history now than it had then. Check that this still holds."})
 		}
 		ref.Prev = prev
@@ -150,13 +151,13 @@ func bothRegister(ref *custodyv1.ItemRef, prev []byte, newIDs map[string][]byte)
 	return bytes.Equal(newIDs[string(old[:])], ref.Item) && ledger.NewItemID(wire.EventID(prev), 0) == wire.ItemID(ref.Item)
 }
 
-func newPlanAgain(title string, told Loss) *dealer.Plan {
-	p := dealer.NewPlan(nil)
-	p.Line.Label = title
+func newPlanAgain(title string, told Loss) *planning.Plan {
+	p := planning.NewPlan(nil)
+	p.Goods.Label = title
 	p.Title = title
 	p.Question = "Record again: " + told.Text + "?"
 	p.Text = "Recorded again: " + told.Text + "."
-	p.Warn(dealer.Warning{
+	p.Warn(business.Warning{
 		Code: RecordsAgain, Routine: true, Message: "The ledger will show today as the day of the entry. Your book keeps the first day.",
 	})
 	return p
@@ -171,7 +172,7 @@ func (s *Service) currentPrev(ctx context.Context, item ledger.ItemID) ([]byte, 
 }
 
 // releaseOf returns the body of a sale that only the book's table of trades has, and says what it assumes.
-func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *dealer.Plan) (proto.Message, error) {
+func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *planning.Plan) (proto.Message, error) {
 	if len(l.Signed) > 0 {
 		return nil, errors.New("the book's copy of this entry is damaged; enter it anew")
 	}
@@ -182,7 +183,7 @@ func (s *Service) releaseOf(ctx context.Context, l book.Loss, p *dealer.Plan) (p
 	if err != nil {
 		return nil, err
 	}
-	p.Warn(dealer.Warning{Code: ChangedSince, Message: "The book does not have the customer's country, so the ledger will show yours."})
+	p.Warn(business.Warning{Code: ChangedSince, Message: "The book does not have the customer's country, so the ledger will show yours."})
 	return &custodyv1.Release{
 		Item: &custodyv1.ItemRef{Item: l.Item[:]}, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: own.Party.Country,
 	}, nil

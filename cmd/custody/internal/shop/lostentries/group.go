@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -135,10 +136,10 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 		what = "Receive " + name + " from " + s.core.PartyName(wire.PartyID(event.GetAccept().GetFrom()))
 	}
 	all, _ := s.book.Losses() // without them an id will do for a name
-	newIDs := s.core.LossCheck.ReplacedIDs(all)
+	newIDs := s.core.Syncer.LossCheck.ReplacedIDs(all)
 	var names []string
 	for _, l := range lines[:min(len(lines), namedMax)] {
-		names = append(names, s.core.ItemName(dealer.CurrentID(l.Item, newIDs)))
+		names = append(names, s.core.ItemName(syncing.CurrentID(l.Item, newIDs)))
 	}
 	if more := len(lines) - namedMax; more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))
@@ -147,7 +148,7 @@ func (s *Service) groupText(g *lossGroup, lines []book.Loss) string {
 }
 
 // joinLines makes one plan of those of a group's lines. leftOut says, by lost event, why each other line cannot go.
-func (s *Service) joinLines(g *lossGroup, plans []*dealer.Plan, leftOut map[ledger.EventID]string) (*dealer.Plan, error) {
+func (s *Service) joinLines(g *lossGroup, plans []*planning.Plan, leftOut map[ledger.EventID]string) (*planning.Plan, error) {
 	var going []book.Loss
 	titles := map[string][]string{}
 	for _, l := range g.lines {

@@ -5,7 +5,8 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/keylog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -20,17 +21,17 @@ func keyLossID(c keylog.Change) ledger.EventID {
 }
 
 func (s *Service) describeKeyLoss(c keylog.Change) Loss {
-	l := Loss{Event: keyLossID(c), Text: "Add " + s.core.LossCheck.ComputerName(c.Key), Revocation: c.Revoked}
+	l := Loss{Event: keyLossID(c), Text: "Add " + s.core.Syncer.LossCheck.ComputerName(c.Key), Revocation: c.Revoked}
 	if c.Revoked {
-		l.Text = "Remove " + s.core.LossCheck.ComputerName(c.Key)
+		l.Text = "Remove " + s.core.Syncer.LossCheck.ComputerName(c.Key)
 	}
 	switch {
 	case s.core.MayPost():
 		l.Needs = "Change the keys again with the association's recovery sheet."
-	case c.Revoked && (c.Key == s.core.Mail.KeyLog().Own || dealer.CheckScopes(s.core.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
+	case c.Revoked && (c.Key == s.core.Mail.KeyLog().Own || business.CheckScopes(s.core.Mail.SavedScopes(), ledger.ScopeAdminister) != nil):
 		l.Needs = "Tell the owner at once: this computer cannot record that."
 	case c.Revoked || s.resendable(c.Event) != nil:
-	case s.core.LossCheck.IsFirstKey(c.Key):
+	case s.core.Syncer.LossCheck.IsFirstKey(c.Key):
 		l.Text = "Your admission"
 		l.Needs = "Ask your association to record it again, or for a new invitation. You keep your party id and your book."
 	default:
@@ -40,7 +41,7 @@ func (s *Service) describeKeyLoss(c keylog.Change) Loss {
 }
 
 // planKeyChange signs a revocation anew. An addition needs the new key's signature too, so it is sent as it was.
-func (s *Service) planKeyChange(c keylog.Change) (*dealer.Plan, error) {
+func (s *Service) planKeyChange(c keylog.Change) (*planning.Plan, error) {
 	told := s.describeKeyLoss(c)
 	if told.Needs != "" {
 		return nil, fault.New(LossWaits, "", "%s", told.Needs)
@@ -56,7 +57,7 @@ func (s *Service) planKeyChange(c keylog.Change) (*dealer.Plan, error) {
 	} else if c.Intruder {
 		body.Reason = custodyv1.RevokeReason_REVOKE_REASON_COMPROMISED
 	} else {
-		p.Warn(dealer.Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
+		p.Warn(business.Warning{Code: ChangedSince, Message: "This computer does not know why it was removed, " +
 			"so the ledger will call its key lost. " + format.LinksOfSalesRemain})
 	}
 	p.SetBody(body)
@@ -65,7 +66,7 @@ func (s *Service) planKeyChange(c keylog.Change) (*dealer.Plan, error) {
 }
 
 // resendable returns an event that the ledger can still record as it was signed, or nil.
-func (s *Service) resendable(signed *ledger.SignedEvent) *dealer.ReceivedDraft {
+func (s *Service) resendable(signed *ledger.SignedEvent) *planning.ReceivedDraft {
 	if signed == nil || len(signed.Signatures) == 0 {
 		return nil
 	}
@@ -73,7 +74,7 @@ func (s *Service) resendable(signed *ledger.SignedEvent) *dealer.ReceivedDraft {
 	if rejection != nil || uint64(s.core.Now().UnixMilli()) > event.NotAfter {
 		return nil
 	}
-	return &dealer.ReceivedDraft{
+	return &planning.ReceivedDraft{
 		Event: event, Draft: &ledger.Draft{Event: signed.Event, Signers: event.Signers, Signatures: signed.Signatures},
 	}
 }

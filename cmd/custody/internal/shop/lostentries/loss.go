@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -60,7 +60,7 @@ func (s *Service) Losses() (open []Loss, err error) {
 // FindLosses is Losses after comparing the book with the ledger. A computer whose own key is lost learns of its
 // other entries once that is recorded again.
 func (s *Service) FindLosses(ctx context.Context) ([]Loss, error) {
-	if err := s.core.LossCheck.CheckLedger(ctx); err != nil {
+	if err := s.core.Syncer.LossCheck.CheckLedger(ctx); err != nil {
 		return nil, err
 	}
 	return s.Losses()
@@ -186,7 +186,7 @@ func (s *Service) receivedAgain(l book.Loss) (func(*book.Tx), error) {
 }
 
 // LossWarnings names the open losses.
-func (s *Service) LossWarnings() ([]dealer.Warning, error) {
+func (s *Service) LossWarnings() ([]business.Warning, error) {
 	const shownMax = 10
 	losses, err := s.Losses()
 	if len(losses) == 0 {
@@ -200,5 +200,5 @@ func (s *Service) LossWarnings() ([]dealer.Warning, error) {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
 	message := fmt.Sprintf("The ledger has lost %d of your entries: %s.", len(LostEntries(losses)), strings.Join(texts, "; "))
-	return []dealer.Warning{{Code: dealer.EntriesLost, Message: message}}, err
+	return []business.Warning{{Code: business.EntriesLost, Message: message}}, err
 }

@@ -4,7 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -15,16 +16,16 @@ import (
 )
 
 // planSendingAgain plans the lost offers of a shipment, or their withdrawals, as one group.
-func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*dealer.Plan, error) {
-	newIDs := s.core.LossCheck.ReplacedIDs(all)
+func (s *Service) planSendingAgain(ctx context.Context, g *lossGroup, all []book.Loss) (*planning.Plan, error) {
+	newIDs := s.core.Syncer.LossCheck.ReplacedIDs(all)
 	leftOut := map[ledger.EventID]string{}
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	for _, l := range g.lines {
 		p, err := s.planEventAgain(ctx, l, newIDs)
 		if err == nil && len(g.lines) > 1 {
 			err = s.checkLineAgain(ctx, p)
 		}
-		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == dealer.SoldAlready) {
+		if code := fault.CodeOf(err); len(g.lines) > 1 && (code == LossWaits || code == stock.SoldAlready) {
 			if first := openLossBefore(l, all); first != nil { // waiting keeps the shipment whole
 				told := s.describeLoss(*first)
 				return nil, fault.New(LossWaits, "", "%s", words.Join(" ", "This must be recorded first:", told.Text+".", told.Needs))
@@ -63,15 +64,15 @@ func openLossBefore(l book.Loss, all []book.Loss) *book.Loss {
 }
 
 // checkLineAgain refuses a line whose goods have moved on, for which the ledger would refuse the whole shipment.
-func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
-	if err := s.core.CheckNotSold(p.Item); err != nil || !slices.Contains(dealer.WarningCodes(p), ChangedSince) {
+func (s *Service) checkLineAgain(ctx context.Context, p *planning.Plan) error {
+	if err := s.core.Stock.CheckNotSold(p.Item); err != nil || !slices.Contains(planning.WarningCodes(p), ChangedSince) {
 		return err
 	}
-	current, err := s.core.StartPlan(ctx, dealer.Target{Item: p.Item})
+	current, err := s.core.StartPlan(ctx, stock.Target{Item: p.Item})
 	if err != nil {
 		return err
 	}
-	goods := current.Line
+	goods := current.Goods
 	var fits bool
 	switch offer, _ := p.Body().(*custodyv1.Offer); {
 	case offer == nil: // a withdrawal
@@ -79,11 +80,11 @@ func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
 	case shipping.CheckPart(goods, offer.Part) != nil:
 		return fault.New(LossWaits, "", "Too little of it is left.")
 	case offer.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE:
-		fits = goods.State == dealer.Out && shipping.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
-	case goods.State == dealer.Borrowed || goods.State == dealer.InRepair:
+		fits = goods.State == stock.Out && shipping.OtherSide(offer.Mode, goods.View) == wire.PartyID(offer.To)
+	case goods.State == stock.Borrowed || goods.State == stock.InRepair:
 		fits = !wire.MovesTitle(offer.Mode)
 	default:
-		fits = goods.State == dealer.InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
+		fits = goods.State == stock.InStock && offer.Mode != custodyv1.Mode_MODE_RETURN
 	}
 	if !fits {
 		return fault.New(LossWaits, "", "Its state has changed (%s).", goods.Status)
@@ -92,14 +93,14 @@ func (s *Service) checkLineAgain(ctx context.Context, p *dealer.Plan) error {
 }
 
 // planAnswerAgain accepts and declines the lines of a shipment as the business did before.
-func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*dealer.Plan, error) {
+func (s *Service) planAnswerAgain(ctx context.Context, g *lossGroup) (*planning.Plan, error) {
 	b, leftOut, err := s.shipping.RenewAnswers(ctx, g.lines, g.answers)
 	if err != nil {
 		return nil, err
 	}
 	p, err := s.joinLines(g, b.Plans, leftOut)
 	if err == nil {
-		p.Adopt(&dealer.Plan{Warnings: b.Warnings})
+		p.Adopt(&planning.Plan{Warnings: b.Warnings})
 	}
 	return p, err
 }

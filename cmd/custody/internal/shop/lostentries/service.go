@@ -11,13 +11,13 @@ import (
 
 // Service repairs lost entries.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	retail   *retail.Service
 	shipping *shipping.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, retail *retail.Service, shipping *shipping.Service) *Service {
+func New(core *dealer.Core, retail *retail.Service, shipping *shipping.Service) *Service {
 	return &Service{core: core, book: core.Book, retail: retail, shipping: shipping}
 }

@@ -9,7 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -39,7 +43,7 @@ const (
 
 const notComparedText = "the latest documents on these goods could not be read"
 
-var errStockChanged = fault.New(dealer.StockChanged, "",
+var errStockChanged = fault.New(business.StockChanged, "",
 	"your stock has changed since this answer was compared with it, so nothing was signed")
 
 // Answer is a supplier's answer, compared with the stock. Nothing is signed until CommitAnswer.
@@ -73,12 +77,12 @@ type Answer struct {
 	files      []book.File
 	screened   int  // further sold items, of the same lots, that get only the countries and names
 	old        bool // the book has it already, so it is no reply to the last request
-	said       map[dealer.PartPlace]string
-	kept       keptAnswers               // the book's contrary answers
-	keep       keptAnswers               // the lists of those that this answer changes
-	closed     map[dealer.PartPlace]bool // the gaps that the changes close
-	divided    map[dealer.PartPlace]bool // see findDivided
-	excepted   map[dealer.PartPlace]bool // the divided lots of which this answer itself excepts a part
+	said       map[records.PartPlace]string
+	kept       keptAnswers                // the book's contrary answers
+	keep       keptAnswers                // the lists of those that this answer changes
+	closed     map[records.PartPlace]bool // the gaps that the changes close
+	divided    map[records.PartPlace]bool // see findDivided
+	excepted   map[records.PartPlace]bool // the divided lots of which this answer itself excepts a part
 }
 
 // Statement is what an answer says of one material.
@@ -89,13 +93,13 @@ type Statement struct {
 	// Raises has the warning that the goods get if an earlier document says otherwise.
 	Raises []telling.Concern `json:"raises,omitempty"`
 
-	id     dealer.PartPlace
+	id     records.PartPlace
 	name   string // of the material, when it was asked about
 	stock  string // the item's label then
 	size   uint64 // of the ledger then
 	origin inquiry.Origin
 	file   [sha256.Size]byte
-	plan   *dealer.Plan
+	plan   *planning.Plan
 
 	unlisted bool // it follows from the answer on an invoice, and the request did not list the material
 }
@@ -131,17 +135,17 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 		return err
 	}
 	gone := map[ledger.ItemID]bool{}
-	a.said, a.closed = map[dealer.PartPlace]string{}, map[dealer.PartPlace]bool{}
-	byID := make(map[dealer.PartPlace]*Material, len(materials))
+	a.said, a.closed = map[records.PartPlace]string{}, map[records.PartPlace]bool{}
+	byID := make(map[records.PartPlace]*Material, len(materials))
 	for _, m := range materials {
 		byID[m.id()] = m
 	}
-	stated := map[dealer.PartPlace]bool{}
+	stated := map[records.PartPlace]bool{}
 	for _, st := range a.statements {
 		stated[st.id] = true
 	}
 	named := slices.DeleteFunc(slices.Clone(materials), func(m *Material) bool {
-		inLot := func(split book.Split) bool { return stated[dealer.PartPlace{Item: split.From, Line: m.stableLine}] }
+		inLot := func(split book.Split) bool { return stated[records.PartPlace{Item: split.From, Line: m.stableLine}] }
 		return m.part != nil || !stated[m.id()] && (m.Gone || !slices.ContainsFunc(m.splits, inLot))
 	})
 	if err := s.loadParts(ctx, named); err != nil {
@@ -170,7 +174,7 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 		}
 	}
 	for _, m := range materials {
-		inLot := func(split book.Split) bool { return a.closed[dealer.PartPlace{Item: split.From, Line: m.stableLine}] }
+		inLot := func(split book.Split) bool { return a.closed[records.PartPlace{Item: split.From, Line: m.stableLine}] }
 		if m.gap && !m.Gone && equalNames(m.Supplier, a.Supplier) && !a.closed[m.id()] && !slices.ContainsFunc(m.splits, inLot) {
 			a.Open++
 		}
@@ -387,7 +391,7 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 		return err
 	}
 	a.Recorded = 0
-	ctx, action := s.core.BeginAction(ctx, book.AnswerAction, a.title())
+	ctx, action := s.core.Planner.BeginAction(ctx, book.AnswerAction, a.title())
 	step := meter.Begin(ctx, "Recording origins", len(a.Changes))
 	defer step.End()
 	for batch := range slices.Chunk(a.Changes, AnswerBatch) {
@@ -411,11 +415,11 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 
 // record files changes as one group.
 func (s *Suppliers) record(ctx context.Context, a *Answer, changes []*Statement) error {
-	plans := make([]*dealer.Plan, len(changes))
+	plans := make([]*planning.Plan, len(changes))
 	for i, st := range changes {
 		plans[i] = st.plan
 	}
-	outcome, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...)})
+	outcome, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(plans...)})
 	for i, result := range outcome.Results {
 		changes[i].Event = result.Receipt.Event.String()
 		a.Recorded++
@@ -431,7 +435,7 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 	if err != nil {
 		return err
 	}
-	shown := map[dealer.PartPlace]*Statement{}
+	shown := map[records.PartPlace]*Statement{}
 	for _, st := range a.Changes {
 		shown[st.id] = st
 	}
@@ -442,8 +446,8 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 		if shown[st.id] == nil || len(st.Raises) > len(shown[st.id].Raises) {
 			return errStockChanged
 		}
-		p := dealer.NewPlan(st.body())
-		p.Line = &dealer.Line{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
+		p := planning.NewPlan(st.body())
+		p.Goods = &stock.Item{Label: st.Stock, Row: book.Row{Copy: book.Copy{ID: st.Item, Stone: st.Name}}}
 		p.Item = st.Item
 		p.Say("File the supplier declaration about", "Filed the supplier declaration about")
 		if err := p.Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", a.Supplier); err != nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -86,13 +86,13 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	}
 	reader := &answerReader{
 		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
-		materials: map[dealer.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
-		asked: map[dealer.PartPlace]bool{}, invoices: map[[2]string]*rowReply{},
+		materials: map[records.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
+		asked: map[records.PartPlace]bool{}, invoices: map[[2]string]*rowReply{},
 	}
 	for _, m := range materials {
 		reader.materials[m.id()] = m
 		for _, split := range m.splits { // a row about the whole is checked against a part
-			whole := dealer.PartPlace{Item: split.From, Line: m.stableLine}
+			whole := records.PartPlace{Item: split.From, Line: m.stableLine}
 			reader.materials[whole] = cmp.Or(reader.materials[whole], m)
 		}
 	}
@@ -149,11 +149,11 @@ type answerReader struct {
 	*Answer
 	shop      string
 	requests  map[string]storedRequest
-	materials map[dealer.PartPlace]*Material
+	materials map[records.PartPlace]*Material
 	replies   map[inquiry.Reference]*rowReply
 	order     []string      // the ids of the requests that have replies
 	spoiled   []inquiry.Row // with errors
-	asked     map[dealer.PartPlace]bool
+	asked     map[records.PartPlace]bool
 	invoices  map[[2]string]*rowReply // by the key of the number, and the material
 }
 
@@ -230,7 +230,7 @@ func (asked storedRow) fits(row inquiry.Row) bool {
 
 // spread gives each material its own reply or else that of its invoice, and collects the standing answers.
 func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
-	stated := map[dealer.PartPlace]*Statement{}
+	stated := map[records.PartPlace]*Statement{}
 	for _, id := range r.order {
 		var invoice *rowReply
 		for i, asked := range r.requests[id].Rows {
@@ -238,7 +238,7 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 			if reply != nil && reply.standing {
 				r.addStanding(standing, asked.Material, reply)
 			}
-			if asked.About == (dealer.PartPlace{}) {
+			if asked.About == (records.PartPlace{}) {
 				invoice = reply
 				r.invoices[[2]string{parse.Key(asked.Invoice), asked.Material}] = reply
 				continue
@@ -266,16 +266,16 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 // followSplits repeats each statement for what was split off its goods since the request, unless that has its own.
 // A statement about goods that only live on in such parts is replaced.
 func (r *answerReader) followSplits(materials []*Material) {
-	stated := map[dealer.PartPlace]*Statement{}
+	stated := map[records.PartPlace]*Statement{}
 	for _, st := range r.statements {
 		stated[st.id] = st
 	}
-	inStock, followed := map[dealer.PartPlace]bool{}, map[dealer.PartPlace]bool{}
+	inStock, followed := map[records.PartPlace]bool{}, map[records.PartPlace]bool{}
 	for _, m := range materials {
 		inStock[m.id()] = true
 		answered := stated[m.id()] != nil
 		for _, split := range m.splits {
-			whole := stated[dealer.PartPlace{Item: split.From, Line: m.stableLine}]
+			whole := stated[records.PartPlace{Item: split.From, Line: m.stableLine}]
 			if whole == nil || split.Entry < whole.size {
 				continue
 			}

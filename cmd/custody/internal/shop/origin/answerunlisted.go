@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -15,7 +15,7 @@ import (
 
 // coverUnlisted gives the goods in stock that the request did not list the reply on their invoice.
 func (r *answerReader) coverUnlisted(materials []*Material, file [sha256.Size]byte) {
-	stated := map[dealer.PartPlace]bool{}
+	stated := map[records.PartPlace]bool{}
 	for _, st := range r.statements {
 		stated[st.id] = true
 	}
@@ -25,7 +25,7 @@ func (r *answerReader) coverUnlisted(materials []*Material, file [sha256.Size]by
 		if m.Gone || !invoiceIsAnswered {
 			continue
 		}
-		lotWasListed := func(split book.Split) bool { return r.asked[dealer.PartPlace{Item: split.From, Line: m.stableLine}] }
+		lotWasListed := func(split book.Split) bool { return r.asked[records.PartPlace{Item: split.From, Line: m.stableLine}] }
 		wasListed := r.asked[m.id()] || slices.ContainsFunc(m.splits, lotWasListed)
 		if !wasListed && !stated[m.id()] {
 			r.statements = append(r.statements, &Statement{

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -55,11 +55,11 @@ func (r storedRequest) shopCode(own string) string {
 
 // storedRow is about one material, or about all that follow it up to the next such row.
 type storedRow struct {
-	About    dealer.PartPlace `json:"about,omitzero"` // zero for a whole invoice
-	Material string           `json:"material"`
-	Invoice  string           `json:"invoice,omitzero"`
-	Stock    string           `json:"stock,omitzero"`
-	Sale     SaleID           `json:"sale,omitzero"` // only in a request that was mailed
+	About    records.PartPlace `json:"about,omitzero"` // zero for a whole invoice
+	Material string            `json:"material"`
+	Invoice  string            `json:"invoice,omitzero"`
+	Stock    string            `json:"stock,omitzero"`
+	Sale     SaleID            `json:"sale,omitzero"` // only in a request that was mailed
 }
 
 type supplierEmail struct {
@@ -157,12 +157,12 @@ func (s *Suppliers) shopCode() string { return s.book.Party.String()[:inquiry.Sh
 
 // oncePerPurchase leaves out the parts of a lot that is asked about as a whole, since its answer reaches them too.
 func (s *Suppliers) oncePerPurchase(gaps []*Material) []*Material {
-	whole := map[dealer.PartPlace]bool{}
+	whole := map[records.PartPlace]bool{}
 	for _, m := range gaps {
-		whole[m.id()] = (m.ForCustomer || m.Gone) && m.member == ledger.PartyID{} && s.core.HasSeenLateNews()
+		whole[m.id()] = (m.ForCustomer || m.Gone) && m.member == ledger.PartyID{} && s.core.Records.HasSeenLateNews()
 	}
 	return slices.DeleteFunc(slices.Clone(gaps), func(m *Material) bool {
-		return slices.ContainsFunc(m.splits, func(split book.Split) bool { return whole[dealer.PartPlace{Item: split.From, Line: m.stableLine}] })
+		return slices.ContainsFunc(m.splits, func(split book.Split) bool { return whole[records.PartPlace{Item: split.From, Line: m.stableLine}] })
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -71,7 +71,7 @@ func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
 	for _, item := range items {
 		switch p := purchases[item]; {
 		case rows[item] == nil:
-			return fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, item)
+			return fault.New(business.UnknownItem, "", "%w: %s is not among your goods", business.ErrUnknown, item)
 		case p.WithMember() && b.Supplier+b.Day != "":
 			return fault.New(fault.Invalid, "",
 				"%s came from the member %s, as the ledger shows: leave it out, or give only invoice and files",
@@ -80,7 +80,7 @@ func (s *Suppliers) SetBought(items []ledger.ItemID, b Bought) error {
 	}
 	supplier := words.OneLine(b.Supplier)
 	if b.Action == nil {
-		_, b.Action = s.core.BeginAction(context.Background(), book.EditAction, "")
+		_, b.Action = s.core.Planner.BeginAction(context.Background(), book.EditAction, "")
 	}
 	edited := slices.Clone(items)
 	var replaced []string
@@ -148,7 +148,7 @@ func (s *Suppliers) Affected(items []ledger.ItemID, b Bought) (affected []ledger
 const Overwrites fault.Code = "overwrites"
 
 // Overwritten returns a warning for each supplier, invoice and date that SetBought would replace on the Affected goods.
-func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []dealer.Warning, err error) {
+func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []business.Warning, err error) {
 	purchases, err := s.supplierPurchases(items...)
 	counts := map[string]int{}
 	count := func(field, was, now string) {
@@ -164,7 +164,7 @@ func (s *Suppliers) Overwritten(items []ledger.ItemID, b Bought) (warnings []dea
 	}
 	for _, value := range slices.Backward(slices.Sorted(maps.Keys(counts))) {
 		text := "This replaces the " + value + " on " + telling.Count(counts[value], "item") + "."
-		warnings = append(warnings, dealer.Warning{Code: Overwrites, Message: text})
+		warnings = append(warnings, business.Warning{Code: Overwrites, Message: text})
 	}
 	return warnings, err
 }
@@ -204,7 +204,7 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 	if len(items) == 0 {
 		all, err = s.book.Trades(book.AllTrades)
 	} else {
-		all, err = s.core.TradesBehind(items)
+		all, err = s.core.Lineage.TradesBehind(items)
 	}
 	if err != nil {
 		return nil, err
@@ -223,7 +223,7 @@ func (s *Suppliers) supplierPurchases(items ...ledger.ItemID) (_ map[ledger.Item
 			purchases[t.Item] = t
 		}
 	}
-	inherited, err := s.core.InheritedPurchases(purchases, items...)
+	inherited, err := s.core.Lineage.InheritedPurchases(purchases, items...)
 	if len(inherited) == 0 || err != nil {
 		return purchases, err
 	}

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -23,7 +24,7 @@ import (
 const NoContraryAnswer fault.Code = "no-contrary-answer"
 
 // keptAnswers has the contrary answers of the book, by the material that they are about.
-type keptAnswers map[dealer.PartPlace][]book.ContraryAnswer
+type keptAnswers map[records.PartPlace][]book.ContraryAnswer
 
 func (s *Suppliers) keptAnswers() (keptAnswers, error) {
 	notes, err := book.JSONNotes[[]book.ContraryAnswer](s.book, book.ContraryAnswers)
@@ -36,7 +37,7 @@ func (s *Suppliers) keptAnswers() (keptAnswers, error) {
 	}
 	kept := keptAnswers{}
 	for subject, answers := range notes {
-		if place, err := dealer.ParsePartPlace(subject); err == nil && book.IsObjection(said[subject]) {
+		if place, err := records.ParsePartPlace(subject); err == nil && book.IsObjection(said[subject]) {
 			kept[place] = answers
 		}
 	}
@@ -45,10 +46,10 @@ func (s *Suppliers) keptAnswers() (keptAnswers, error) {
 
 // byLot returns the answers by the lot that their goods were split off. It has each answer once for a lot.
 func (k keptAnswers) byLot(splits book.Splits) keptAnswers {
-	byText := func(a, b dealer.PartPlace) int { return strings.Compare(a.String(), b.String()) }
+	byText := func(a, b records.PartPlace) int { return strings.Compare(a.String(), b.String()) }
 	lots := keptAnswers{}
 	for _, place := range slices.SortedFunc(maps.Keys(k), byText) {
-		lot := dealer.PartPlace{Item: splits.LotOf(place.Item), Line: place.Line}
+		lot := records.PartPlace{Item: splits.LotOf(place.Item), Line: place.Line}
 		for _, answer := range k[place] {
 			if !slices.ContainsFunc(lots[lot], func(other book.ContraryAnswer) bool { return sayTheSame(other, answer) }) {
 				lots[lot] = append(lots[lot], answer)
@@ -75,7 +76,7 @@ func sayTheSame(a, b book.ContraryAnswer) bool {
 }
 
 // keptOn returns the contrary answers that the book will have on a material after this answer.
-func (a *Answer) keptOn(place dealer.PartPlace) []book.ContraryAnswer {
+func (a *Answer) keptOn(place records.PartPlace) []book.ContraryAnswer {
 	if answers, isChanged := a.keep[place]; isChanged {
 		return answers
 	}
@@ -146,7 +147,7 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 		if len(items) > 0 && !slices.ContainsFunc(items, m.isIn) {
 			continue
 		}
-		for _, answer := range onLots[dealer.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
+		for _, answer := range onLots[records.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
 			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
 				Kind: answer.Kind, Countries: answer.Countries, Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,
 			}}
@@ -179,7 +180,7 @@ func (a *Answer) weighFinding(st Statement, m *Material) {
 	case !m.current:
 		a.Withheld = append(a.Withheld, Withheld{m, NotCompared, notComparedText})
 		return
-	case effect.Repeats || m.hasAnswer(dealer.ConcernOfAnswer(a.asKept(&st, m))):
+	case effect.Repeats || m.hasAnswer(unrecorded.ConcernOfAnswer(a.asKept(&st, m))):
 		a.Unchanged++
 	case obstacle != "":
 		a.Withheld = append(a.Withheld, Withheld{m, obstacle, why})
@@ -207,11 +208,11 @@ func (s *Suppliers) WhoContradicts(item ledger.ItemID) (string, error) {
 	}
 	var sources []ledger.ItemID
 	for subject, value := range said {
-		if place, err := dealer.ParsePartPlace(subject); err == nil && book.IsObjection(value) {
+		if place, err := records.ParsePartPlace(subject); err == nil && book.IsObjection(value) {
 			sources = append(sources, place.Item)
 		}
 	}
-	heirs, err := s.core.HeirsOfLots(sources)
+	heirs, err := s.core.Lineage.HeirsOfLots(sources)
 	if err != nil {
 		return "", err
 	}

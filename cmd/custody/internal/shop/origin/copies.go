@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -167,9 +168,9 @@ func AnswerRounds(answered []FiledCopy) (rounds [][]FiledCopy) {
 }
 
 // PlanAnswers plans one review for each copy of a round.
-func (s *Documents) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*dealer.Plan, err error) {
+func (s *Documents) PlanAnswers(ctx context.Context, answered []FiledCopy) (plans []*planning.Plan, err error) {
 	for _, c := range answered {
-		p, err := s.core.StartPlanAbout(ctx, dealer.Target{Item: wire.ItemID(c.Document.Item)})
+		p, err := s.core.StartPlanAbout(ctx, stock.Target{Item: wire.ItemID(c.Document.Item)})
 		if err != nil {
 			return nil, err
 		}

@@ -12,7 +12,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -62,7 +65,7 @@ type Document struct {
 }
 
 // PlanDocument plans the attestation of a document.
-func (s *Documents) PlanDocument(ctx context.Context, t dealer.Target, d Document) (*dealer.Plan, error) {
+func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document) (*planning.Plan, error) {
 	claims, err := d.ParseClaims()
 	if err != nil {
 		return nil, err
@@ -92,7 +95,7 @@ func (s *Documents) PlanDocument(ctx context.Context, t dealer.Target, d Documen
 	}
 	body := d.body(p, claims)
 	p.SetBody(body)
-	if d.File != nil && p.Fetched() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
+	if d.File != nil && p.Record() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
 		p.Change().File = new(book.BaseNamed(*d.File))
 	}
 	if err := s.core.FitRules(ctx, body); err != nil {
@@ -107,7 +110,7 @@ func (s *Documents) PlanDocument(ctx context.Context, t dealer.Target, d Documen
 	if err := s.checkFinding(ctx, p, body); err != nil {
 		return nil, err
 	}
-	checkDrawn(p, d, subjectOf(p.Fetched(), d.Part, d.Line))
+	checkDrawn(p, d, subjectOf(p.Record(), d.Part, d.Line))
 	s.warnIfFiled(ctx, p, body)
 	s.describeDocument(p, d, body)
 	if !s.noteWhoIsTold(ctx, p, body) {
@@ -117,10 +120,10 @@ func (s *Documents) PlanDocument(ctx context.Context, t dealer.Target, d Documen
 }
 
 // noteIfStranger tells a business that its document will be unconfirmed. It says nothing if a node cannot tell.
-func (s *Documents) noteIfStranger(ctx context.Context, p *dealer.Plan, kind custodyv1.DocumentKind) {
-	view := p.Line.View
+func (s *Documents) noteIfStranger(ctx context.Context, p *planning.Plan, kind custodyv1.DocumentKind) {
+	view := p.Goods.View
 	if len(view.GetWithin()) > 0 {
-		piece, err := s.core.FetchWhole(ctx, p.Item, view)
+		piece, err := s.core.Records.FetchWhole(ctx, p.Item, view)
 		if err != nil {
 			return
 		}
@@ -141,26 +144,26 @@ func (s *Documents) noteIfStranger(ctx context.Context, p *dealer.Plan, kind cus
 // FiledBefore is the code of the warning that the business has filed the same document on the same goods.
 const FiledBefore fault.Code = "filed-before"
 
-func (s *Documents) warnIfFiled(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) {
+func (s *Documents) warnIfFiled(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) {
 	subject := func(a *custodyv1.Attest) ledger.ItemID { return cmp.Or(wire.ItemID(a.Part), wire.ItemID(a.Item)) }
-	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
+	for _, f := range s.filingsAbout(ctx, p.Record()) {
 		same := f.Kind == body.Kind && f.BillLine == body.BillLine && slices.Equal(f.DocumentSha256, body.DocumentSha256)
-		if same && f.By == s.book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Fetched(), f.ID) {
-			p.Warn(dealer.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
+		if same && f.By == s.book.Party && subject(f.Attest) == subject(body) && !withdrew(p.Record(), f.ID) {
+			p.Warn(business.Warning{Code: FiledBefore, Routine: true, Message: fmt.Sprintf(
 				"You have filed this document here already, in event %s. This files it a second time.", f.ID)})
 			return
 		}
 	}
 }
 
-func withdrew(f *dealer.Fetched, attestation ledger.EventID) bool {
+func withdrew(f *records.Record, attestation ledger.EventID) bool {
 	return slices.ContainsFunc(f.History, func(entry client.Entry) bool {
 		body, _ := entry.Event.Body.(*custodyv1.AttestWithdraw)
 		return slices.Equal(body.GetAttestation(), attestation[:])
 	})
 }
 
-func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
+func (d Document) body(p *planning.Plan, claims []*custodyv1.ClaimMade) *custodyv1.Attest {
 	item := p.Item
 	body := &custodyv1.Attest{
 		Item: item[:], BillLine: d.Line, Kind: d.Kind, DocumentSha256: d.SHA256, Claims: claims,
@@ -182,14 +185,14 @@ func (d Document) body(p *dealer.Plan, claims []*custodyv1.ClaimMade) *custodyv1
 }
 
 // readCultivation takes "farmed in" or "grown in" off the countries. Those of cultured pearls need no such words.
-func (s *Documents) readCultivation(ctx context.Context, p *dealer.Plan, d *Document) error {
+func (s *Documents) readCultivation(ctx context.Context, p *planning.Plan, d *Document) error {
 	kind, countries := typedgoods.CutCultivation(d.Countries)
 	if kind != 0 && d.OriginKind != 0 && kind != d.OriginKind {
 		return fault.New(fault.Invalid, "countries", "the kind of origin is given twice; name only the countries here")
 	}
 	d.OriginKind = cmp.Or(kind, d.OriginKind)
 	d.Countries = countries
-	m := p.Line.View.GetMatter()
+	m := p.Goods.View.GetMatter()
 	if m == nil || d.OriginKind != 0 || countries == "" || d.Part != (ledger.ItemID{}) {
 		return nil
 	}
@@ -232,8 +235,8 @@ func DocumentNumber(text string) string {
 	return cmp.Or(number, text) // punctuation alone is refused, not dropped
 }
 
-func (s *Documents) describeDocument(p *dealer.Plan, d Document, body *custodyv1.Attest) {
-	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + dealer.OnLine(d.Line)
+func (s *Documents) describeDocument(p *planning.Plan, d Document, body *custodyv1.Attest) {
+	kind := strings.ReplaceAll(words.Of(d.Kind), "-", " ") + " about" + planning.OnLine(d.Line)
 	p.Claims = format.ClaimsText(body.Claims)
 	p.Say("File the "+kind, "Filed the "+kind, "for", p.Claims)
 	if body.Number != "" && body.Number != d.Number {
@@ -253,20 +256,20 @@ func (s *Documents) describeDocument(p *dealer.Plan, d Document, body *custodyv1
 		}
 		readers := s.core.Reader().Choose(
 			"Every association, every later owner and whoever downloads the record behind a QR code", "Whoever gets a proof")
-		p.Warn(dealer.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
+		p.Warn(business.Warning{Code: SupplierPublished, Field: "issuer", Routine: true, Message: fmt.Sprintf(
 			"This publishes %q on the ledger, for good. %s can read it. To keep a supplier private, %s.", published, readers, remedy)})
 	}
 }
 
 // fileOnPiece moves a document about a set item to the outermost piece around it, whose later owners then see it.
-func (s *Documents) fileOnPiece(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) error {
-	if len(p.Line.View.GetWithin()) == 0 {
+func (s *Documents) fileOnPiece(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
+	if len(p.Goods.View.GetWithin()) == 0 {
 		return nil
 	}
 	if possible, err := s.core.OnVersion3(ctx); !possible {
 		return err
 	}
-	piece, err := s.core.FetchWhole(ctx, p.Item, p.Line.View)
+	piece, err := s.core.Records.FetchWhole(ctx, p.Item, p.Goods.View)
 	if err != nil || piece.ID == p.Item {
 		return err
 	}
@@ -279,7 +282,7 @@ func (s *Documents) fileOnPiece(ctx context.Context, p *dealer.Plan, body *custo
 }
 
 // checkDrawn sets the obstacle if the goods take more of a document than they weigh, or than it covers.
-func checkDrawn(p *dealer.Plan, d Document, subject documentSubject) {
+func checkDrawn(p *planning.Plan, d Document, subject documentSubject) {
 	drawn := d.Drawn.GetMicrograms()
 	weight := func(micrograms uint64) string { return telling.Weight(micrograms, subject.material) }
 	switch own := subject.micrograms; {
@@ -351,20 +354,20 @@ type DocumentWithdrawal struct {
 const WithdrawnLate fault.Code = "withdrawn-late"
 
 // findFiling returns the item that a document was filed on: the plan's own, a part, or what they were made of.
-func (s *Documents) findFiling(ctx context.Context, p *dealer.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
-	for _, f := range s.filingsAbout(ctx, p.Fetched()) {
+func (s *Documents) findFiling(ctx context.Context, p *planning.Plan, filing ledger.EventID) (item ledger.ItemID, usedUp bool) {
+	for _, f := range s.filingsAbout(ctx, p.Record()) {
 		if f.ID == filing {
-			return wire.ItemID(f.Item), p.Line.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+			return wire.ItemID(f.Item), p.Goods.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
 		}
 	}
-	if g, _ := dealer.Entries(ctx, s.core.Client, p.Item); g != nil {
+	if g, _ := records.Entries(ctx, s.core.Client, p.Item); g != nil {
 		if a := g.Attestation(filing); a != nil {
 			return a.Item.ID, a.Item.EndedBy != nil
 		}
 		return p.Item, false
 	}
-	for _, source := range s.core.SourcesOf(ctx, p.Fetched()) {
-		f, _ := s.core.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
+	for _, source := range s.core.Lineage.SourcesOf(ctx, p.Record()) {
+		f, _ := s.core.Records.Fetch(ctx, source, nil, wire.NestingMax) // nil if it is not shown
 		if f != nil && slices.ContainsFunc(f.History, func(e client.Entry) bool { return e.Event.ID == filing }) {
 			return source, f.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
 		}
@@ -373,7 +376,7 @@ func (s *Documents) findFiling(ctx context.Context, p *dealer.Plan, filing ledge
 }
 
 // PlanDocumentWithdrawal plans the withdrawal of an attestation.
-func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target, w DocumentWithdrawal) (*dealer.Plan, error) {
+func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t stock.Target, w DocumentWithdrawal) (*planning.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
@@ -382,7 +385,7 @@ func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target,
 	p.Text += " Whatever relied on it shows that."
 	filedOn, usedUp := s.findFiling(ctx, p, w.Attestation)
 	if usedUp && w.Reason == custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE {
-		p.Warn(dealer.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
+		p.Warn(business.Warning{Code: WithdrawnLate, Routine: true, Message: "The document is on goods that were split or worked on since. " +
 			"Readers of a proof file cannot see when it was withdrawn, so they get a warning" +
 			s.core.Reader().Choose(" until the associations dismiss it.", ".")})
 	}
@@ -395,13 +398,13 @@ func (s *Documents) PlanDocumentWithdrawal(ctx context.Context, t dealer.Target,
 }
 
 // withdrawRefiled adds the withdrawals of the copies that corrections have filed of the business's supplier's answer.
-func (s *Documents) withdrawRefiled(ctx context.Context, p *dealer.Plan, w DocumentWithdrawal) error {
+func (s *Documents) withdrawRefiled(ctx context.Context, p *planning.Plan, w DocumentWithdrawal) error {
 	filings, err := s.book.FiledAnswers()
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(filings, func(f book.FiledAnswer) bool { return f.Event == w.Attestation }) {
-		for _, f := range s.filingsAbout(ctx, p.Fetched()) { // only the book of its author can find the copies
+		for _, f := range s.filingsAbout(ctx, p.Record()) { // only the book of its author can find the copies
 			if f.ID == w.Attestation && f.Issuer == "" && f.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION {
 				p.Note("If a correction of the karat has filed this answer again, take that copy back too.")
 			}

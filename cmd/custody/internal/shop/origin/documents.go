@@ -7,11 +7,11 @@ import (
 
 // Documents plans events about documents.
 type Documents struct {
-	core *dealer.Service
+	core *dealer.Core
 	book *book.Book
 }
 
 // NewDocuments returns the service of a business.
-func NewDocuments(core *dealer.Service) *Documents {
+func NewDocuments(core *dealer.Core) *Documents {
 	return &Documents{core: core, book: core.Book}
 }

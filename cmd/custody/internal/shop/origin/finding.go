@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -29,7 +31,7 @@ type documentSubject struct {
 }
 
 // subjectOf returns the item, a part that is set in it, or a line of either. f may be nil.
-func subjectOf(f *dealer.Fetched, part ledger.ItemID, line uint32) documentSubject {
+func subjectOf(f *records.Record, part ledger.ItemID, line uint32) documentSubject {
 	if part != (ledger.ItemID{}) {
 		f = findPart(f, part)
 	}
@@ -43,7 +45,7 @@ func subjectOf(f *dealer.Fetched, part ledger.ItemID, line uint32) documentSubje
 	return documentSubject{f.Goods.Material, f.Goods.Mass.GetMicrograms()}
 }
 
-func findPart(f *dealer.Fetched, id ledger.ItemID) *dealer.Fetched {
+func findPart(f *records.Record, id ledger.ItemID) *records.Record {
 	if f == nil || f.ID == id {
 		return f
 	}
@@ -56,19 +58,19 @@ func findPart(f *dealer.Fetched, id ledger.ItemID) *dealer.Fetched {
 }
 
 // previewDocument returns the effect of a document on an item, which is nil if the node does not show it.
-func (s *Documents) previewDocument(ctx context.Context, item *dealer.Fetched, body *custodyv1.Attest) (summary.Effect, error) {
+func (s *Documents) previewDocument(ctx context.Context, item *records.Record, body *custodyv1.Attest) (summary.Effect, error) {
 	subject := findPart(item, cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item)))
 	if subject == nil {
 		return summary.Preview(body), nil
 	}
 	// Only the record has the earlier documents.
-	found, err := s.core.Summarize(ctx, item, provenance.Stated(body) != rules.Source{})
+	found, err := s.core.Records.Summarize(ctx, item, provenance.Stated(body) != rules.Source{})
 	if err != nil {
 		return summary.Effect{}, err
 	}
 	var parts []summary.Part
 	for i, place := range found.Places {
-		if place == (dealer.PartPlace{Item: subject.ID, Line: body.BillLine}) ||
+		if place == (records.PartPlace{Item: subject.ID, Line: body.BillLine}) ||
 			body.BillLine == 0 && findPart(subject, place.Item) != nil {
 			parts = append(parts, found.Parts[i])
 		}
@@ -78,11 +80,11 @@ func (s *Documents) previewDocument(ctx context.Context, item *dealer.Fetched, b
 
 // checkFinding warns of a document that contradicts the record or an earlier document. If the rules in force refuse
 // it for that, it returns their refusal, with the vote that is needed.
-func (s *Documents) checkFinding(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) error {
+func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
 	if body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE || p.Obstacle != nil {
 		return nil
 	}
-	effect, err := s.previewDocument(ctx, p.Fetched(), body)
+	effect, err := s.previewDocument(ctx, p.Record(), body)
 	found := DescribeEffect(effect)
 	if err != nil || found == "" {
 		return err
@@ -97,7 +99,7 @@ func (s *Documents) checkFinding(ctx context.Context, p *dealer.Plan, body *cust
 	case err != nil && fault.CodeOf(err) != account.OldRules:
 		return err
 	case err != nil && otherSource && (len(effect.Record.Countries) > 0 || effect.Record.Producer != ""):
-		return &dealer.Refusal{
+		return &business.Refusal{
 			Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found},
 			Fault:   fault.New(account.OldRules, "", "%w", err),
 		}
@@ -105,7 +107,7 @@ func (s *Documents) checkFinding(ctx context.Context, p *dealer.Plan, body *cust
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) ||
 		effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
-	p.Warn(dealer.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
+	p.Warn(business.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -99,8 +99,8 @@ func (s *Suppliers) Unsupplied(material string, itemsMax int) ([]*Material, erro
 	c := choice{supplier: new(""), material: material, gaps: true}
 	items, err := s.items(c)
 	if len(items) > itemsMax && err == nil {
-		var first *dealer.Table
-		if first, err = s.core.Table(dealer.TableQuery{Query: dealer.Query{Limit: itemsMax}, Items: items}); err == nil {
+		var first *stock.Table
+		if first, err = s.core.Stock.Table(stock.TableQuery{Query: stock.Query{Limit: itemsMax}, Items: items}); err == nil {
 			items = items[:0]
 			for _, row := range first.Rows {
 				items = append(items, row.ID)
@@ -115,13 +115,13 @@ func (s *Suppliers) Unsupplied(material string, itemsMax int) ([]*Material, erro
 
 // Questioned returns the stops and warnings of a supplier's goods, or for "" of all own goods, the most serious first.
 // An origin that is no gap may still be in question. It asks no node.
-func (s *Suppliers) Questioned(supplier string) ([]dealer.ConcernGroup, error) {
+func (s *Suppliers) Questioned(supplier string) ([]stock.ConcernGroup, error) {
 	c, err := s.choose(supplier, choice{concerned: true})
 	if err != nil {
 		return nil, err
 	}
 	materials, err := s.materials(c)
-	return dealer.GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
+	return stock.GroupConcerns(materials, func(m *Material) (string, []telling.Concern) { return m.Stock, m.Concerns }), err
 }
 
 // countGaps counts the chosen materials by supplier.

@@ -8,7 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -68,20 +71,20 @@ type Material struct {
 	shares        []declaration.Share
 	part          *summary.Part // nil until loadParts
 
-	reach         *dealer.Reach // of a filing on its item; nil if that is only the item
-	lot           *dealer.Reach // of the lot that it was split off, if the business registered that
-	lacksLateNews bool          // it is gone, and the nodes pass on no late news
-	refused       string        // see refusedNote
+	reach         *lineage.Reach // of a filing on its item; nil if that is only the item
+	lot           *lineage.Reach // of the lot that it was split off, if the business registered that
+	lacksLateNews bool           // it is gone, and the nodes pass on no late news
+	refused       string         // see refusedNote
 }
 
 // id identifies the material in notes and requests, also after an earlier line is removed.
-func (m *Material) id() dealer.PartPlace {
-	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.stableLine}
+func (m *Material) id() records.PartPlace {
+	return records.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.stableLine}
 }
 
 // place is where the summary has the material.
-func (m *Material) place() dealer.PartPlace {
-	return dealer.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
+func (m *Material) place() records.PartPlace {
+	return records.PartPlace{Item: cmp.Or(m.Part, m.Item), Line: m.Line}
 }
 
 // loadParts gives materials the parts of their summaries, which are too large to keep in memory for a whole stock.
@@ -93,7 +96,7 @@ func (s *Suppliers) loadParts(ctx context.Context, materials []*Material) error 
 			gone = append(gone, m)
 		}
 	}
-	summaries, err := s.core.Summaries(slices.Compact(items)...)
+	summaries, err := s.core.Records.Summaries(slices.Compact(items)...)
 	if err != nil {
 		return err
 	}
@@ -112,7 +115,7 @@ func (s *Suppliers) loadParts(ctx context.Context, materials []*Material) error 
 
 // materialsOf returns the materials of some items, whoever owns them now, without their purchases.
 func (s *Suppliers) materialsOf(items ...ledger.ItemID) ([]*Material, error) {
-	noted, err := s.core.NotedConcerns()
+	noted, err := s.core.Unrecorded.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +158,7 @@ func (l *materialLister) list(items []ledger.ItemID, own bool) (found []*Materia
 		if err == nil && len(rows) > 0 {
 			err = l.load(rows, own)
 		}
-		summaries, summariesErr := l.core.SummariesOf(rows)
+		summaries, summariesErr := l.core.Records.SummariesOf(rows)
 		if err := cmp.Or(err, summariesErr); err != nil {
 			return nil, err
 		}
@@ -208,14 +211,14 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 }
 
 // add appends the materials of an item.
-func (l *materialLister) add(all []*Material, line *book.Row, found *dealer.ItemSummary) []*Material {
+func (l *materialLister) add(all []*Material, line *book.Row, found *records.Summary) []*Material {
 	label := l.core.RowLabel(line)
-	order := dealer.NumberKey(line)
+	order := stock.NumberKey(line)
 	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
 	concerns := found.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
-	dealer.ApplyCorrections(found.Summary, concerns.Filter(func(c summary.Concern) bool {
-		return c.Code == summary.CorrectedInBook && !dealer.IsFigure(c.Changes[0])
+	unrecorded.ApplyCorrections(found.Summary, concerns.Filter(func(c summary.Concern) bool {
+		return c.Code == summary.CorrectedInBook && !unrecorded.IsFigure(c.Changes[0])
 	}))
 	for i, part := range found.Parts {
 		place := found.Places[i]
@@ -268,7 +271,7 @@ func (m *Material) noted(notes map[string]string) string {
 	}
 	note := notes[m.id().String()]
 	for _, split := range m.splits {
-		note = cmp.Or(note, notes[dealer.PartPlace{Item: split.From, Line: m.stableLine}.String()])
+		note = cmp.Or(note, notes[records.PartPlace{Item: split.From, Line: m.stableLine}.String()])
 	}
 	return note
 }

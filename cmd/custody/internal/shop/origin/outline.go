@@ -107,12 +107,12 @@ func (g *group) eachPart(visit func(part int, figures []int64)) {
 
 // groups returns the outlines of the business's own goods. It asks no node.
 func (s *Suppliers) groups() ([]*group, error) {
-	noted, err := s.core.NotedConcerns()
+	noted, err := s.core.Unrecorded.NotedConcerns()
 	if err != nil {
 		return nil, err
 	}
 	stored := s.newLister(nil)
-	live, err := s.core.BuildModel(book.Outlines, stored.onVersion4, func(items []ledger.ItemID) (func(*book.Tx), error) {
+	live, err := s.core.Stock.BuildModel(book.Outlines, stored.onVersion4, func(items []ledger.ItemID) (func(*book.Tx), error) {
 		materials, err := stored.listOwn(items)
 		return func(t *book.Tx) {
 			for ofItem := range byItem(materials) {
@@ -183,7 +183,7 @@ func (s *Suppliers) materials(c choice) ([]*Material, error) {
 }
 
 func (s *Suppliers) materialsAmong(items []ledger.ItemID, c choice) (chosen []*Material, err error) {
-	noted, notedErr := s.core.NotedConcerns()
+	noted, notedErr := s.core.Unrecorded.NotedConcerns()
 	all, err := s.newLister(noted).listOwn(items)
 	for ofItem := range byItem(all) {
 		o, _ := outlineOf(ofItem)

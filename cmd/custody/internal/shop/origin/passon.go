@@ -12,7 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -55,9 +56,9 @@ type source struct {
 }
 
 type sourcePart struct {
-	About    dealer.PartPlace `json:"about"`
-	Material string           `json:"material"`
-	Gap      bool             `json:"gap,omitzero"`
+	About    records.PartPlace `json:"about"`
+	Material string            `json:"material"`
+	Gap      bool              `json:"gap,omitzero"`
 }
 
 // NewsMark changes whenever PassOn may have another result for the same questions.
@@ -189,7 +190,7 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 	if _, known := t.madeOf[sale.Item]; !known { // the goods are as they were bought, or another computer sold them
 		t.madeOf[sale.Item] = []ledger.ItemID{sale.Item}
 		if rows, _ := t.book.Rows(book.WithID(sale.Item)); len(rows) > 0 && (len(t.purchases[sale.Item]) == 0 || len(rows[0].View.GetMatter().GetChildren()) > 0) {
-			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], t.core.SourcesOf(ctx, t.core.WithParts(rows[0].Copy, 0))...)
+			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], t.core.Lineage.SourcesOf(ctx, t.core.Records.WithParts(rows[0].Copy, 0))...)
 		}
 	}
 	for _, item := range append(t.madeOf[sale.Item], sale.Item) {
@@ -234,7 +235,7 @@ func (t *tracer) check(ctx context.Context, all []*source, daily map[*source]boo
 			items = append(items, from.Item)
 		}
 		rows, rowsErr := t.book.RowsByID(items)
-		today, _, err := t.core.FreshSummaries(ctx, nil, slices.Collect(maps.Keys(rows))...)
+		today, _, err := t.core.Records.FreshSummaries(ctx, nil, slices.Collect(maps.Keys(rows))...)
 		if err := cmp.Or(rowsErr, err); err != nil {
 			return err
 		}
@@ -250,13 +251,13 @@ func (t *tracer) check(ctx context.Context, all []*source, daily map[*source]boo
 
 // deliveredParts leaves out what the business has added to a purchased item.
 func (t *tracer) deliveredParts(row *book.Row, s *summary.Summary, p book.Trade) (parts []sourcePart) {
-	places := t.core.WithParts(row.Copy, 0).Places()
-	placed := slices.EqualFunc(places, s.Parts, func(at dealer.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
+	places := t.core.Records.WithParts(row.Copy, 0).Places()
+	placed := slices.EqualFunc(places, s.Parts, func(at records.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
 	for i, part := range s.Parts {
 		const beyondBill = 1 << 16 // gives each part a place of its own
-		at := dealer.PartPlace{Item: row.ID, Line: uint32(beyondBill + i)}
+		at := records.PartPlace{Item: row.ID, Line: uint32(beyondBill + i)}
 		if placed {
-			at = dealer.PartPlace{Item: places[i].Item, Line: t.numbers.Removed(places[i].Item).Stable(places[i].Line)}
+			at = records.PartPlace{Item: places[i].Item, Line: t.numbers.Removed(places[i].Item).Stable(places[i].Line)}
 		}
 		added := at.Item != row.ID || int(at.Line) > len(row.View.GetRegistration().GetBill())
 		if p.WithMember() {
@@ -305,7 +306,7 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 	numbers, numbersErr := s.book.NotesAbout(book.SupplierStock, items)
 	said, saidErr := s.book.Notes(book.SupplierSaid)
 	states, err := s.book.Notes(supplierStateNote)
-	seen, inStock := map[dealer.PartPlace]bool{}, map[ledger.ItemID]bool{}
+	seen, inStock := map[records.PartPlace]bool{}, map[ledger.ItemID]bool{}
 	for _, from := range sources {
 		row, purchase := rows[from.Item], purchases[from.Purchase]
 		if row == nil || purchase.Name == "" {
@@ -333,7 +334,7 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 func (s *Suppliers) asDelivered(row *book.Row, p sourcePart) *Material {
 	m := &Material{
 		Item: row.ID, Stock: s.core.RowLabel(row), Name: p.Material, ForCustomer: true, stableLine: p.About.Line,
-		order: dealer.NumberKey(row), asked: true, gap: true, shares: make([]declaration.Share, 1), goods: format.Name(row.Goods),
+		order: stock.NumberKey(row), asked: true, gap: true, shares: make([]declaration.Share, 1), goods: format.Name(row.Goods),
 	}
 	if p.About.Item != row.ID {
 		m.Part = p.About.Item

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -16,7 +16,7 @@ const NeedsPublicIssuer fault.Code = "needs-public-issuer"
 
 // hideSupplier replaces the issuer and number of a commercial document with commitments, where the rules
 // permit it. Such a document supports its claims only as stated.
-func (s *Documents) hideSupplier(ctx context.Context, p *dealer.Plan, d Document, body *custodyv1.Attest) error {
+func (s *Documents) hideSupplier(ctx context.Context, p *planning.Plan, d Document, body *custodyv1.Attest) error {
 	if d.Publish || !vocabulary.IsCommercial(d.Kind) || d.Quantity != nil || d.Issuer+d.Number == "" {
 		return nil
 	}

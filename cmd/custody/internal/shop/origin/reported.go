@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -23,7 +23,7 @@ type ReportedOrigin struct {
 }
 
 // ReportedOrigins returns those of an item and of what is set in it.
-func ReportedOrigins(item ledger.ItemID, found *dealer.ItemSummary) (all []ReportedOrigin) {
+func ReportedOrigins(item ledger.ItemID, found *records.Summary) (all []ReportedOrigin) {
 	for i, part := range found.Parts {
 		at := slices.IndexFunc(part.Origins, func(o summary.Origin) bool { return o.Recorded != nil })
 		if at < 0 {
@@ -57,7 +57,7 @@ func (s *Suppliers) Objections(ids []ledger.ItemID) ([]Objection, error) {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(said)), book.IsObjection) { // the usual case needs no look at the goods
 		return all, err
 	}
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return nil, err
 	}

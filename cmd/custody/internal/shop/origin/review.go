@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -47,7 +50,7 @@ type filing struct {
 }
 
 // PlanReview plans confirming or denying a filed copy. It never plans one that it could not read.
-func (s *Documents) PlanReview(ctx context.Context, t dealer.Target, r Review) (*dealer.Plan, error) {
+func (s *Documents) PlanReview(ctx context.Context, t stock.Target, r Review) (*planning.Plan, error) {
 	accreditation, err := s.ownAccreditation(ctx)
 	if err != nil {
 		return nil, err
@@ -60,7 +63,7 @@ func (s *Documents) PlanReview(ctx context.Context, t dealer.Target, r Review) (
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.core.StartPlanAbout(ctx, dealer.Target{Item: wire.ItemID(f.Item)})
+	p, err := s.core.StartPlanAbout(ctx, stock.Target{Item: wire.ItemID(f.Item)})
 	if err != nil {
 		return nil, err
 	}
@@ -80,35 +83,35 @@ func (s *Documents) ownAccreditation(ctx context.Context) (*custodyv1.Accreditat
 	accreditation := own.Party.GetAccreditation()
 	if accreditation == nil || accreditation.RevokedIndex != 0 {
 		const what = "Only an accredited issuer confirms or denies a document, and this business is not accredited."
-		return nil, dealer.NewRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
+		return nil, business.NewRefusal(&client.Refused{Reason: ledger.NotAccredited, Message: what}, fault.Invalid, what)
 	}
 	return accreditation, nil
 }
 
-func (r Review) describe(p *dealer.Plan, f filing, name string) {
+func (r Review) describe(p *planning.Plan, f filing, name string) {
 	verb, past := "Confirm", "Confirmed"
 	if r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_DENIED {
 		verb, past = "Deny", "Denied"
 	}
-	document := words.Join(" ", "the", vocabulary.Word(f.Kind), f.Number, "about", p.Line.Label)
+	document := words.Join(" ", "the", vocabulary.Word(f.Kind), f.Number, "about", p.Goods.Label)
 	p.Title = verb + " " + document
 	p.Question = p.Title + "?"
 	p.Text = past + " " + document + "."
 	details := words.After("; treatments: ", telling.TreatmentWords(f.Treatments.GetCodes())) + words.After("; producer: ", f.Producer)
-	p.Warn(dealer.Warning{Code: dealer.PublicWord, Routine: true, Message: fmt.Sprintf(
+	p.Warn(business.Warning{Code: business.PublicWord, Routine: true, Message: fmt.Sprintf(
 		"You answer as %s, for good. Its filer %s%s. The file has SHA-256 %x.", name, format.EventText(f.Attest), details, f.DocumentSha256)})
 	switch {
 	case f.Own:
-		p.Warn(dealer.Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
+		p.Warn(business.Warning{Code: OtherIssuer, Message: "Its filer says that it issued this document itself."})
 	case f.Issuer == "":
-		p.Warn(dealer.Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
+		p.Warn(business.Warning{Code: OtherIssuer, Message: "The copy keeps its issuer private, so it may not be about a document of yours."})
 	case !provenance.NamesIssuer(f.Issuer, name):
-		p.Warn(dealer.Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
+		p.Warn(business.Warning{Code: OtherIssuer, Message: fmt.Sprintf("The copy names %q as its issuer, and you are accredited as %q. "+
 			"Readers will be told that the answer is not its issuer's.", f.Issuer, name)})
 	}
 	if r.OriginalSHA256 != nil && !bytes.Equal(r.OriginalSHA256, f.DocumentSha256) &&
 		r.Outcome == custodyv1.ReviewOutcome_REVIEW_OUTCOME_CONFIRMED {
-		p.Warn(dealer.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
+		p.Warn(business.Warning{Code: OtherDocument, Field: "file", Message: "The filed copy is not the same file as yours."})
 	}
 }
 
@@ -133,14 +136,14 @@ func (r Review) choose(all []filing, me ledger.PartyID, kinds []custodyv1.Docume
 
 // filingsFor returns the documents in a bundle or, without one, those about an item. A bundle need not be
 // verified: an event's id is its hash, and the ledger refuses the review of an id that it does not have.
-func (s *Documents) filingsFor(ctx context.Context, t dealer.Target, file []byte) (all []filing, err error) {
+func (s *Documents) filingsFor(ctx context.Context, t stock.Target, file []byte) (all []filing, err error) {
 	if file == nil {
 		p, err := s.core.StartPlanAbout(ctx, t)
 		if err != nil {
 			return nil, err
 		}
-		all = s.filingsAbout(ctx, p.Fetched())
-		if !p.Line.View.GetConfidential() {
+		all = s.filingsAbout(ctx, p.Record())
+		if !p.Goods.View.GetConfidential() {
 			return all, nil
 		}
 		copies, err := s.core.Client.Copies(ctx) // the history lacks those of earlier owners
@@ -167,7 +170,7 @@ func (s *Documents) filingsFor(ctx context.Context, t dealer.Target, file []byte
 }
 
 // filingsAbout returns the documents that the node shows on an item, which may be nil, and those about it on its pieces.
-func (s *Documents) filingsAbout(ctx context.Context, item *dealer.Fetched) (all []filing) {
+func (s *Documents) filingsAbout(ctx context.Context, item *records.Record) (all []filing) {
 	for f, depth := item, 0; f != nil && depth <= wire.NestingMax; depth++ {
 		for _, entry := range f.History {
 			if body, ok := entry.Event.Body.(*custodyv1.Attest); ok && (f == item || wire.ItemID(body.Part) == item.ID) {
@@ -177,7 +180,7 @@ func (s *Documents) filingsAbout(ctx context.Context, item *dealer.Fetched) (all
 		if len(f.View.Within) == 0 {
 			break
 		}
-		f, _ = s.core.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
+		f, _ = s.core.Records.Fetch(ctx, wire.ItemID(f.View.Within), nil, wire.NestingMax) // nil if the piece is not shown
 	}
 	return all
 }

@@ -10,7 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -53,11 +56,11 @@ func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, suppl
 			registered = append(registered, item)
 		}
 	}
-	reach, err := s.core.ReachOf(registered...)
+	reach, err := s.core.Lineage.ReachOf(registered...)
 	if err != nil {
 		return nil, "", err
 	}
-	lateNews := s.core.HasSeenLateNews()
+	lateNews := s.core.Records.HasSeenLateNews()
 	for _, m := range materials {
 		if m.Part == (ledger.ItemID{}) {
 			m.reach = reach[m.Item]
@@ -71,8 +74,8 @@ func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, suppl
 }
 
 // goneMaterials returns those of the items on which a filing counts for more than the business's own goods.
-func (s *Suppliers) goneMaterials(reach map[ledger.ItemID]*dealer.Reach) (gone []*Material, err error) {
-	lots := map[ledger.ItemID]*dealer.Reach{}
+func (s *Suppliers) goneMaterials(reach map[ledger.ItemID]*lineage.Reach) (gone []*Material, err error) {
+	lots := map[ledger.ItemID]*lineage.Reach{}
 	for _, r := range reach {
 		for _, item := range r.Lot {
 			if len(r.Sold) > 0 || r.Worked {
@@ -92,7 +95,7 @@ func (s *Suppliers) goneMaterials(reach map[ledger.ItemID]*dealer.Reach) (gone [
 	if err == nil {
 		err = l.load(rows, true)
 	}
-	summaries, summariesErr := s.core.SummariesOf(rows)
+	summaries, summariesErr := s.core.Records.SummariesOf(rows)
 	if err := cmp.Or(amendedErr, err, summariesErr); err != nil {
 		return nil, err
 	}
@@ -115,12 +118,12 @@ func (s *Suppliers) loadGoneParts(ctx context.Context, materials []*Material) er
 		m.current = false
 		byItem[m.Item] = append(byItem[m.Item], m)
 	}
-	today, _, err := s.core.FreshSummaries(ctx, nil, slices.Collect(maps.Keys(byItem))...)
+	today, _, err := s.core.Records.FreshSummaries(ctx, nil, slices.Collect(maps.Keys(byItem))...)
 	filings, filingsErr := s.book.FiledAnswers()
 	refused, refusedErr := s.book.Notes(refusedNote)
-	answered := map[dealer.PartPlace]bool{}
+	answered := map[records.PartPlace]bool{}
 	for _, f := range filings {
-		place := dealer.PartPlace{Item: cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item)), Line: f.Attest.BillLine}
+		place := records.PartPlace{Item: cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item)), Line: f.Attest.BillLine}
 		answered[place] = answered[place] || !f.Withdrawn && f.Attest.Part == nil
 	}
 	for item, found := range today {
@@ -155,16 +158,16 @@ func (a *Answer) obstacleToGone(st *Statement, m *Material) (fault.Code, string)
 
 // findDivided marks the lots for which an answer cannot hold as a whole, because a part that the business still owns
 // has an origin of its own. The sold goods of such a lot get no origin.
-func (a *Answer) findDivided(materials []*Material, byID map[dealer.PartPlace]*Material) {
-	said := map[dealer.PartPlace]inquiry.Origin{}
+func (a *Answer) findDivided(materials []*Material, byID map[records.PartPlace]*Material) {
+	said := map[records.PartPlace]inquiry.Origin{}
 	for _, st := range a.statements {
 		said[st.id] = st.origin
 	}
-	a.divided = map[dealer.PartPlace]bool{}
-	a.excepted = map[dealer.PartPlace]bool{}
+	a.divided = map[records.PartPlace]bool{}
+	a.excepted = map[records.PartPlace]bool{}
 	for _, m := range materials {
 		for _, split := range m.splits {
-			lot := dealer.PartPlace{Item: split.From, Line: m.stableLine}
+			lot := records.PartPlace{Item: split.From, Line: m.stableLine}
 			ofLot, isLotAnswered := said[lot]
 			if !isLotAnswered || m.Gone || m.part == nil {
 				continue
@@ -199,7 +202,7 @@ func (s *Suppliers) findSilenced(ctx context.Context, a *Answer) error {
 		if st.reach == nil || len(st.reach.Sold) == 0 || !slices.ContainsFunc(st.reach.Lot, func(item ledger.ItemID) bool { return filed[item] }) {
 			continue
 		}
-		if w, silenced := s.core.SilencedOn(ctx, st.Item); silenced {
+		if w, silenced := s.core.Records.SilencedOn(ctx, st.Item); silenced {
 			st.reach, a.Remarks = nil, words.AppendOnce(a.Remarks, st.Stock+": "+w.Message)
 		}
 	}
@@ -210,12 +213,12 @@ func (s *Suppliers) findSilenced(ctx context.Context, a *Answer) error {
 func (a *Answer) countSold() {
 	sold := map[ledger.ItemID]bool{}
 	for _, st := range a.Changes {
-		for _, item := range cmp.Or(st.reach, &dealer.Reach{}).Sold {
+		for _, item := range cmp.Or(st.reach, &lineage.Reach{}).Sold {
 			sold[item] = true
 		}
 	}
 	a.Sold = len(sold)
-	seen := map[*dealer.Reach]bool{nil: true}
+	seen := map[*lineage.Reach]bool{nil: true}
 	for _, st := range a.Changes {
 		if o := st.origin; !seen[st.lot] && (len(o.Countries)+len(o.Beside) > 0 || o.Producer+o.Refiner != "") {
 			seen[st.lot] = true
@@ -230,7 +233,7 @@ func (a *Answer) countSold() {
 // coverGone gives each gone material the reply on its lot, or else on its invoice. Replies on goods that it stands for,
 // and that the business no longer has, are then dropped.
 func (r *answerReader) coverGone(materials []*Material, file [sha256.Size]byte) {
-	stated, own := map[dealer.PartPlace]*Statement{}, map[dealer.PartPlace]bool{}
+	stated, own := map[records.PartPlace]*Statement{}, map[records.PartPlace]bool{}
 	for _, st := range r.statements {
 		stated[st.id] = st
 	}
@@ -245,7 +248,7 @@ func (r *answerReader) coverGone(materials []*Material, file [sha256.Size]byte) 
 		var ofLot []*Statement
 		wasAsked := false
 		for _, item := range m.reach.Lot {
-			place := dealer.PartPlace{Item: item, Line: m.stableLine}
+			place := records.PartPlace{Item: item, Line: m.stableLine}
 			if wasAsked = wasAsked || r.asked[place]; stated[place] != nil && stated[place].name == m.Name {
 				ofLot = append(ofLot, stated[place])
 			}
@@ -298,23 +301,23 @@ func (s *Suppliers) recordGone(ctx context.Context, a *Answer, changes []*Statem
 }
 
 // noteWhoIsTold says whom else a first recorder's document reaches. It reports whether it has said anything.
-func (s *Documents) noteWhoIsTold(ctx context.Context, p *dealer.Plan, body *custodyv1.Attest) bool {
+func (s *Documents) noteWhoIsTold(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) bool {
 	subject := cmp.Or(wire.ItemID(body.Part), wire.ItemID(body.Item))
-	told, _ := s.core.WhoIsTold(subject) // it only adds a remark
-	if told.Items == 0 || !s.core.PassesLateNews(ctx, told.Registered) {
+	told, _ := s.core.Lineage.WhoIsTold(subject) // it only adds a remark
+	if told.Items == 0 || !s.core.Records.PassesLateNews(ctx, told.Registered) {
 		return false
 	}
-	if warning, silenced := s.core.SilencedOn(ctx, told.Registered); silenced {
+	if warning, silenced := s.core.Records.SilencedOn(ctx, told.Registered); silenced {
 		p.Warn(warning)
 		return true
 	}
 	isAnswer := body.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-	onLot := subject == told.Registered && body.Part == nil && len(p.Line.View.GetWithin()) == 0
-	finds := slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == ContraryFinding })
+	onLot := subject == told.Registered && body.Part == nil && len(p.Goods.View.GetWithin()) == 0
+	finds := slices.ContainsFunc(p.Warnings, func(w business.Warning) bool { return w.Code == ContraryFinding })
 	switch {
 	case isAnswer && onLot:
 		p.Note("It counts for " + told.String() + " too. Their owners are told.")
-	case finds && s.core.Owns(p.Line.View):
+	case finds && s.core.Owns(p.Goods.View):
 		p.Note("Unless somebody else has owned these goods, the warning also goes on " + told.String() + ". Their owners are told.")
 	case provenance.Stated(body) != rules.Source{}:
 		p.Note("What it names also counts in the screening of " + told.String() + ". To give them an origin, record the supplier's answer.")
@@ -340,7 +343,7 @@ func (s *Suppliers) GapsWithSold(ctx context.Context, supplier string) (*Supplie
 		return nil, err
 	}
 	g := append(all, &SupplierGaps{Supplier: supplier, Email: email})[0]
-	listed := map[dealer.PartPlace]bool{}
+	listed := map[records.PartPlace]bool{}
 	for _, m := range g.Gaps {
 		listed[m.id()] = true
 	}

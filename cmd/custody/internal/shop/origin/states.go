@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -68,7 +68,7 @@ func (s *Suppliers) MemberStates(member ledger.PartyID, lines []MemberLine) ([]b
 			said[MemberLine{Sale: l.Sale, Material: l.Material}] = l.State
 		}
 	}
-	states := map[dealer.PartPlace]inquiry.State{}
+	states := map[records.PartPlace]inquiry.State{}
 	for _, r := range requests {
 		for _, row := range r.Rows {
 			if state := said[MemberLine{Sale: row.Sale, Material: row.Material}]; r.Mailed && state != "" {
@@ -80,7 +80,7 @@ func (s *Suppliers) MemberStates(member ledger.PartyID, lines []MemberLine) ([]b
 }
 
 // stateNotes returns the notes that states change. An objection of the supplier stays.
-func (s *Suppliers) stateNotes(supplier string, states map[dealer.PartPlace]inquiry.State) (notes []book.Note, _ error) {
+func (s *Suppliers) stateNotes(supplier string, states map[records.PartPlace]inquiry.State) (notes []book.Note, _ error) {
 	said, saidErr := s.book.Notes(book.SupplierSaid)
 	before, err := s.book.Notes(supplierStateNote)
 	hasBegun := len(states) > 0 // on every line
@@ -128,7 +128,7 @@ func (s *Suppliers) ReadReplied(rows []inquiry.Answered) (*Replied, error) {
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err
 	}
-	r, states := &Replied{Sold: map[ledger.ItemID]inquiry.Row{}}, map[dealer.PartPlace]inquiry.State{}
+	r, states := &Replied{Sold: map[ledger.ItemID]inquiry.Row{}}, map[records.PartPlace]inquiry.State{}
 	for _, row := range rows {
 		request := requests[row.Reference.Request]
 		if row.Reference.Shop != request.shopCode(s.shopCode()) || row.Reference.Row > len(request.Rows) {

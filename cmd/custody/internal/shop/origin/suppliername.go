@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -34,7 +34,7 @@ func checkSupplierName(name string) error {
 	if parse.Key(name) == "" {
 		return fault.New(fault.Invalid, "supplier", "%.40q: expected the supplier's name", name)
 	}
-	return dealer.NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
+	return planning.NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
 }
 
 // findSupplier returns the name that text is, or else the only one that begins with it.

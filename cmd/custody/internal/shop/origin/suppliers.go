@@ -9,11 +9,11 @@ import (
 
 // Suppliers deals with suppliers that are no members.
 type Suppliers struct {
-	core *dealer.Service
+	core *dealer.Core
 	book *book.Book
 }
 
 // NewSuppliers returns the service of a business.
-func NewSuppliers(core *dealer.Service) *Suppliers {
+func NewSuppliers(core *dealer.Core) *Suppliers {
 	return &Suppliers{core: core, book: core.Book}
 }

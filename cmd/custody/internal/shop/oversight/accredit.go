@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,7 +26,7 @@ type Accreditation struct {
 }
 
 // PlanAccreditation plans an accreditation, which replaces any earlier one. It always needs a draft.
-func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*dealer.Plan, error) {
+func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*planning.Plan, error) {
 	body := &custodyv1.Accredit{Party: a.Party[:], Name: words.OneLine(a.Name)}
 	var kinds []string
 	for _, kind := range slices.Compact(slices.Sorted(slices.Values(a.Kinds))) {
@@ -50,7 +51,7 @@ func (s *Service) PlanAccreditation(ctx context.Context, a Accreditation) (*deal
 	p.Cosign(ledger.ScopeAdminister, a.Party)
 	p.SetBody(body)
 	p.SayOf("Accredit", "Accredited", fmt.Sprintf("%s as %q for: %s", s.core.PartyName(a.Party), body.Name, strings.Join(kinds, ", ")))
-	p.Warn(dealer.Warning{Code: dealer.PublicWord, Routine: true, Message: fmt.Sprintf(
+	p.Warn(business.Warning{Code: business.PublicWord, Routine: true, Message: fmt.Sprintf(
 		"This publishes the name %q beside the party's id, for good. Every association can then tell its trade by name.", body.Name)})
 	return p, nil
 }
@@ -62,11 +63,11 @@ type AccreditationEnd struct {
 }
 
 // PlanAccreditationEnd plans a revocation, by the party itself or by an association that accredited it.
-func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) (*dealer.Plan, error) {
+func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) (*planning.Plan, error) {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "an accreditation"); err != nil {
 		return nil, err
 	}
-	p := dealer.NewPlan(&custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause})
+	p := planning.NewPlan(&custodyv1.AccreditRevoke{Party: e.Party[:], ForCause: e.ForCause})
 	what := "the accreditation of " + s.core.PartyName(e.Party)
 	if s.core.IsMe(e.Party[:]) {
 		what = "your accreditation"
@@ -75,12 +76,12 @@ func (s *Service) PlanAccreditationEnd(ctx context.Context, e AccreditationEnd) 
 		what += " for cause, which puts its earlier documents in doubt"
 	}
 	p.SayOf("Revoke", "Revoked", what)
-	p.Warn(dealer.ForGood)
+	p.Warn(planning.ForGood)
 	return p, nil
 }
 
 // newJointPlan starts a plan that two associations sign, or one if the ledger has no other.
-func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.PartyID) (*dealer.Plan, error) {
+func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.PartyID) (*planning.Plan, error) {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, what); err != nil {
 		return nil, err
 	}
@@ -92,11 +93,11 @@ func (s *Service) newJointPlan(ctx context.Context, what string, second ledger.P
 	switch _, isAssociation := members.Association(s.book.Party.String()); {
 	case !isAssociation:
 		what += " is for associations to sign. Call yours."
-		return nil, dealer.NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
+		return nil, business.NewRefusal(&client.Refused{Reason: ledger.NotAssociation, Message: what}, fault.Invalid, telling.Capital(what))
 	case second == s.book.Party:
 		return nil, fault.New(fault.Invalid, "second", "that is your own association; name another one")
 	case second == ledger.PartyID{} && slices.ContainsFunc(members.InForce.Nodes, isOther):
 		return nil, fault.New(fault.Missing, "second", "two associations decide this; name the one that countersigns")
 	}
-	return dealer.NewPlan(nil), nil
+	return planning.NewPlan(nil), nil
 }

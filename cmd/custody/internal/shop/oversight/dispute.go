@@ -3,7 +3,8 @@ package oversight
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -17,7 +18,7 @@ type Dispute struct {
 }
 
 // PlanDispute plans a dispute.
-func (s *Service) PlanDispute(ctx context.Context, t dealer.Target, d Dispute) (*dealer.Plan, error) {
+func (s *Service) PlanDispute(ctx context.Context, t stock.Target, d Dispute) (*planning.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
@@ -36,7 +37,7 @@ type Ruling struct {
 }
 
 // PlanRuling plans a ruling.
-func (s *Service) PlanRuling(ctx context.Context, t dealer.Target, r Ruling) (*dealer.Plan, error) {
+func (s *Service) PlanRuling(ctx context.Context, t stock.Target, r Ruling) (*planning.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ type Hold struct {
 }
 
 // PlanHold plans a hold.
-func (s *Service) PlanHold(ctx context.Context, t dealer.Target, h Hold) (*dealer.Plan, error) {
+func (s *Service) PlanHold(ctx context.Context, t stock.Target, h Hold) (*planning.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err
@@ -73,7 +74,7 @@ type HoldRelease struct {
 }
 
 // PlanHoldRelease plans the end of a hold.
-func (s *Service) PlanHoldRelease(ctx context.Context, t dealer.Target, r HoldRelease) (*dealer.Plan, error) {
+func (s *Service) PlanHoldRelease(ctx context.Context, t stock.Target, r HoldRelease) (*planning.Plan, error) {
 	p, err := s.core.StartPlanAbout(ctx, t)
 	if err != nil {
 		return nil, err

@@ -5,7 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -26,7 +28,7 @@ type Recall struct {
 }
 
 // PlanRecall plans a recall.
-func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error) {
+func (s *Service) PlanRecall(ctx context.Context, r Recall) (*planning.Plan, error) {
 	body := &custodyv1.Recall{
 		Item: optionalItem(r.Item), DocumentSha256: r.DocumentSHA256, Producer: words.OneLine(r.Producer), Ground: r.Ground,
 	}
@@ -45,7 +47,7 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error
 	p.Item = r.Item
 	p.SayOf("Recall", "Recalled", format.Recalled(body)+" ("+vocabulary.Word(r.Ground)+")")
 	s.noteReach(ctx, p, r)
-	p.Warn(dealer.ForGood)
+	p.Warn(planning.ForGood)
 	return p, nil
 }
 
@@ -53,18 +55,18 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*dealer.Plan, error
 const RecallReach fault.Code = "recall-reach"
 
 // noteReach says how many items a recall concerns now, if a node can tell.
-func (s *Service) noteReach(ctx context.Context, p *dealer.Plan, r Recall) {
+func (s *Service) noteReach(ctx context.Context, p *planning.Plan, r Recall) {
 	from := client.TraceFrom{Item: r.Item, Producer: words.OneLine(r.Producer)}
 	copy(from.Document[:], r.DocumentSHA256)
-	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, records.NewsTimeout)
 	defer cancel()
 	switch traced, err := s.core.Client.Trace(ctx, from); {
 	case err != nil:
 	case len(traced) == 0:
-		p.Warn(dealer.Warning{Code: RecallReach, Routine: true,
+		p.Warn(business.Warning{Code: RecallReach, Routine: true,
 			Message: "No goods on the ledger rest on this now. Check the spelling or the file: the recall would reach only later goods."})
 	default:
-		p.Warn(dealer.Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
+		p.Warn(business.Warning{Code: RecallReach, Routine: true, Message: "It concerns " + telling.Count(len(traced), "item") + " now."})
 	}
 }
 
@@ -79,18 +81,18 @@ type Dismissal struct {
 const ItemNotChecked fault.Code = "item-not-checked"
 
 // PlanDismissal plans a dismissal. If the node shows the event, its item need not be given.
-func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*dealer.Plan, error) {
+func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*planning.Plan, error) {
 	p, err := s.newJointPlan(ctx, "lifting a recall or warning", d.Second)
 	if err != nil {
 		return nil, err
 	}
-	event, err := s.core.RecordedEvent(ctx, d.Event)
+	event, err := s.core.Records.RecordedEvent(ctx, d.Event)
 	if err != nil {
 		return nil, err
 	}
 	switch about, known := s.itemsOfCause(ctx, d.Event, event); {
 	case !known && d.Item == (ledger.ItemID{}):
-		p.Warn(dealer.Warning{Code: ItemNotChecked, Field: "item", Routine: true,
+		p.Warn(business.Warning{Code: ItemNotChecked, Field: "item", Routine: true,
 			Message: "No present advisory comes from that event. If it is about an item, name the item too, so that its record shows the dismissal."})
 	case !known || slices.Contains(about, d.Item):
 	case d.Item != (ledger.ItemID{}):
@@ -101,8 +103,8 @@ func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*dealer.Plan,
 	}
 	p.SetBody(&custodyv1.Dismiss{Event: d.Event[:], Item: optionalItem(d.Item), Second: p.CosignWith(d.Second)})
 	p.Item = d.Item
-	p.SayOf("Lift", "Lifted", cmp.Or(s.core.LateStatementText(ctx, d.Event, d.Item), dealer.DismissedText(d.Event, event)))
-	p.Warn(dealer.ForGood)
+	p.SayOf("Lift", "Lifted", cmp.Or(s.core.Records.LateStatementText(ctx, d.Event, d.Item), records.DismissedText(d.Event, event)))
+	p.Warn(planning.ForGood)
 	return p, nil
 }
 
@@ -112,7 +114,7 @@ func (s *Service) itemsOfCause(ctx context.Context, id ledger.EventID, event *le
 	if event != nil {
 		return event.Touches(), true
 	}
-	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, records.NewsTimeout)
 	defer cancel()
 	notices, _ := s.core.Client.ListAdvisories(ctx, ledger.PartyID{}) // the caller warns if it is not known
 	for _, n := range notices {
@@ -138,5 +140,5 @@ func optionalItem(id ledger.ItemID) []byte {
 
 // IsLateStatement reports whether a node lists an event as late news on an item.
 func (s *Service) IsLateStatement(ctx context.Context, event ledger.EventID, item ledger.ItemID) bool {
-	return s.core.LateStatementText(ctx, event, item) != ""
+	return s.core.Records.LateStatementText(ctx, event, item) != ""
 }

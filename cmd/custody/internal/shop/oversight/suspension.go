@@ -3,7 +3,8 @@ package oversight
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -21,20 +22,20 @@ type Suspension struct {
 }
 
 // PlanSuspension plans a suspension. It blocks the party only if no other association sponsors it.
-func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*dealer.Plan, error) {
+func (s *Service) PlanSuspension(_ context.Context, r Suspension) (*planning.Plan, error) {
 	if r.Reason == 0 {
 		return nil, fault.New(fault.Missing, "reason", "say why the member is suspended")
 	}
 	body := &custodyv1.PartySuspend{Party: r.Party[:], Reason: r.Reason}
-	p := dealer.NewPlan(body)
+	p := planning.NewPlan(body)
 	p.SayOf("Suspend", "Suspended", s.core.PartyName(r.Party)+" ("+vocabulary.Word(r.Reason)+")")
-	p.Warn(dealer.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
+	p.Warn(business.Warning{Code: EndsLinks, Routine: true, Message: format.LinksEnded(body)})
 	return p, nil
 }
 
 // PlanSponsorship plans to sponsor a party, which the plan calls by the given name.
-func PlanSponsorship(party ledger.PartyID, name string) *dealer.Plan {
-	p := dealer.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
+func PlanSponsorship(party ledger.PartyID, name string) *planning.Plan {
+	p := planning.NewPlan(&custodyv1.PartySponsor{Party: party[:]})
 	p.SayOf("Sponsor", "Sponsored", name)
 	return p
 }

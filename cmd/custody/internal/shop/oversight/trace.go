@@ -5,7 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -67,8 +68,8 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 	for _, t := range found {
 		ids = append(ids, wire.ItemID(t.Item.Item), wire.ItemID(t.Piece))
 	}
-	lines, err := s.core.Lines(book.WithID(ids...))
-	own := map[ledger.ItemID]*dealer.Line{}
+	lines, err := s.core.Stock.Items(book.WithID(ids...))
+	own := map[ledger.ItemID]*stock.Item{}
 	for _, l := range lines {
 		own[l.ID] = l
 	}
@@ -81,7 +82,7 @@ func (s *Service) Trace(ctx context.Context, from client.TraceFrom) ([]Traced, e
 }
 
 func (s *Service) traced(
-	n dealer.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*dealer.Line, waiting retail.WaitingSales,
+	n business.Namer, t *custodyv1.TracedItem, own map[ledger.ItemID]*stock.Item, waiting retail.WaitingSales,
 ) Traced {
 	id := wire.ItemID(t.Item.Item)
 	r := Traced{
@@ -100,9 +101,9 @@ func (s *Service) traced(
 		r.Where = "set in " + s.core.ItemName(wire.ItemID(t.Piece)) + ", " + r.Where
 		whole = own[wire.ItemID(t.Piece)]
 	}
-	if piece, found := s.core.RepairedWith(id); found && whole != nil && whole.State == dealer.Gone {
+	if piece, found := s.core.Unrecorded.RepairedWith(id); found && whole != nil && whole.State == stock.Gone {
 		r.Where = whole.Status
-		whole, _ = s.core.Item(piece) // the trace holds without the name
+		whole, _ = s.core.Stock.Item(piece) // the trace holds without the name
 	}
 	if t.BehindMelt {
 		r.Where += "; connected only through a melt"
@@ -128,7 +129,7 @@ func idText(id []byte) string {
 	return wire.PartyID(id).String()
 }
 
-func (s *Service) whereTraced(n dealer.Namer, t *custodyv1.TracedItem) string {
+func (s *Service) whereTraced(n business.Namer, t *custodyv1.TracedItem) string {
 	name := func(party []byte) string {
 		switch {
 		case len(party) == 0:
@@ -159,13 +160,13 @@ func (s *Service) whereTraced(n dealer.Namer, t *custodyv1.TracedItem) string {
 }
 
 // buyerOf returns the last sale of a whole item, or nil if the book has none that still holds.
-func (s *Service) buyerOf(l *dealer.Line, waiting retail.WaitingSales) *Buyer {
+func (s *Service) buyerOf(l *stock.Item, waiting retail.WaitingSales) *Buyer {
 	var sales []book.Trade
 	for _, sale := range waiting.Of(l.ID) {
 		sales = append(sales, sale.Trade)
 	}
-	if l.State == dealer.Gone || l.Repair {
-		recorded, _ := s.core.TradesOf(l.ID, book.Sales) // the trace holds without the name
+	if l.State == stock.Gone || l.Repair {
+		recorded, _ := s.core.Lineage.TradesOf(l.ID, book.Sales) // the trace holds without the name
 		sales = append(sales, recorded...)
 	}
 	for _, sale := range slices.Backward(sales) {

@@ -64,7 +64,7 @@ func (a Advice) Some() string { return words.Some(a.Items, 5, "and") }
 // advise fills in d.Screening and d.Advice, the most serious first.
 func (s *Service) advise(ctx context.Context, d *Declared) error {
 	d.Advice = []Advice{}
-	misread, err := s.core.Misreadings()
+	misread, err := s.core.Unrecorded.Misreadings()
 	if err != nil {
 		return err
 	}

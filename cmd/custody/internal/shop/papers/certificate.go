@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -28,7 +30,7 @@ type CertificateRequest struct {
 }
 
 // Certificate returns the certificate of an item, with a signed link as its QR code.
-func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []dealer.Warning, error) {
+func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certificate.Certificate, []business.Warning, error) {
 	link, err := s.linkTo(ctx, r.Item, r.Typed, r.LinkTerms)
 	if err != nil {
 		return nil, nil, err
@@ -45,7 +47,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 		return nil, nil, err
 	}
 	if d.Letterhead.Name == "" || d.Letterhead.Address == "" {
-		warnings = append(warnings, dealer.Warning{Code: dealer.NoLetterhead, Message: "the certificate lacks your name or address"})
+		warnings = append(warnings, business.Warning{Code: business.NoLetterhead, Message: "the certificate lacks your name or address"})
 	}
 	image, mediaType, err := s.book.Picture(r.Item)
 	if err != nil {
@@ -53,7 +55,7 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	var shown bool
 	if d.Photo, shown = look.Photo(image, mediaType); !shown && len(image) > 0 {
-		warnings = append(warnings, dealer.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
+		warnings = append(warnings, business.Warning{Code: UnusablePhoto, Message: "a drawing stands in for the photo"})
 	}
 	if link.claim.Summary != d.Summary {
 		d.Summary = link.claim.Summary
@@ -78,10 +80,10 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	}
 	switch hasCode := c.Notice == ""; {
 	case link.claim.contradicted && hasCode:
-		warnings = append(warnings, dealer.Warning{Code: AnswerNotFiled, Message: "the certificate has no QR code, because " + notFiledText})
+		warnings = append(warnings, business.Warning{Code: AnswerNotFiled, Message: "the certificate has no QR code, because " + notFiledText})
 	case !link.claim.linkable && !link.claim.contradicted && hasCode:
-		warnings = append(warnings, dealer.Warning{
-			Code: dealer.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from",
+		warnings = append(warnings, business.Warning{
+			Code: records.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from",
 		})
 	}
 	if link.claim.mixed {
@@ -90,10 +92,10 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	return c, warnings, nil
 }
 
-func layerOf(l *dealer.Line) telling.Layer { return format.LayerIn(l.Name + "\n" + l.Details) }
+func layerOf(l *stock.Item) telling.Layer { return format.LayerIn(l.Name + "\n" + l.Details) }
 
 // addSale adds the book's day of the sale to a customer, and returns when that sale was recorded; 0 if there is none.
-func (s *Service) addSale(d *certificate.Details, goods *dealer.Fetched) (recordedAt uint64, err error) {
+func (s *Service) addSale(d *certificate.Details, goods *records.Record) (recordedAt uint64, err error) {
 	since := goods.View.GetTitle().GetManagingOwner().GetOutside().GetSinceIndex()
 	at := slices.IndexFunc(goods.History, func(e client.Entry) bool { return e.Index == since })
 	if at < 0 {
@@ -109,10 +111,10 @@ func (s *Service) addSale(d *certificate.Details, goods *dealer.Fetched) (record
 }
 
 // unseal adds the descriptions and numbers that were kept off the ledger.
-func (s *Service) unseal(found *summary.Summary, places []dealer.PartPlace, whole *dealer.Fetched) error {
-	for open := []*dealer.Fetched{whole}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+func (s *Service) unseal(found *summary.Summary, places []records.PartPlace, whole *records.Record) error {
+	for open := []*records.Record{whole}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		f := open[0]
-		if sealed, err := s.core.IsDiscreet(f.ID); err != nil {
+		if sealed, err := s.core.Records.IsDiscreet(f.ID); err != nil {
 			return err
 		} else if !sealed {
 			continue
@@ -124,7 +126,7 @@ func (s *Service) unseal(found *summary.Summary, places []dealer.PartPlace, whol
 		if f == whole {
 			found.Numbers = numbers
 		}
-		if at := slices.Index(places, dealer.PartPlace{Item: f.ID}); at >= 0 && len(places) == len(found.Parts) && !found.Parts[at].Unlisted {
+		if at := slices.Index(places, records.PartPlace{Item: f.ID}); at >= 0 && len(places) == len(found.Parts) && !found.Parts[at].Unlisted {
 			found.Parts[at].Description = f.Goods.Description
 			found.Parts[at].Numbers = numbers
 		}
@@ -161,11 +163,11 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	if err != nil {
 		return nil, nil, err
 	}
-	corrections, err := s.core.BookCorrections()
+	corrections, err := s.core.Unrecorded.BookCorrections()
 	if err != nil {
 		return nil, nil, err
 	}
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -189,13 +191,13 @@ func (s *Service) Labels(ctx context.Context, r LabelsRequest) ([]certificate.La
 	return labels, concerns, err
 }
 
-func (s *Service) linesToLabel(r LabelsRequest) (lines []*dealer.Line, err error) {
+func (s *Service) linesToLabel(r LabelsRequest) (lines []*stock.Item, err error) {
 	for _, id := range r.Items {
-		l, err := s.core.Item(id)
+		l, err := s.core.Stock.Item(id)
 		if err != nil {
 			return nil, err
 		}
-		if (l.State == dealer.Borrowed || l.State == dealer.Waiting) && !l.Repair {
+		if (l.State == stock.Borrowed || l.State == stock.Waiting) && !l.Repair {
 			return nil, fault.New(NeverOwned, "", "%s is not yours, so your code would show nothing; ask its owner for a label", l.Title())
 		}
 		lines = append(lines, l)
@@ -203,12 +205,12 @@ func (s *Service) linesToLabel(r LabelsRequest) (lines []*dealer.Line, err error
 	if lines != nil {
 		return lines, nil
 	}
-	found, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Limit: labelsMax, Brief: true})
+	found, err := s.core.Stock.List(stock.Query{Text: r.Search, State: stock.InStock, Limit: labelsMax, Brief: true})
 	if err != nil {
 		return nil, err
 	}
 	if count := found.Totals.Count; count == 0 || count > labelsMax {
 		return nil, fault.New(LabelCount, "search", "that makes %d labels: expected 1 to %d", count, labelsMax)
 	}
-	return found.Lines, nil
+	return found.Items, nil
 }

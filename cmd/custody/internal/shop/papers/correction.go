@@ -15,11 +15,11 @@ func correctionTexts(who string, goods *summary.Summary, corrections summary.Con
 
 // reservations returns what the book says against the records of goods, for a declaration.
 func (s *Service) reservations() (declaration.Reservations, error) {
-	corrections, err := s.core.BookCorrections()
+	corrections, err := s.core.Unrecorded.BookCorrections()
 	if err != nil {
 		return declaration.Reservations{}, err
 	}
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return declaration.Reservations{}, err
 	}

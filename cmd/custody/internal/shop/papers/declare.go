@@ -11,7 +11,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -69,7 +72,7 @@ type Declared struct {
 	// Objections has the unrecorded answers among Private in an older form.
 	Objections []origin.Objection
 	// Omitted has the chosen goods that are not declared. The files name them too.
-	Omitted dealer.Omissions
+	Omitted records.Omissions
 	Advice  []Advice
 	// Screening is by the rules of the destination, or nil without any.
 	Screening *screening.Screening
@@ -110,7 +113,7 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 		d.NotSigned = err // this form never fails or omits goods for want of a signature
 		return d, ctx.Err()
 	}
-	if fault.CodeOf(err) == dealer.CarriedOver { // an archive cannot vouch for what has happened since
+	if fault.CodeOf(err) == business.CarriedOver { // an archive cannot vouch for what has happened since
 		d.NotSigned = err
 		return d, nil
 	}
@@ -129,12 +132,12 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 
 // declare makes an unsigned declaration, and omits the unrelated items.
 func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []ledger.ItemID) (*Declared, error) {
-	business, err := s.book.Business()
+	letterhead, err := s.book.Business()
 	if err != nil {
 		return nil, err
 	}
 	own := declaration.Declarant{Heading: declaration.Heading{
-		Party: s.book.Party.String(), Name: business.Name, Address: business.Address, Day: s.core.Now().Format(time.DateOnly),
+		Party: s.book.Party.String(), Name: letterhead.Name, Address: letterhead.Address, Day: s.core.Now().Format(time.DateOnly),
 	}}
 	confidentialFrom, err := s.core.Client.Confidential(ctx)
 	if err != nil {
@@ -179,7 +182,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 		}
 		return s.core.ItemName(id)
 	}
-	d := &Declared{Omitted: dealer.NameOmissions(append(omitted, goods.usedUp...), label), Notes: goods.notes, request: r}
+	d := &Declared{Omitted: records.NameOmissions(append(omitted, goods.usedUp...), label), Notes: goods.notes, request: r}
 	for _, id := range goods.reduced {
 		own.Omit(validText(label(id)))
 	}
@@ -203,7 +206,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 			own.CheckPage = site + ledger.ShareLinkPath
 		}
 	}
-	if err := s.core.CheckNotCarried(ids...); fault.CodeOf(err) == dealer.CarriedOver {
+	if err := s.core.CheckNotCarried(ids...); fault.CodeOf(err) == business.CarriedOver {
 		own.Moved = true
 	} else if err != nil {
 		return nil, err
@@ -225,7 +228,7 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	for id, list := range private {
 		isInFiles := func(c summary.Concern) bool {
 			isOwnFinding := c.Code == summary.SupplierListed || c.Code == summary.ScreeningFlagged
-			return dealer.IsOfRepairPart(c) && !isOwnFinding
+			return unrecorded.IsOfRepairPart(c) && !isOwnFinding
 		}
 		unfiled[id] = unfiled[id].With(slices.DeleteFunc(list, isInFiles)...)
 	}
@@ -243,7 +246,7 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 	var mu sync.Mutex
 	return all, meter.Each(ctx, "Checking sold goods", len(items), func(ctx context.Context, i int) error {
 		id, err := ledger.ParseItemID(items[i].ID)
-		_, news, _ := dealer.FetchNews(ctx, s.core.Client, id) // a failure is marked as not checked
+		_, news, _ := records.FetchNews(ctx, s.core.Client, id) // a failure is marked as not checked
 		mu.Lock()
 		defer mu.Unlock()
 		all[id] = news
@@ -253,18 +256,18 @@ func (s *Service) newsOfDeclared(ctx context.Context, items []*declaration.Item)
 
 // ownedStock also counts the items that are here but belong to others, who alone can prove them.
 func (s *Service) ownedStock() (ids []ledger.ItemID, others int, err error) {
-	lines, err := s.core.Matching(dealer.Query{Brief: true})
+	lines, err := s.core.Stock.Matching(stock.Query{Brief: true})
 	if err != nil {
 		return nil, 0, err
 	}
-	slices.SortFunc(lines, dealer.ByNumber)
+	slices.SortFunc(lines, stock.ByNumber)
 	for _, l := range lines {
 		if l.Place == book.Shelf || s.core.Owns(l.View) {
 			ids = append(ids, l.ID)
 		}
 	}
 	if len(ids) == 0 {
-		return nil, 0, fault.New(dealer.NothingToDeclare, "", "you own no goods on the ledger")
+		return nil, 0, fault.New(business.NothingToDeclare, "", "you own no goods on the ledger")
 	}
 	return ids, len(lines) - len(ids), nil
 }
@@ -275,7 +278,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 	if r.Sale != "" {
 		kind, invoice, what = book.Sales, r.Sale, "sold"
 	}
-	trades, err := s.core.Trades(kind)
+	trades, err := s.core.Lineage.Trades(kind)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -287,7 +290,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 		}
 	}
 	if kind == book.Purchases {
-		parts, err := s.core.PartsBought(trades, r.chooses)
+		parts, err := s.core.Stock.PartsBought(trades, r.chooses)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -308,7 +311,7 @@ func (s *Service) traded(r DeclareRequest) (ids []ledger.ItemID, usedUp []proof.
 				"name the other goods instead, or choose a destination", r.Sale)
 	}
 	if ids = slices.DeleteFunc(ids, func(id ledger.ItemID) bool { return ended[id] }); len(ids) == 0 {
-		return nil, nil, fault.New(dealer.NothingToDeclare, "", "your book has no existing goods that were %s",
+		return nil, nil, fault.New(business.NothingToDeclare, "", "your book has no existing goods that were %s",
 			words.Join(" ", what, words.After("from ", r.Supplier), words.After("on invoice ", invoice)))
 	}
 	usedUp, err = s.usedUp(rows)
@@ -435,7 +438,7 @@ func (s *Service) addOwnWord(
 		if err := finder.addMembers(ctx, own, b, describe); err != nil {
 			return nil, err
 		}
-		paperName := dealer.PaperNamer(s.core)
+		paperName := stock.PaperNamer(s.core.Stock)
 		for _, row := range rows {
 			own.Items[row.ID.String()] = declaration.OwnItem{Stock: validText(row.Stock), Name: validText(s.declaredName(row, paperName(row)))}
 		}
@@ -456,7 +459,7 @@ func (s *Service) addOwnWord(
 
 // declaredName returns the shop's words for goods and their gems. A gem alone does not name a piece.
 func (s *Service) declaredName(row *book.Row, name string) string {
-	gems := dealer.NamedGems(s.core, row)
+	gems := stock.NamedGems(s.core.Stock, row)
 	if name == "" && row.Goods.GetForm() == custodyv1.Form_FORM_PIECE {
 		return words.After("jewelry with ", gems)
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -97,7 +98,7 @@ func (f *purchaseFinder) ofParts(ctx context.Context, s *signed.Summary) ([][]bo
 		return nil, err
 	}
 	places := whole.Places()
-	if !slices.EqualFunc(places, s.Body.Parts, func(at dealer.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line }) {
+	if !slices.EqualFunc(places, s.Body.Parts, func(at records.PartPlace, p summary.Part) bool { return int(at.Line) == p.Line }) {
 		return nil, nil
 	}
 	found := make([][]book.Trade, len(places))
@@ -133,7 +134,7 @@ func (f *purchaseFinder) isSupplier(t book.Trade, lot *custodyv1.ItemView) bool 
 	return t.Name != "" && registeredFromSupplier(f.core, lot)
 }
 
-func registeredFromSupplier(core *dealer.Service, lot *custodyv1.ItemView) bool {
+func registeredFromSupplier(core *dealer.Core, lot *custodyv1.ItemView) bool {
 	return lot.GetRegistration() != nil && core.IsMe(lot.RegisteredBy) &&
 		lot.Registration.Acquisition != custodyv1.Acquisition_ACQUISITION_TRADE_IN
 }
@@ -153,7 +154,7 @@ func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived
 		return nil
 	}
 	once, _ := f.sources.LoadOrStore(item, sync.OnceValue(func() []ledger.ItemID {
-		sources := f.core.SourcesOf(ctx, &dealer.Fetched{Copy: book.Copy{ID: item}})
+		sources := f.core.Lineage.SourcesOf(ctx, &records.Record{Copy: book.Copy{ID: item}})
 		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) })
 	}))
 	return once.(func() []ledger.ItemID)()

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -148,7 +148,7 @@ func (s *Service) chooseShipped(c *selection, all ...*shipping.Shipment) error {
 			" as declined, withdrawn or returned; do not sign for the shipment if such goods are in it")
 	}
 	if len(c.ids) == 0 {
-		return fault.New(dealer.NothingToDeclare, "",
+		return fault.New(business.NothingToDeclare, "",
 			"%s has only goods that were not accepted, or were returned or divided since", telling.Capital(all[0].Title()))
 	}
 	return nil
@@ -184,7 +184,7 @@ func (s *Service) chooseInvoice(c *selection, r DeclareRequest) error {
 		field = "sale"
 	}
 	number := cmp.Or(r.Sale, r.Invoice)
-	trades, tradesErr := s.core.Trades(kind)
+	trades, tradesErr := s.core.Lineage.Trades(kind)
 	shipments, err := s.shipping.Numbered(number, r.Sale == "")
 	if err := cmp.Or(tradesErr, err); err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -62,7 +62,7 @@ func sameJSON[T any](a, b T) bool {
 }
 
 // sign returns a copy that the business has signed and a quorum has endorsed.
-func (s *Service) sign(ctx context.Context, d *Declared, signer dealer.Signer) (_ *Declared, err error) {
+func (s *Service) sign(ctx context.Context, d *Declared, signer business.Signer) (_ *Declared, err error) {
 	result := *d
 	result.Proof, err = d.Sign(signer.Key, func(by signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
 		items := make([]ledger.ItemID, len(goods))

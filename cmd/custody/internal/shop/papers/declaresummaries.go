@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -122,7 +122,7 @@ func (s *Service) readChosen(
 			}
 		}
 	}
-	return s.core.ReadSummaries(ctx, dealer.SummaryQuery{Goods: whole, Found: keep})
+	return s.core.Records.ReadSummaries(ctx, records.SummaryQuery{Goods: whole, Found: keep})
 }
 
 func batchesOf(members []byte, proved *bundle.Report, list []*signed.Summary) (batches []*declaration.Batch, _ error) {

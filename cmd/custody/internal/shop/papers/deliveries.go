@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -44,17 +45,17 @@ type claim struct {
 func (s *Service) claimOf(
 	ctx context.Context, x *retail.Deliveries, item ledger.ItemID, candidates []ledger.ItemID, known summary.Known,
 ) (claim, error) {
-	corrections, err := s.core.BookCorrections()
+	corrections, err := s.core.Unrecorded.BookCorrections()
 	if err != nil {
 		return claim{}, err
 	}
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return claim{}, err
 	}
 	addBook := func(id ledger.ItemID, goods *summary.Summary) {
 		*goods = *goods.WithAnswers(answers[id])
-		dealer.ApplyCorrections(goods, corrections[id])
+		unrecorded.ApplyCorrections(goods, corrections[id])
 	}
 	addBook(item, known[item])
 	c, err := s.commonClaim(ctx, x, item, candidates, known, addBook)
@@ -73,8 +74,8 @@ func (s *Service) claimOf(
 
 func (s *Service) commonGems(item ledger.ItemID, candidates []ledger.ItemID) (names format.GemNames, differ bool) {
 	of := func(id ledger.ItemID) format.GemNames {
-		if l, err := s.core.Item(id); err == nil {
-			return s.core.GemNames(l.Copy)
+		if l, err := s.core.Stock.Item(id); err == nil {
+			return s.core.Stock.GemNames(l.Copy)
 		}
 		return nil
 	}
@@ -114,7 +115,7 @@ func (s *Service) commonClaim(
 	c.Summary = retail.Common(c.Summary, all...)
 	for _, id := range samples {
 		if known[id] == nil {
-			record, err := s.core.FreshSummary(ctx, nil, id)
+			record, err := s.core.Records.FreshSummary(ctx, nil, id)
 			if err != nil {
 				return c, err
 			}
@@ -185,7 +186,7 @@ func (s *Service) claimOfPiece(ctx context.Context, item ledger.ItemID, own *sum
 }
 
 func (s *Service) unknownDelivery(item ledger.ItemID) error {
-	return fault.New(dealer.UnknownDelivery, "", "%s was sold without its tag and may be from several deliveries, so the record of one "+
+	return fault.New(records.UnknownDelivery, "", "%s was sold without its tag and may be from several deliveries, so the record of one "+
 		"could claim too much; print its certificate, which says what holds for all", s.core.ItemName(item))
 }
 
@@ -215,7 +216,7 @@ func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omit
 		if len(candidates) < 2 {
 			continue
 		}
-		record, err := s.core.FreshSummary(ctx, nil, item)
+		record, err := s.core.Records.FreshSummary(ctx, nil, item)
 		if err != nil {
 			return nil, err
 		}
@@ -226,7 +227,7 @@ func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omit
 		}
 		suppliers := map[string]bool{} // a declaration counts or names them
 		for _, id := range candidates {
-			purchases, err := s.core.TradesOf(id, book.Purchases)
+			purchases, err := s.core.Lineage.TradesOf(id, book.Purchases)
 			if err != nil {
 				return nil, err
 			}

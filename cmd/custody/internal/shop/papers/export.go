@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -41,13 +41,13 @@ type Export struct {
 }
 
 // Export returns lines as a table that an import reads again. The goods of party of are "own".
-func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*dealer.Line, workbook bool) (t *Export, err error) {
+func (s *Service) Export(of ledger.PartyID, names map[ledger.PartyID]string, lines []*stock.Item, workbook bool) (t *Export, err error) {
 	t = &Export{party: of, names: names}
 	if t.format, err = s.book.LastFormat(); err != nil {
 		return nil, err
 	}
 	t.format.Workbook = workbook
-	if slices.ContainsFunc(lines, func(l *dealer.Line) bool { return format.IsJewelryOrMetal(l.Goods) }) {
+	if slices.ContainsFunc(lines, func(l *stock.Item) bool { return format.IsJewelryOrMetal(l.Goods) }) {
 		t.jewelry = format.GoodsFacts
 	}
 	for _, l := range lines {
@@ -96,7 +96,7 @@ var afterFacts = []sheet.Column{
 	{Header: "customer"}, {Header: "registered on"}, {Header: "ledger state"}, {Header: "held by"}, {Header: "owned by"}, {Header: "due on"}, {Header: "ledger item"},
 }
 
-func (t *Export) add(item *dealer.Line, goods *custodyv1.ItemRegister) (err error) {
+func (t *Export) add(item *stock.Item, goods *custodyv1.ItemRegister) (err error) {
 	id, view := item.ID, item.View
 	row := []string{item.Stock, item.Name}
 	for _, fact := range format.Facts {

@@ -41,7 +41,7 @@ type summaryFormFiller struct {
 // SummaryFormFiller is FormFiller for goods whose entries are confidential. Its forms use ctx too.
 func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (FormFiller, error) {
 	c, b := s.core.Client, s.book
-	r, err := s.core.FreshSummary(ctx, nil, item)
+	r, err := s.core.Records.FreshSummary(ctx, nil, item)
 	if err := cmp.Or(err, s.checkDeliveries(item)); err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (s *Service) SummaryFormFiller(ctx context.Context, item ledger.ItemID) (Fo
 	if err != nil {
 		return nil, err
 	}
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return nil, err
 	}

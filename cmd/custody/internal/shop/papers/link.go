@@ -11,7 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -55,14 +58,14 @@ type LinkTerms struct {
 // SharedLink is a link, with what its maker must know.
 type SharedLink struct {
 	URL      string
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 	Concerns []Unprinted
 }
 
 // ShareLink signs a link to the record of an item that the business owns or has owned.
 func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkTerms) (SharedLink, error) {
 	if s.core.IsSelfKept() {
-		return SharedLink{}, dealer.ErrSelfKept
+		return SharedLink{}, business.ErrSelfKept
 	}
 	link, err := s.linkTo(ctx, item, "", terms)
 	if err != nil {
@@ -74,7 +77,7 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 	if !link.claim.linkable {
 		return SharedLink{}, s.unknownDelivery(item)
 	}
-	if slices.ContainsFunc(s.core.Figures(item), func(f book.Figure) bool { return dealer.Gain(f.Change) <= 0 }) {
+	if slices.ContainsFunc(s.core.Unrecorded.Figures(item), func(f book.Figure) bool { return unrecorded.Gain(f.Change) <= 0 }) {
 		return SharedLink{}, fault.New(LinkOverstates, "", "a link to %s would show the karat or the metal that your book corrects; "+
 			"give a certificate, which has the correction", s.core.ItemName(item))
 	}
@@ -87,12 +90,12 @@ type itemLink struct {
 	url      string // empty unless the claim is linkable
 	claim    claim
 	record   *proof.Summarized
-	goods    *dealer.Fetched
-	line     *dealer.Line
+	goods    *records.Record
+	line     *stock.Item
 	business book.Business
 	piece    string   // the shop's name for it
 	repairs  []string // after the entries end
-	warnings []dealer.Warning
+	warnings []business.Warning
 }
 
 func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string, terms LinkTerms) (link itemLink, err error) {
@@ -107,7 +110,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 	}
 	own, _ := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable) // the node checks both again for each visit
 	if own.GetParty().GetSuspended() {
-		link.warnings = []dealer.Warning{
+		link.warnings = []business.Warning{
 			{Code: LinksLimited, Message: "you are suspended, so only links of pieces sold to customers work; ask your association"},
 		}
 	}
@@ -115,7 +118,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 		return link, err
 	}
 	if name := format.PaperName(link.piece, link.claim.Summary); name != link.piece {
-		link.warnings = append(link.warnings, dealer.Warning{Code: NameNotPrinted, Message: fmt.Sprintf(
+		link.warnings = append(link.warnings, business.Warning{Code: NameNotPrinted, Message: fmt.Sprintf(
 			"the record does not bear out %.80q, so that name is not printed; correct the name or the record", link.piece)})
 		link.piece = name
 	}
@@ -139,13 +142,13 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 
 // readLinked reads what the ledger and the book have on an item today.
 func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link itemLink, err error) {
-	if link.record, err = s.core.FreshSummary(ctx, nil, item); err != nil {
+	if link.record, err = s.core.Records.FreshSummary(ctx, nil, item); err != nil {
 		return link, err
 	}
-	if link.goods, err = s.core.Fetch(ctx, item, nil, 0); err != nil {
+	if link.goods, err = s.core.Records.Fetch(ctx, item, nil, 0); err != nil {
 		return link, err
 	}
-	if link.line, err = s.core.LineOf(link.goods); err != nil {
+	if link.line, err = s.core.Stock.ItemOf(link.goods); err != nil {
 		return link, err
 	}
 	if link.record.Signed == nil {
@@ -162,11 +165,11 @@ func (s *Service) readLinked(ctx context.Context, item ledger.ItemID) (link item
 	if err != nil {
 		return link, err
 	}
-	return link, s.core.AddRecord(link.line, link.record)
+	return link, s.core.Stock.AddRecord(link.line, link.record)
 }
 
 // checkOwned refuses goods that the business has a summary of, but has never owned.
-func (s *Service) checkOwned(ctx context.Context, goods *dealer.Fetched) error {
+func (s *Service) checkOwned(ctx context.Context, goods *records.Record) error {
 	if len(goods.View.Within) == 0 && s.core.Owns(goods.View) || s.core.IsCustomers(goods.View) {
 		return nil
 	}
@@ -176,7 +179,7 @@ func (s *Service) checkOwned(ctx context.Context, goods *dealer.Fetched) error {
 		mine := func(share rules.Share) bool { return share.Owner.Is(s.book.Party) }
 		owned = slices.ContainsFunc(g.Holders(g.Subjects[0]), func(span provenance.Span) bool { return slices.ContainsFunc(span.Title, mine) })
 	case proof.IsConfidential(err):
-		piece, pieceErr := s.core.FetchWhole(ctx, goods.ID, goods.View)
+		piece, pieceErr := s.core.Records.FetchWhole(ctx, goods.ID, goods.View)
 		trades, err := s.book.TradesOf(goods.ID, book.AllTrades)
 		if err := cmp.Or(pieceErr, err); err != nil {
 			return err
@@ -210,7 +213,7 @@ func (s *Service) completeTerms(ctx context.Context, terms LinkTerms) (_ LinkTer
 	return terms, err
 }
 
-func (s *Service) signLink(by dealer.Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
+func (s *Service) signLink(by business.Signer, terms LinkTerms, link ledger.ShareLink) (string, error) {
 	link.Expires = uint32(terms.Until.Unix())
 	token, err := link.Sign(s.book.Ledger, by.Key)
 	return terms.Site + ledger.ShareLinkPath + token, err
@@ -237,7 +240,7 @@ func rememberSite(b *book.Book, text string) (string, error) {
 // site returns the last site that a request named, or else that of the business's association.
 func (s *Service) site(ctx context.Context) (string, error) {
 	if s.core.IsSelfKept() {
-		return "", dealer.ErrSelfKept
+		return "", business.ErrSelfKept
 	}
 	if site, err := s.book.Note(checkSite, ""); site != "" || err != nil {
 		return site, err

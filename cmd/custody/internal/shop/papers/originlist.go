@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -22,11 +23,11 @@ import (
 
 // OriginList has what a web shop may say of the stock.
 type OriginList struct {
-	Products []ProductOrigin  `json:"products"`
-	LinksEnd string           `json:"links_end,omitempty"` // their last day
-	Notes    []string         `json:"notes,omitzero"`      // for the shop, not for its customers
-	Omitted  dealer.Omissions `json:"omitted,omitempty"`
-	Private  []Unprinted      `json:"private_concerns,omitempty"` // in no file
+	Products []ProductOrigin   `json:"products"`
+	LinksEnd string            `json:"links_end,omitempty"` // their last day
+	Notes    []string          `json:"notes,omitzero"`      // for the shop, not for its customers
+	Omitted  records.Omissions `json:"omitted,omitempty"`
+	Private  []Unprinted       `json:"private_concerns,omitempty"` // in no file
 	// Next is the After of the following page, or nil.
 	Next   *ledger.ItemID `json:"-"`
 	format sheet.Format
@@ -47,7 +48,7 @@ type ProductOrigin struct {
 	Route      summary.Route     `json:"route"`
 }
 
-func newProductOrigin(l *dealer.Line, specs, home string, c claim) ProductOrigin {
+func newProductOrigin(l *stock.Item, specs, home string, c claim) ProductOrigin {
 	s := c.Summary
 	name := format.PaperName(l.Name, s)
 	s, _ = c.gems.Summary(s)
@@ -92,7 +93,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
-	stock, err := s.core.Stock(dealer.Query{Text: r.Search, State: dealer.InStock, Brief: true, After: r.After, Limit: r.Limit})
+	page, err := s.core.Stock.List(stock.Query{Text: r.Search, State: stock.InStock, Brief: true, After: r.After, Limit: r.Limit})
 	if err != nil {
 		return nil, err
 	}
@@ -100,11 +101,11 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if list.format, err = s.book.LastFormat(); err != nil {
 		return nil, err
 	}
-	if stock.More {
-		list.Next = &stock.Lines[len(stock.Lines)-1].ID
+	if page.More {
+		list.Next = &page.Items[len(page.Items)-1].ID
 	}
-	lines := slices.DeleteFunc(slices.Clone(stock.Lines), func(l *dealer.Line) bool { return l.Stock == "" })
-	if count := len(stock.Lines) - len(lines); count > 0 {
+	lines := slices.DeleteFunc(slices.Clone(page.Items), func(l *stock.Item) bool { return l.Stock == "" })
+	if count := len(page.Items) - len(lines); count > 0 {
 		list.Notes = append(list.Notes, "Left out for lack of a stock number: "+telling.Count(count, "item")+".")
 	}
 	link, err := s.productLinker(ctx, r, list)
@@ -119,18 +120,18 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		return nil, err
 	}
 	summaries := summary.Known{}
-	q := dealer.SummaryQuery{Found: func(r *proof.Summarized) error {
+	q := records.SummaryQuery{Found: func(r *proof.Summarized) error {
 		summaries[r.Item] = r.Summary
 		return nil
 	}}
 	for _, l := range lines {
 		q.Goods = append(q.Goods, l.Copy)
 	}
-	omitted, err := s.core.ReadSummaries(ctx, q)
+	omitted, err := s.core.Records.ReadSummaries(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	list.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
+	list.Omitted = records.NameOmissions(omitted, s.core.ItemName)
 	list.Notes = append(list.Notes, list.Omitted.Notes()...)
 	deliveries, err := retail.LoadDeliveries(s.core)
 	if err != nil {
@@ -142,16 +143,16 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	}
 	var warned, unlinked, contradicted []string
 	listed := map[ledger.ItemID]bool{}
-	slices.SortStableFunc(lines, dealer.ByNumber) // a product comes before its returned pieces
+	slices.SortStableFunc(lines, stock.ByNumber) // a product comes before its returned pieces
 	for _, l := range lines {
 		found, ok := summaries[l.ID]
 		if !ok || listed[l.ID] {
 			continue
 		}
 		if found.Concerns.Has(summary.NotChecked) { // the node may know more than the record proves
-			found.Concerns = found.Concerns.With(l.Concerns.Filter(dealer.IsChecked)...)
+			found.Concerns = found.Concerns.With(l.Concerns.Filter(records.IsChecked)...)
 		}
-		var shelf []*dealer.Line
+		var shelf []*stock.Item
 		if deliveries.IsRestocked(l.ID) {
 			if shelf, err = deliveries.Shelf(l.Stock); err != nil {
 				return nil, err
@@ -160,7 +161,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		for _, other := range shelf {
 			listed[other.ID] = true
 		}
-		if r.After != nil && slices.ContainsFunc(shelf, func(other *dealer.Line) bool { return bytes.Compare(other.ID[:], r.After[:]) <= 0 }) {
+		if r.After != nil && slices.ContainsFunc(shelf, func(other *stock.Item) bool { return bytes.Compare(other.ID[:], r.After[:]) <= 0 }) {
 			continue // an earlier page has the product
 		}
 		c, err := s.claimOf(ctx, deliveries, l.ID, deliveries.OnShelf(shelf), summaries)
@@ -201,9 +202,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 }
 
 // productLinker returns the function that signs a product's link, and notes when the links end.
-func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*dealer.Line) (string, error), error) {
+func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *OriginList) (func(*stock.Item) (string, error), error) {
 	if r.NoLinks || s.core.IsSelfKept() {
-		return func(*dealer.Line) (string, error) { return "", nil }, nil
+		return func(*stock.Item) (string, error) { return "", nil }, nil
 	}
 	terms, err := s.completeTerms(ctx, r.LinkTerms)
 	if err != nil {
@@ -216,7 +217,7 @@ func (s *Service) productLinker(ctx context.Context, r OriginListRequest, list *
 	list.LinksEnd = format.ISODay(terms.Until)
 	list.Notes = append(list.Notes, "The links work until "+list.LinksEnd+" and cannot be taken back. Export again before then, and after new papers or warnings.")
 	signer, err := s.core.Signer()
-	return func(l *dealer.Line) (string, error) {
+	return func(l *stock.Item) (string, error) {
 		return s.signLink(signer, terms, ledger.ShareLink{Item: l.ID, Shop: linkName(own.Name)})
 	}, err
 }

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -86,7 +86,7 @@ func (p *Printout) AddBook(s *Service) error {
 	p.self = b.Party
 	p.locale = format.Locale(own.Country)
 	p.letterhead = look.Letterhead{Name: own.Name, Address: own.Address, Telephone: own.Telephone}
-	corrections, err := s.core.BookCorrections()
+	corrections, err := s.core.Unrecorded.BookCorrections()
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (p *Printout) AddBook(s *Service) error {
 	}
 	var subjects []ledger.ItemID
 	for _, subject := range g.Subjects {
-		dealer.ApplyCorrections(p.summaries[subject.ID], corrections[subject.ID])
+		unrecorded.ApplyCorrections(p.summaries[subject.ID], corrections[subject.ID])
 		for _, text := range correctionTexts("seller", p.summaries[subject.ID], corrections[subject.ID]) {
 			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: subject.ID.String(), Text: text})
 		}
@@ -123,7 +123,7 @@ func (p *Printout) AddBook(s *Service) error {
 
 // AddAnswers adds the suppliers' answers that contradict the record. AddBook does that too.
 func (p *Printout) AddAnswers(s *Service) error {
-	answers, err := s.core.ContraryAnswers()
+	answers, err := s.core.Unrecorded.ContraryAnswers()
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 // Service makes papers.
 type Service struct {
-	core      *dealer.Service
+	core      *dealer.Core
 	book      *book.Book
 	supplier  *origin.Suppliers
 	screening *screening.Service
@@ -19,6 +19,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, supplier *origin.Suppliers, shipping *shipping.Service, screening *screening.Service) *Service {
+func New(core *dealer.Core, supplier *origin.Suppliers, shipping *shipping.Service, screening *screening.Service) *Service {
 	return &Service{core: core, book: core.Book, screening: screening, supplier: supplier, shipping: shipping}
 }

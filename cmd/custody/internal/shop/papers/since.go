@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
@@ -41,7 +41,7 @@ func (p *Printout) addNodeNews(ctx context.Context, c *client.Client, item *prov
 	if item.Stated && !sold && !s.Concerns.Has(summary.NotChecked) {
 		return nil
 	}
-	now, news, err := dealer.FetchNews(ctx, c, item.ID)
+	now, news, err := records.FetchNews(ctx, c, item.ID)
 	if sold && news.Has(summary.Recalled) && !s.Concerns.Has(summary.Recalled) {
 		p.addSinceSale(item, telling.Sentence(summary.Concern{Code: summary.Recalled}))
 	}

@@ -1,7 +1,8 @@
 package papers
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -23,7 +24,7 @@ type TagsRequest struct {
 
 // Tags returns tags for certificate.Tags. It needs neither the key nor a node.
 func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
-	var lines []*dealer.Line
+	var lines []*stock.Item
 	var err error
 	if len(r.Items) > 0 {
 		lines, err = s.linesInOrder(r.Items)
@@ -41,15 +42,15 @@ func (s *Service) Tags(r TagsRequest) ([]certificate.Tag, error) {
 }
 
 // paperTitle is Line.What for a paper, which describes one piece of a lot.
-func (s *Service) paperTitle(l *dealer.Line) string {
+func (s *Service) paperTitle(l *stock.Item) string {
 	l = s.withGoods(l)
-	return words.Join(", ", dealer.PaperName(s.core, &l.Row), s.pieceSpecs(l))
+	return words.Join(", ", stock.PaperName(s.core.Stock, &l.Row), s.pieceSpecs(l))
 }
 
-func (s *Service) pieceSpecs(l *dealer.Line) string {
+func (s *Service) pieceSpecs(l *stock.Item) string {
 	l = s.withGoods(l)
 	tag := telling.Tag{Scale: true}
-	g := dealer.NamedGoods(&l.Row)
+	g := stock.NamedGoods(&l.Row)
 	if g.GetForm() == custodyv1.Form_FORM_PART && g.Count > 1 {
 		lot := summary.Summary{Matter: telling.MatterOf(g)}
 		return tag.PartName(summary.Part{Matter: lot.OnePiece().Matter, Description: g.Description})
@@ -57,34 +58,34 @@ func (s *Service) pieceSpecs(l *dealer.Line) string {
 	if g.GetForm() == custodyv1.Form_FORM_PIECE && g.Count > 1 && len(l.View.GetMatter().GetChildren()) == 0 {
 		return format.PieceSpecs(g, l.Name+"\n"+l.Details, tag)
 	}
-	return s.core.SpecsIn(l, tag)
+	return s.core.Stock.SpecsIn(l, tag)
 }
 
 // withGoods adds to a brief line what the book has on its goods. If that cannot be read, the line's own words hold.
-func (s *Service) withGoods(l *dealer.Line) *dealer.Line {
+func (s *Service) withGoods(l *stock.Item) *stock.Item {
 	if l.Goods == nil {
 		if rows, _ := s.book.Rows(book.WithID(l.ID)); len(rows) == 1 {
-			return &dealer.Line{Row: *rows[0]}
+			return &stock.Item{Row: *rows[0]}
 		}
 	}
 	return l
 }
 
-func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*dealer.Line, err error) {
+func (s *Service) linesInOrder(items []ledger.ItemID) (lines []*stock.Item, err error) {
 	if len(items) > labelsMax {
 		return nil, fault.New(LabelCount, "", "that makes %d tags: expected 1 to %d", len(items), labelsMax)
 	}
-	found, err := s.core.Lines(book.WithID(items...).Brief())
+	found, err := s.core.Stock.Items(book.WithID(items...).Brief())
 	if err != nil {
 		return nil, err
 	}
-	byID := map[ledger.ItemID]*dealer.Line{}
+	byID := map[ledger.ItemID]*stock.Item{}
 	for _, l := range found {
 		byID[l.ID] = l
 	}
 	for _, id := range items {
 		if lines = append(lines, byID[id]); byID[id] == nil {
-			return nil, fault.New(dealer.UnknownItem, "", "%w: %s is not among your goods", dealer.ErrUnknown, id)
+			return nil, fault.New(business.UnknownItem, "", "%w: %s is not among your goods", business.ErrUnknown, id)
 		}
 	}
 	return lines, nil

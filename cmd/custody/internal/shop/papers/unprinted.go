@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -25,7 +25,7 @@ func (u Unprinted) String() string {
 		text += " New papers give this, but the record itself is unchanged."
 	case u.IsContraryAnswer():
 		text += " New papers give this. Earlier links and proof files do not, until you file the answer as a finding."
-	case dealer.IsOfRepairPart(u.Concern.Concern):
+	case unrecorded.IsOfRepairPart(u.Concern.Concern):
 		text += " New papers give what the part's own record says. Links and proof files of the piece do not."
 	case u.Code == summary.CountryListed:
 		text += " Buyers see the country, but not this warning."
@@ -47,7 +47,7 @@ type PrivateQuery struct {
 func (s *Service) PrivateConcerns(ctx context.Context, q PrivateQuery) (_ []Unprinted, err error) {
 	var private map[ledger.ItemID]summary.Concerns
 	if q.Offline {
-		private, err = s.core.CachedPrivateConcerns(q.Items)
+		private, err = s.core.Stock.CachedPrivateConcerns(q.Items)
 	} else {
 		private, err = s.core.SyncedPrivateConcerns(ctx, q.Items...)
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,7 +16,7 @@ import (
 
 // views caches the state of items, from the book or else from a node. It is safe for concurrent use.
 type views struct {
-	core  *dealer.Service
+	core  *dealer.Core
 	known sync.Map // of *custodyv1.ItemView, by item
 }
 
@@ -86,9 +87,9 @@ func (v *views) around(ctx context.Context, id ledger.ItemID) (pieces []ledger.I
 }
 
 // tree returns the views of an item and of what is set in it.
-func (v *views) tree(ctx context.Context, id ledger.ItemID, depth int) (*dealer.Fetched, error) {
+func (v *views) tree(ctx context.Context, id ledger.ItemID, depth int) (*records.Record, error) {
 	view, err := v.get(ctx, id)
-	f := &dealer.Fetched{Copy: book.Copy{ID: id, View: view}}
+	f := &records.Record{Copy: book.Copy{ID: id, View: view}}
 	if err != nil || depth == wire.NestingMax {
 		return f, err
 	}

@@ -3,7 +3,8 @@ package registry
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -19,7 +20,7 @@ type Crossing struct {
 }
 
 // PlanBorder plans a border crossing.
-func (s *Service) PlanBorder(ctx context.Context, t dealer.Target, c Crossing) (*dealer.Plan, error) {
+func (s *Service) PlanBorder(ctx context.Context, t stock.Target, c Crossing) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,22 +34,22 @@ type Consignment struct {
 }
 
 // PlanBorders plans one crossing for all the goods, or none. Open offers stay open. The caller syncs first.
-func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing) (*dealer.Plan, error) {
+func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing) (*planning.Plan, error) {
 	leftOut := words.Some(goods.LeftOut, 5, "and")
 	switch count := len(goods.Items); {
 	case count == 0:
 		return nil, fault.New(fault.Invalid, "", "only the holder of goods records a crossing, and you hold none of these%s",
 			words.After(": ", leftOut))
-	case count > dealer.PlansMax:
-		return nil, fault.New(fault.Invalid, "", "%d items at once: expected at most %d", count, dealer.PlansMax)
+	case count > planning.PlansMax:
+		return nil, fault.New(fault.Invalid, "", "%d items at once: expected at most %d", count, planning.PlansMax)
 	case count > 1 && c.Certificate != nil:
 		return nil, fault.New(fault.Invalid, "certificate", "a filing is about one item; give the Kimberley certificate's number instead")
 	}
-	steps, err := s.core.PlansFromCopy(ctx, goods.Items)
+	steps, err := s.core.Planner.PlansFromCopy(ctx, goods.Items)
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.PlanBorder(ctx, dealer.Target{Item: goods.Items[0]}, c)
+	p, err := s.PlanBorder(ctx, stock.Target{Item: goods.Items[0]}, c)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +57,7 @@ func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing
 	for _, step := range steps {
 		body := proto.CloneOf(crossing)
 		body.Item = step.Ref()
-		if err := s.completeCrossing(ctx, body, step.Line, goods.Kimberley); err != nil {
+		if err := s.completeCrossing(ctx, body, step.Goods, goods.Kimberley); err != nil {
 			return nil, err
 		}
 		step.SetBody(body)
@@ -64,7 +67,7 @@ func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing
 			len(steps), words.After(" of ", goods.Title), crossing.From, crossing.To))
 	}
 	if leftOut != "" {
-		p.Warn(dealer.Warning{Code: LinesLeftOut, Message: "The crossing is not recorded for " + leftOut + "."})
+		p.Warn(business.Warning{Code: LinesLeftOut, Message: "The crossing is not recorded for " + leftOut + "."})
 		p.Text += " Left out: " + leftOut + "."
 	}
 	p.Products = goods.Items
@@ -73,13 +76,13 @@ func (s *Service) PlanBorders(ctx context.Context, goods Consignment, c Crossing
 }
 
 // completeCrossing checks that goods may cross, and adds the certificate of rough diamonds.
-func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCross, l *dealer.Line, number string) error {
-	reason := dealer.Blocked(l.View, dealer.Moving)
-	if !s.core.Holds(l.View) || l.State == dealer.Gone {
+func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCross, l *stock.Item, number string) error {
+	reason := records.Blocked(l.View, records.Moving)
+	if !s.core.Holds(l.View) || l.State == stock.Gone {
 		reason = cmp.Or(reason, ledger.NotHolder)
 	}
 	if reason != "" {
-		return s.core.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
+		return s.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
 	}
 	const kimberley = custodyv1.DocumentKind_DOCUMENT_KIND_KIMBERLEY_CERTIFICATE
 	if m := l.View.Matter; body.Certificate != nil || vocabulary.CheckDocument(kimberley, m.Material, m.Nature, m.Stage) != nil {
@@ -100,7 +103,7 @@ func (s *Service) completeCrossing(ctx context.Context, body *custodyv1.BorderCr
 
 // documentsOn returns the documents of an item that are not withdrawn, as far as its holder sees them.
 func (s *Service) documentsOn(ctx context.Context, item ledger.ItemID) ([]*custodyv1.DocumentView, error) {
-	f, err := s.core.Fetch(ctx, item, nil, 0)
+	f, err := s.core.Records.Fetch(ctx, item, nil, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -32,7 +35,7 @@ type Correction struct {
 }
 
 // PlanCorrection plans a correction.
-func (s *Service) PlanCorrection(ctx context.Context, t dealer.Target, c Correction) (*dealer.Plan, error) {
+func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correction) (*planning.Plan, error) {
 	body, err := c.parse()
 	if err != nil {
 		return nil, err
@@ -48,17 +51,17 @@ func (s *Service) PlanCorrection(ctx context.Context, t dealer.Target, c Correct
 	body.CustomsOrigin = p.Country("customs-origin", c.CustomsOrigin)
 	body.ExportedFrom = p.Country("exported-from", c.ExportedFrom)
 	if c.WithHolder {
-		if body.Holder = p.Line.View.GetCustody().GetParty(); len(body.Holder) == 0 {
+		if body.Holder = p.Goods.View.GetCustody().GetParty(); len(body.Holder) == 0 {
 			return nil, fault.New(HolderOutside, "", "the item is with somebody outside the ledger, who cannot countersign")
 		}
 		p.Cosign(ledger.ScopeReceive, wire.PartyID(body.Holder))
 	}
-	if len(body.OutsideIds) > 0 && p.Fetched() != nil && dealer.IsContested(p.Fetched().View) {
+	if len(body.OutsideIds) > 0 && p.Record() != nil && records.IsContested(p.Record().View) {
 		text := "The old number stays in the record, and so does any warning about it."
-		if s.canVoid(p.Fetched()) {
+		if s.canVoid(p.Record()) {
 			text += " To end that, void the registration and register the goods again."
 		}
-		p.Warn(dealer.Warning{Code: OldNumberStays, Routine: true, Message: text})
+		p.Warn(business.Warning{Code: OldNumberStays, Routine: true, Message: text})
 	}
 	return p, s.core.FitRules(ctx, body)
 }
@@ -67,7 +70,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t dealer.Target, c Correct
 const OldNumberStays fault.Code = "old-number-stays"
 
 // canVoid reports whether the business registered an item, owns it alone, and has not offered or worked on it.
-func (s *Service) canVoid(f *dealer.Fetched) bool {
+func (s *Service) canVoid(f *records.Record) bool {
 	for _, entry := range f.History {
 		switch entry.Event.Body.(type) {
 		case *custodyv1.Offer, *custodyv1.Release, *custodyv1.Transform, *custodyv1.Reweigh:

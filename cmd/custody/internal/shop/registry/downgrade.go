@@ -5,7 +5,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -25,7 +27,7 @@ type Downgrade struct {
 }
 
 // PlanDowngrade plans a downgrade of a loose item, a set one, or a line of a piece.
-func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrade) (*dealer.Plan, error) {
+func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade) (*planning.Plan, error) {
 	if d.Nature == 0 && d.Treatments == nil {
 		return nil, fault.New(fault.Missing, "nature", "say what the goods really are, or which treatment they had")
 	}
@@ -39,12 +41,12 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 	if err := p.CheckLine(d.Line); err != nil {
 		return nil, err
 	}
-	if d.Line == 0 && p.Line.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
-		return nil, fault.New(dealer.NameThePart, "line",
-			"%s is a piece; say which line is meant, or name the stone that is set in it", p.Line.Title()).With("item", p.Line.Label)
+	if d.Line == 0 && p.Goods.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE {
+		return nil, fault.New(planning.NameThePart, "line",
+			"%s is a piece; say which line is meant, or name the stone that is set in it", p.Goods.Title()).With("item", p.Goods.Label)
 	}
 	body := &custodyv1.Downgrade{Item: p.Ref(), BillLine: d.Line, Nature: d.Nature, Treatments: proto.CloneOf(d.Treatments)}
-	p.Say("Correct"+dealer.OnLine(d.Line), "Corrected"+dealer.OnLine(d.Line), "to", format.Downgraded(body))
+	p.Say("Correct"+planning.OnLine(d.Line), "Corrected"+planning.OnLine(d.Line), "to", format.Downgraded(body))
 	if p, err = s.onPiece(ctx, p, body); err != nil {
 		return nil, err
 	}
@@ -52,8 +54,8 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 	if s.staysFixable(ctx, p) {
 		lasts = "Every later owner sees this. " + fixableUntil
 	}
-	p.Warn(dealer.Warning{Code: LessValuable, Routine: true, Message: lasts})
-	if p.Fetched() == nil || !s.core.IsCustomers(p.Line.View) {
+	p.Warn(business.Warning{Code: LessValuable, Routine: true, Message: lasts})
+	if p.Record() == nil || !s.core.IsCustomers(p.Goods.View) {
 		s.expectOwner(ctx, p)
 	} else if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); fault.CodeOf(err) == account.OldRules {
 		p.Refuse(ledger.NotOwner, fault.New(account.OldRules, "", "%v", err))
@@ -64,15 +66,15 @@ func (s *Service) PlanDowngrade(ctx context.Context, t dealer.Target, d Downgrad
 const fixableUntil = "You can fix a mistake only until the goods are sold, used or sent to another member."
 
 // staysFixable reports whether an amendment could still overwrite what a plan records.
-func (s *Service) staysFixable(ctx context.Context, p *dealer.Plan) bool {
-	v := p.Line.View
+func (s *Service) staysFixable(ctx context.Context, p *planning.Plan) bool {
+	v := p.Goods.View
 	return v.GetAmendable() && !s.core.IsCustomers(v) && s.core.NeedRules(ctx, ledger.RulesVersion4, "fixing an item") == nil
 }
 
 // onPiece sets a plan's body. For a set item it returns the plan of its piece, which the event must name.
-func (s *Service) onPiece(ctx context.Context, p *dealer.Plan, body *custodyv1.Downgrade) (*dealer.Plan, error) {
-	if within := p.Line.View.GetWithin(); len(within) > 0 {
-		piece, err := s.core.StartPlan(ctx, dealer.Target{Item: wire.ItemID(within)})
+func (s *Service) onPiece(ctx context.Context, p *planning.Plan, body *custodyv1.Downgrade) (*planning.Plan, error) {
+	if within := p.Goods.View.GetWithin(); len(within) > 0 {
+		piece, err := s.core.StartPlan(ctx, stock.Target{Item: wire.ItemID(within)})
 		if err != nil {
 			return nil, err
 		}

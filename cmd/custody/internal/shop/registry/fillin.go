@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -25,7 +27,7 @@ type Details struct {
 }
 
 // PlanDetails plans filling in what was unknown about a piece.
-func (s *Service) PlanDetails(ctx context.Context, t dealer.Target, d Details) (*dealer.Plan, error) {
+func (s *Service) PlanDetails(ctx context.Context, t stock.Target, d Details) (*planning.Plan, error) {
 	if d.Mass == nil && len(d.Lines)+len(d.Added) == 0 && !d.Complete {
 		return nil, fault.New(fault.Missing, "", "nothing is filled in; give the weight of the piece, a value of a line, or a further part")
 	}
@@ -41,18 +43,18 @@ func (s *Service) PlanDetails(ctx context.Context, t dealer.Target, d Details) (
 		return nil, err
 	}
 	body := &custodyv1.Specify{Item: p.Ref(), Mass: d.Mass, Added: added, BillComplete: d.Complete}
-	if body.Lines, err = parseLineDetails(d.Lines, p.Line.View.GetMatter().GetBill()); err != nil {
+	if body.Lines, err = parseLineDetails(d.Lines, p.Goods.View.GetMatter().GetBill()); err != nil {
 		return nil, err
 	}
 	p.SetBody(body)
 	p.Say("Fill in", "Filled in", "with", format.Specified(body))
-	p.Text = "Filled in " + p.Line.Label + " with " + format.Specified(body) + "." // the description is now out of date
+	p.Text = "Filled in " + p.Goods.Label + " with " + format.Specified(body) + "." // the description is now out of date
 	if s.staysFixable(ctx, p) {
 		p.Note(fixableUntil)
 	} else {
 		p.Note("This is final: a value cannot be filled in twice.")
 	}
-	p.Warn(dealer.ForGood)
+	p.Warn(planning.ForGood)
 	warnOfWeights(p, body)
 	s.expectOwner(ctx, p)
 	return p, nil
@@ -71,16 +73,16 @@ const (
 var smallPiece = lazyregexp.New(`(?i)\b(ring|band|earring|stud|pendant|charm)s?\b`)
 
 // warnOfWeights questions weights that are unlikely for the piece, since they cannot be given again.
-func warnOfWeights(p *dealer.Plan, body *custodyv1.Specify) {
-	m := p.Line.View.GetMatter()
+func warnOfWeights(p *planning.Plan, body *custodyv1.Specify) {
+	m := p.Goods.View.GetMatter()
 	pieceMax := uint64(pieceMassMax)
-	if smallPiece.MatchString(p.Line.Name) {
+	if smallPiece.MatchString(p.Goods.Name) {
 		pieceMax = smallPieceMassMax
 	}
 	pieceMax *= uint64(max(m.GetCount(), 1))
 	check := func(micrograms, limit uint64, material custodyv1.Material, what string) {
 		if micrograms > limit {
-			p.Warn(dealer.Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
+			p.Warn(business.Warning{Code: UnlikelyWeight, Message: fmt.Sprintf(
 				"%s is very heavy for %s; check the decimal point and the unit.", telling.Weight(micrograms, material), what)})
 		}
 	}
@@ -111,8 +113,8 @@ func parseLineDetails(texts []string, bill []*custodyv1.BillLine) (lines []*cust
 }
 
 // expectOwner sets the obstacle unless the business owns the item.
-func (s *Service) expectOwner(ctx context.Context, p *dealer.Plan) {
-	if p.Fetched() != nil && !s.core.Owns(p.Fetched().View) {
-		s.core.Expect(ctx, p, ledger.NotOwner, dealer.States...)
+func (s *Service) expectOwner(ctx context.Context, p *planning.Plan) {
+	if p.Record() != nil && !s.core.Owns(p.Record().View) {
+		s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.States...)
 	}
 }

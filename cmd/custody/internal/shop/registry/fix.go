@@ -7,7 +7,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -45,7 +48,7 @@ type Fix struct {
 // PlanFix plans the mildest events that give an item the wanted values: fill-in, downgrade and correction, else an
 // amendment, else a new registration. All of them are recorded, or none. Where none can lower a fineness, the book
 // keeps the correction. It syncs first.
-func (s *Service) PlanFix(ctx context.Context, t dealer.Target, f Fix) (*dealer.Batch, error) {
+func (s *Service) PlanFix(ctx context.Context, t stock.Target, f Fix) (*planning.Batch, error) {
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -63,27 +66,27 @@ func (s *Service) PlanFix(ctx context.Context, t dealer.Target, f Fix) (*dealer.
 	}
 	others, warnings, err := s.fixLot(ctx, r, f, lot)
 	fixed := append([]*record{r}, others...)
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	var notes []book.Note
-	var kept []dealer.Warning
+	var kept []business.Warning
 	for _, r := range fixed {
 		plans, notes, kept = append(plans, r.plans...), append(notes, r.kept...), append(kept, r.keptWarnings...)
-		warnings = append(warnings, s.tellHolders(r.Line)...)
+		warnings = append(warnings, s.tellHolders(r.Goods)...)
 	}
-	b, err := dealer.Several(plans, err)
+	b, err := planning.Several(plans, err)
 	if err != nil {
 		return nil, err
 	}
 	b.Warnings = append(joinWarnings(append(b.Warnings, kept...), fixed), warnings...)
-	b.Action = &dealer.Action{
+	b.Action = &planning.Action{
 		Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
 	}
 	if len(plans) > 0 {
-		b.Warnings = append(b.Warnings, dealer.ForGood)
+		b.Warnings = append(b.Warnings, planning.ForGood)
 		b.Action.Notes = notes
 	} else {
 		b.Action.Store = func(tx *book.Tx) {
-			_, action := s.core.BeginAction(ctx, book.FixAction, "")
+			_, action := s.core.Planner.BeginAction(ctx, book.FixAction, "")
 			tx.LogNotes(action, notes...)
 		}
 	}
@@ -101,9 +104,9 @@ type itemFix struct {
 }
 
 // fixItem returns no plans if the book keeps the whole fix.
-func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*dealer.Plan, err error) {
-	if !s.mayFix(r.Line.View) {
-		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Line.Title(), r.Line.Status)
+func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plans []*planning.Plan, err error) {
+	if !s.mayFix(r.Goods.View) {
+		return nil, fault.New(NotFixable, "", "%s is not in your stock (%s); tell its owner what is wrong", r.Goods.Title(), r.Goods.Status)
 	}
 	if !f.RecordOnly {
 		if f.Values, err = s.keepKarats(ctx, r, f.Values); err != nil {
@@ -125,14 +128,14 @@ func (s *Service) fixItem(ctx context.Context, r *record, f Fix, lot *Lot) (plan
 // mayFix reports whether the business owns goods, or has sold them to a customer. A set item is as its piece.
 func (s *Service) mayFix(v *custodyv1.ItemView) bool {
 	if len(v.Within) > 0 {
-		if piece, err := s.core.Item(wire.ItemID(v.Within)); err == nil && s.mayFix(piece.View) {
+		if piece, err := s.core.Stock.Item(wire.ItemID(v.Within)); err == nil && s.mayFix(piece.View) {
 			return true
 		}
 	}
 	return v.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && (s.core.Owns(v) || s.core.IsCustomers(v))
 }
 
-func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]*dealer.Plan, error) {
+func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]*planning.Plan, error) {
 	wanted, err := r.edit(r.goods, f.Values)
 	if err != nil {
 		return nil, err
@@ -151,7 +154,7 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 		return nil, invalid
 	}
 	if sameGoods(present, x.signed) {
-		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Line.Label)
+		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Goods.Label)
 	}
 	x.changes = summary.Compare(r.goods, wanted)
 	x.describe()
@@ -167,8 +170,8 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 	if err := cmp.Or(s.checkRestatable(r), invalid); err != nil {
 		return nil, err
 	}
-	err = s.core.NeedRules(ctx, ledger.RulesVersion4, "changing these values of "+r.Line.Label)
-	if fault.CodeOf(err) == account.OldRules && s.canVoid(r.Fetched()) {
+	err = s.core.NeedRules(ctx, ledger.RulesVersion4, "changing these values of "+r.Goods.Label)
+	if fault.CodeOf(err) == account.OldRules && s.canVoid(r.Record()) {
 		return s.replace(ctx, x, f.NewID)
 	}
 	if err != nil {
@@ -178,13 +181,13 @@ func (s *Service) fixRecord(ctx context.Context, r *record, f Fix, lot *Lot) ([]
 	if err := s.refileAnswers(x); err != nil {
 		return nil, err
 	}
-	if err := s.core.Describe(lot.Unsold...); err != nil {
+	if err := s.core.Stock.Describe(lot.Unsold...); err != nil {
 		return nil, err
 	}
 	x.warnOfDocuments(x.amendment().Keeps)
 	x.warnOfAmendment(lot)
 	x.warnIfPublished()
-	return []*dealer.Plan{r.Plan}, nil
+	return []*planning.Plan{r.Plan}, nil
 }
 
 func (x *itemFix) amendment() *provenance.Amendment {
@@ -198,8 +201,8 @@ func (s *Service) prefersAmendment(ctx context.Context, x *itemFix, steps []prot
 		_, ok := step.(*custodyv1.Downgrade)
 		return ok
 	})
-	v := x.Line.View
-	return downgrades && v.Amendable && len(v.Within) == 0 && dealer.Blocked(v, dealer.Altering) == "" &&
+	v := x.Goods.View
+	return downgrades && v.Amendable && len(v.Within) == 0 && records.Blocked(v, records.Altering) == "" &&
 		s.checkRestatable(x.record) == nil && len(x.changes.Upgrades()) == 0 && len(x.lapsing(x.amendment().Keeps)) == 0 &&
 		s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
 }
@@ -226,13 +229,13 @@ func (s *Service) prepare(ctx context.Context, x *itemFix) error {
 	if err != nil || x.sealed { // a lookup would tell the node a sealed number
 		return err
 	}
-	x.Duplicates, err = s.core.Duplicates(ctx, x.Item, newNumbers(x.public, x.signed))
+	x.Duplicates, err = s.core.Records.Duplicates(ctx, x.Item, newNumbers(x.public, x.signed))
 	x.WarnOfDuplicates()
 	return err
 }
 
-func (s *Service) fixMildly(ctx context.Context, x *itemFix, steps []proto.Message, lot *Lot) ([]*dealer.Plan, error) {
-	v := x.Line.View
+func (s *Service) fixMildly(ctx context.Context, x *itemFix, steps []proto.Message, lot *Lot) ([]*planning.Plan, error) {
+	v := x.Goods.View
 	if !s.core.Owns(v) {
 		if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); err != nil {
 			return nil, err
@@ -247,43 +250,43 @@ func (s *Service) fixMildly(ctx context.Context, x *itemFix, steps []proto.Messa
 	x.warnIfPublished()
 	if body, ok := steps[0].(*custodyv1.Downgrade); ok && len(v.Within) > 0 {
 		if len(steps) > 1 {
-			return nil, fault.New(NotFixable, "", "%s is set in a piece; fix one of its parts at a time", x.Line.Title())
+			return nil, fault.New(NotFixable, "", "%s is set in a piece; fix one of its parts at a time", x.Goods.Title())
 		}
 		piece, err := s.onPiece(ctx, x.Plan, body)
-		return []*dealer.Plan{piece}, err
+		return []*planning.Plan{piece}, err
 	}
 	x.SetBody(steps[0])
 	for _, body := range steps[1:] {
 		x.Then(x.Step(body, x.Item))
 	}
-	return []*dealer.Plan{x.Plan}, nil
+	return []*planning.Plan{x.Plan}, nil
 }
 
 // checkRestatable says why goods can be neither amended nor registered anew.
 func (s *Service) checkRestatable(r *record) error {
 	const downgrades = "that stones are not natural, or were treated"
-	l := r.Line
+	l := r.Goods
 	switch {
 	case !s.core.Owns(l.View):
 		return fault.New(NotFixable, "", "%s is sold, so you can only lower its karat, and record %s. For anything else, take it back first", l.Title(), downgrades)
-	case len(l.View.Within) == 0 && l.State != dealer.InStock:
+	case len(l.View.Within) == 0 && l.State != stock.InStock:
 		return fault.New(NotFixable, "", "%s is not on your shelf (%s); get it back, or withdraw the offer, first", l.Title(), l.Status)
-	case !l.View.Amendable && !s.canVoid(r.Fetched()):
+	case !l.View.Amendable && !s.canVoid(r.Record()):
 		return fault.New(NotFixable, "", "%s was worked on, or another business has had it, so these values stay. You can fill in what "+
 			"is unknown, weigh it again, lower its karat, and record %s. For anything else, add a document with the right values", l.Title(), downgrades)
 	case !l.Summary.Current:
-		return fault.New(dealer.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", l.Title())
+		return fault.New(planning.GoodsNotChecked, "", "the full record of %s did not arrive; try again later", l.Title())
 	}
 	return nil
 }
 
 // replace voids an item and registers the wanted goods, which take over all that the book has on it.
-func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []*dealer.Plan, err error) {
+func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []*planning.Plan, err error) {
 	const vote = "until the associations have voted for rules version 4, this takes a new record"
-	if err := s.CheckVoid(x.Line); err != nil {
-		return nil, fault.New(fault.CodeOf(err), "", "%s: %s; %v", x.Line.Title(), vote, err)
+	if err := s.CheckVoid(x.Goods); err != nil {
+		return nil, fault.New(fault.CodeOf(err), "", "%s: %s; %v", x.Goods.Title(), vote, err)
 	}
-	first := x.Line.View.Registration
+	first := x.Goods.View.Registration
 	goods, sealed := proto.CloneOf(x.wanted), ""
 	goods.Acquisition = first.Acquisition
 	goods.Reference = first.Reference
@@ -292,7 +295,7 @@ func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []
 		return nil, err
 	}
 	if !permitted {
-		return nil, fault.New(NeedsNewID, "", "%s: %s with a new id", x.Line.Title(), vote)
+		return nil, fault.New(NeedsNewID, "", "%s: %s with a new id", x.Goods.Title(), vote)
 	}
 	if x.sealed {
 		if goods, sealed, err = seal(goods); err != nil {
@@ -301,12 +304,12 @@ func (s *Service) replace(ctx context.Context, x *itemFix, permitted bool) (_ []
 	}
 	p := x.Step(goods, ledger.ItemID{})
 	p.Question = x.Question
-	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, x.Line.Stock)
+	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_STOCK_NUMBER, x.Goods.Stock)
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
-	*p.Change() = dealer.Change{Sealed: sealed, Replaces: &dealer.Replacement{Event: ledger.EventID(x.Line.View.CreatedBy), Outputs: 1}}
+	*p.Change() = planning.Change{Sealed: sealed, Replaces: &planning.Replacement{Event: ledger.EventID(x.Goods.View.CreatedBy), Outputs: 1}}
 	x.SetBody(&custodyv1.ItemVoid{Item: x.Ref(), Reason: custodyv1.VoidReason_VOID_REASON_MISTAKE})
 	x.Say("Take back the registration of", "Took back the registration of")
 	x.warnOfDocuments(func(int) bool { return false })
 	x.warn(NewID, "it gets a new record, with the same stock number, price, photo and supplier. Print its tag and papers again")
-	return []*dealer.Plan{x.Plan, p}, nil
+	return []*planning.Plan{x.Plan, p}, nil
 }

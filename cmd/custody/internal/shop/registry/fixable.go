@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -25,7 +25,7 @@ type Fixable struct {
 func (f *Fixable) Has(name string) bool { return f.Limit == "" || f.names[name] }
 
 // Fixable returns what a form should offer. With a Limit, those are the values that mildSteps and keepKarats can change.
-func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) (*Fixable, error) {
+func (s *Service) Fixable(ctx context.Context, t stock.Target, addedLines int) (*Fixable, error) {
 	r, err := s.readRecord(ctx, t)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) 
 		f.Limit = err.Error() + "."
 	}
 	var parts []string
-	for _, part := range r.Fetched().Parts {
+	for _, part := range r.Record().Parts {
 		parts = append(parts, s.core.ItemName(part.ID))
 	}
 	if parts != nil && f.Limit != "" {
@@ -46,7 +46,7 @@ func (s *Service) Fixable(ctx context.Context, t dealer.Target, addedLines int) 
 			f.names[prefix+name] = f.names[prefix+name] || can
 		}
 	}
-	g, v := r.goods, r.Line.View
+	g, v := r.goods, r.Goods.View
 	isOwn := s.core.Owns(v) && len(v.Within) == 0
 	allow(telling.IsStone(g.Material), "", "nature", "treatments")
 	allow(isOwn && g.Mass == nil, "", "weight")

@@ -7,7 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -38,9 +39,9 @@ func (s *Service) refileAnswers(x *itemFix) error {
 	x.refiled = map[uint32]bool{}
 	for _, f := range slices.Backward(filings) {
 		line := f.Attest.BillLine
-		at := slices.Index(x.Line.Summary.Places, dealer.PartPlace{Item: x.Item, Line: line})
+		at := slices.Index(x.Goods.Summary.Places, records.PartPlace{Item: x.Item, Line: line})
 		if f.Withdrawn || f.Attest.Part != nil || !slices.Contains(lot, wire.ItemID(f.Attest.Item)) || x.refiled[line] ||
-			at < 0 || x.amendment().Keeps(int(line)) || !stillGives(f.Attest, x.Line.Summary.Parts[at]) {
+			at < 0 || x.amendment().Keeps(int(line)) || !stillGives(f.Attest, x.Goods.Summary.Parts[at]) {
 			continue
 		}
 		again := proto.CloneOf(f.Attest)
@@ -82,9 +83,9 @@ func (x *itemFix) leavesNote(lot *Lot) bool {
 	hasOther := func(p summary.Part) bool {
 		return slices.ContainsFunc(p.Documents, func(d summary.Document) bool { return !isAnswer(d) })
 	}
-	s := x.Line.Summary
+	s := x.Goods.Summary
 	return x.onlyRestamps() && s.LateNews && s.Current && len(lot.Sold) == 0 && !slices.ContainsFunc(s.Parts, hasOther) &&
-		!slices.ContainsFunc(lot.Unsold, func(l *dealer.Line) bool { return l.Summary == nil || slices.ContainsFunc(l.Summary.Parts, hasOther) })
+		!slices.ContainsFunc(lot.Unsold, func(l *stock.Item) bool { return l.Summary == nil || slices.ContainsFunc(l.Summary.Parts, hasOther) })
 }
 
 // OwnersTold is the code of the remark that the owners of a lot's sold goods see a corrected origin.
@@ -98,8 +99,8 @@ func (s *Service) whoIsTold(ctx context.Context, x *itemFix) error {
 	if !slices.ContainsFunc(x.changes, names) {
 		return nil
 	}
-	told, err := s.core.WhoIsTold(x.Item)
-	if told.Items > 0 && s.core.PassesLateNews(ctx, told.Registered) {
+	told, err := s.core.Lineage.WhoIsTold(x.Item)
+	if told.Items > 0 && s.core.Records.PassesLateNews(ctx, told.Registered) {
 		x.warn(OwnersTold, "the new origin also counts in the screening of "+told.String()+", and stays on their papers even if you correct it again")
 	}
 	return err

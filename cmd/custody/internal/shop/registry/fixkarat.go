@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -24,7 +25,7 @@ import (
 func metalsOf(g *custodyv1.ItemRegister) map[int]rules.Matter {
 	metals := map[int]rules.Matter{}
 	for n, line := range append([]*custodyv1.BillLine{typedgoods.AsLine(g)}, g.Bill...) {
-		if m := telling.MatterOf(line); dealer.Fineness(m) > 0 && typedgoods.IsPrecious(provenance.MainMetal(m)) {
+		if m := telling.MatterOf(line); unrecorded.Fineness(m) > 0 && typedgoods.IsPrecious(provenance.MainMetal(m)) {
 			metals[n] = m
 		}
 	}
@@ -41,16 +42,16 @@ func materialName(line int) string {
 // told returns the goods with the finenesses that the book corrects.
 func (r *record) told() *custodyv1.ItemRegister {
 	others := func(f book.Figure) bool { return f.Field != summary.FieldFineness }
-	return dealer.WithFigures(r.goods, r.Item, slices.DeleteFunc(slices.Clone(r.Line.Figures), others))
+	return unrecorded.WithFigures(r.goods, r.Item, slices.DeleteFunc(slices.Clone(r.Goods.Figures), others))
 }
 
 // isFrozen reports whether neither an amendment nor a new record can change the goods, now or once they are on the shelf.
 func (s *Service) isFrozen(ctx context.Context, r *record) bool {
-	v := r.Line.View
+	v := r.Goods.View
 	if !s.core.Owns(v) || len(v.Within) > 0 {
 		return true
 	}
-	return !s.canVoid(r.Fetched()) && (!v.Amendable || fault.CodeOf(s.core.NeedRules(ctx, ledger.RulesVersion4, "")) == account.OldRules)
+	return !s.canVoid(r.Record()) && (!v.Amendable || fault.CodeOf(s.core.NeedRules(ctx, ledger.RulesVersion4, "")) == account.OldRules)
 }
 
 // keepKarats has the book keep a lower fineness that no event can record, or the return to the recorded one.
@@ -73,8 +74,8 @@ func (s *Service) keepKarats(ctx context.Context, r *record, values typedgoods.V
 			return nil, err
 		}
 		of, right := summary.MaterialOf(recorded[n]), metalsOf(wanted)[n]
-		was, said, now := dealer.Fineness(recorded[n]), dealer.Fineness(told[n]), dealer.Fineness(right)
-		isOpen := slices.ContainsFunc(r.Line.Figures, func(f book.Figure) bool { return f.Item == r.Item && int(f.Line) == n && f.Now == "" })
+		was, said, now := unrecorded.Fineness(recorded[n]), unrecorded.Fineness(told[n]), unrecorded.Fineness(right)
+		isOpen := slices.ContainsFunc(r.Goods.Figures, func(f book.Figure) bool { return f.Item == r.Item && int(f.Line) == n && f.Now == "" })
 		if summary.MaterialOf(right) != of || now == 0 || now > was || now < was && !s.isFrozen(ctx, r) || now == was && said == was && !isOpen {
 			continue
 		}
@@ -90,7 +91,7 @@ func (s *Service) keepKarats(ctx context.Context, r *record, values typedgoods.V
 		c.Was = fmt.Sprint(said)
 		changes = append(changes, c.Change)
 		if now < was && len(r.keptWarnings) == 0 {
-			r.keptWarnings = []dealer.Warning{{Code: KeptInBook, Routine: true, Message: r.Line.Label + ": its record cannot be changed, " +
+			r.keptWarnings = []business.Warning{{Code: KeptInBook, Routine: true, Message: r.Goods.Label + ": its record cannot be changed, " +
 				"so your book keeps the correction. Papers give it as your word." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")}}
 		}
 	}

@@ -10,7 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -23,7 +26,7 @@ import (
 
 // Lot is what else the book has of the goods that an item was split off.
 type Lot struct {
-	Unsold []*dealer.Line // without the item itself
+	Unsold []*stock.Item // without the item itself
 	Sold   []book.Trade
 }
 
@@ -38,11 +41,11 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 		root = split.From
 	}
 	members := splits.From(root)
-	lines, linesErr := s.core.Lines(book.WithID(members...))
-	slices.SortFunc(lines, dealer.ByNumber)
-	sales, err := s.core.Trades(book.Sales)
+	lines, linesErr := s.core.Stock.Items(book.WithID(members...))
+	slices.SortFunc(lines, stock.ByNumber)
+	sales, err := s.core.Lineage.Trades(book.Sales)
 	return &Lot{
-		Unsold: slices.DeleteFunc(lines, func(l *dealer.Line) bool {
+		Unsold: slices.DeleteFunc(lines, func(l *stock.Item) bool {
 			return l.ID == item || l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.View)
 		}),
 		Sold: slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || !slices.Contains(members, t.Item) }),
@@ -50,7 +53,7 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 }
 
 // fixLot plans the same fix for the other unsold items, and names the goods that keep the wrong values.
-func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []dealer.Warning, err error) {
+func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed []*record, warnings []business.Warning, err error) {
 	f.Values = f.Values.Against(typedgoods.ValuesOf(r.told()))
 	maps.DeleteFunc(f.Values, func(name, _ string) bool { // these are of one item
 		return name == "count" || name == "weight" && r.goods.Form != custodyv1.Form_FORM_PIECE || slices.Contains(typedgoods.NumberNames, name)
@@ -59,13 +62,13 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 		return nil, nil, nil
 	}
 	for _, l := range lot.Unsold {
-		other, err := s.readRecord(ctx, dealer.Target{Item: l.ID})
+		other, err := s.readRecord(ctx, stock.Target{Item: l.ID})
 		if err != nil {
 			return nil, nil, err
 		}
 		more, err := s.fixSibling(ctx, r, other, f, lot)
 		switch {
-		case dealer.IsUnavailable(err):
+		case records.IsUnavailable(err):
 			return nil, nil, err
 		case fault.CodeOf(err) == NothingToFix, err == nil && more == nil && other.kept == nil:
 		case err == nil && f.Lot:
@@ -76,7 +79,7 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 			if err != nil {
 				text += ": " + err.Error()
 			}
-			warnings = append(warnings, dealer.Warning{Code: LotNotFixed, Routine: true, Message: text + "."})
+			warnings = append(warnings, business.Warning{Code: LotNotFixed, Routine: true, Message: text + "."})
 		}
 	}
 	buyers, err := s.tellBuyers(ctx, r, f, lot)
@@ -84,7 +87,7 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 }
 
 // tellBuyers names the buyers whose goods lack the right values, and says whether their records can be corrected.
-func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (warnings []dealer.Warning, _ error) {
+func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (warnings []business.Warning, _ error) {
 	wanted, err := r.edit(r.goods, f.Values)
 	if err != nil || len(lot.Sold) == 0 {
 		return nil, err
@@ -94,11 +97,11 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 	for _, sale := range lot.Sold {
 		what := s.core.ItemName(sale.Item)
 		advice := ""
-		switch sold, _ := s.core.Item(sale.Item); {
+		switch sold, _ := s.core.Stock.Item(sale.Item); {
 		case sale.Part > 0:
 			what = "a part of " + what
 		case sold == nil || sold.Goods == nil || sale.Item == r.Item:
-		case hasValues(dealer.CorrectedGoods(&sold.Row), right, f.Values):
+		case hasValues(stock.CorrectedGoods(&sold.Row), right, f.Values):
 			continue
 		case s.core.IsCustomers(sold.View) && lowersFineness(summary.Compare(r.goods, wanted)):
 			advice = " To correct its papers too, make the same fix on " + what + ", which is among your sales."
@@ -110,19 +113,19 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 	return warnings, nil
 }
 
-func (s *Service) tellBuyer(sale book.Trade, what, advice string) dealer.Warning {
+func (s *Service) tellBuyer(sale book.Trade, what, advice string) business.Warning {
 	name := cmp.Or(words.OneLine(sale.Name), "the customer")
 	if sale.WithMember() {
 		name = s.core.PartyName(sale.Partner)
 	}
-	return dealer.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ", "Tell "+name,
+	return business.Warning{Code: TellBuyer, Routine: true, Message: words.Join(", ", "Tell "+name,
 		"who bought "+what+" on "+s.core.Locale().Day(sale.At), words.After("invoice ", words.OneLine(sale.Invoice))) + "." + advice}
 }
 
 // tellHolders names those who hold or are offered goods, or the piece that they are set in.
-func (s *Service) tellHolders(l *dealer.Line) (warnings []dealer.Warning) {
+func (s *Service) tellHolders(l *stock.Item) (warnings []business.Warning) {
 	if len(l.View.GetWithin()) > 0 {
-		if piece, err := s.core.Item(wire.ItemID(l.View.Within)); err == nil {
+		if piece, err := s.core.Stock.Item(wire.ItemID(l.View.Within)); err == nil {
 			return s.tellHolders(piece)
 		}
 	}
@@ -145,7 +148,7 @@ func (s *Service) tellHolders(l *dealer.Line) (warnings []dealer.Warning) {
 		whom = append(whom, "whoever has "+l.Label+", which is "+l.Status)
 	}
 	for _, who := range whom {
-		warnings = append(warnings, dealer.Warning{Code: TellBuyer, Routine: true,
+		warnings = append(warnings, business.Warning{Code: TellBuyer, Routine: true,
 			Message: "Tell " + who + ". Their lists and papers may keep the wrong values."})
 	}
 	return warnings
@@ -178,7 +181,7 @@ func isDowngrade(goods *custodyv1.ItemRegister, changes typedgoods.Values) bool 
 }
 
 // fixSibling refuses goods that have other values than the wrong ones, since they may have been sorted or fixed before.
-func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, lot *Lot) ([]*dealer.Plan, error) {
+func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, lot *Lot) ([]*planning.Plan, error) {
 	wanted, err := fixed.edit(fixed.goods, f.Values)
 	if err != nil {
 		return nil, err
@@ -198,7 +201,7 @@ func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, l
 		return nil, nil
 	case !isLike(wrong):
 		return nil, errors.New("its record has other values, so check it by itself")
-	case dealer.Blocked(other.Line.View, dealer.Altering) != "", len(other.Line.View.Within) > 0:
+	case records.Blocked(other.Goods.View, records.Altering) != "", len(other.Goods.View.Within) > 0:
 		return nil, errors.New("it is set in a piece or blocked, so fix it by itself")
 	}
 	return s.fixItem(ctx, other, f, lot)

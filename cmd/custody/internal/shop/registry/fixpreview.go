@@ -10,7 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -39,9 +40,9 @@ func (x *itemFix) describe() {
 		}
 	}
 	x.change = strings.Join(clauses, "; ")
-	x.SayOf("Fix", "Fixed", x.Line.Label+": "+x.change)
-	result := dealer.Unregistered(x.wanted).Stone
-	if len(x.Line.View.Matter.GetChildren()) == 0 && result != x.Line.Stone {
+	x.SayOf("Fix", "Fixed", x.Goods.Label+": "+x.change)
+	result := records.Unregistered(x.wanted).Stone
+	if len(x.Goods.View.Matter.GetChildren()) == 0 && result != x.Goods.Stone {
 		x.result = result
 	}
 }
@@ -78,7 +79,7 @@ func describeFixes(fixed []*record) (question, done string) {
 	pieces := map[string]int{}
 	for _, r := range fixed {
 		changes = words.AppendOnce(changes, r.change)
-		labels[r.change] = append(labels[r.change], r.Line.Label)
+		labels[r.change] = append(labels[r.change], r.Goods.Label)
 		if r.goods.Form == custodyv1.Form_FORM_PIECE {
 			pieces[r.change] += int(max(r.goods.Count, 1))
 		}
@@ -101,12 +102,12 @@ func describeFixes(fixed []*record) (question, done string) {
 }
 
 // joinWarnings makes one warning of those that itemFix.warn gave to several items.
-func joinWarnings(all []dealer.Warning, fixed []*record) (joined []dealer.Warning) {
+func joinWarnings(all []business.Warning, fixed []*record) (joined []business.Warning) {
 	labels := map[string][]string{}
 	place := map[string]int{}
 	for _, w := range all {
 		label, clause, _ := strings.Cut(w.Message, ": ")
-		if !slices.ContainsFunc(fixed, func(r *record) bool { return r.Line.Label == label }) {
+		if !slices.ContainsFunc(fixed, func(r *record) bool { return r.Goods.Label == label }) {
 			joined = append(joined, w)
 			continue
 		}
@@ -121,7 +122,7 @@ func joinWarnings(all []dealer.Warning, fixed []*record) (joined []dealer.Warnin
 }
 
 func (x *itemFix) warn(code fault.Code, clause string) {
-	x.Warn(dealer.Warning{Code: code, Routine: code != GradesPublished, Message: x.Line.Label + ": " + clause + "."})
+	x.Warn(business.Warning{Code: code, Routine: code != GradesPublished, Message: x.Goods.Label + ": " + clause + "."})
 }
 
 func (x *itemFix) warnIfPublished() {
@@ -133,12 +134,12 @@ func (x *itemFix) warnIfPublished() {
 
 // lapsing names the documents of the parts that are stated anew.
 func (x *itemFix) lapsing(keeps func(line int) bool) (lost []string) {
-	for i, part := range x.Line.Summary.Parts {
-		if keeps(int(x.Line.Summary.Places[i].Line)) {
+	for i, part := range x.Goods.Summary.Parts {
+		if keeps(int(x.Goods.Summary.Places[i].Line)) {
 			continue
 		}
 		for _, d := range part.Documents {
-			if isAnswer(d) && x.refiled[x.Line.Summary.Places[i].Line] {
+			if isAnswer(d) && x.refiled[x.Goods.Summary.Places[i].Line] {
 				continue
 			}
 			lost = append(lost, words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer),
@@ -152,7 +153,7 @@ func (x *itemFix) warnOfDocuments(keeps func(line int) bool) {
 	if lost := x.lapsing(keeps); len(lost) > 0 {
 		x.warn(DocumentsLapse, "these stop counting in its favor: "+telling.List(lost, "and")+". Add them again if they fit the new values")
 	}
-	if len(x.Line.Summary.Concerns.Filter(dealer.IsChecked).Adverse()) > 0 {
+	if len(x.Goods.Summary.Concerns.Filter(records.IsChecked).Adverse()) > 0 {
 		x.warn(WarningsStay, "its stops and warnings stay, and so does all that documents found against it")
 	}
 }
@@ -187,9 +188,9 @@ func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
 
 // warnIfLasting says whether buyers get a warning about a change, as they do once somebody may have relied on the lot.
 func (x *itemFix) warnIfLasting(lot *Lot, change string) {
-	v := x.Line.View
-	hasDocuments := slices.ContainsFunc(x.Line.Summary.Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
-	hasPast := v.Registration == nil || !x.Line.Summary.Current || slices.ContainsFunc(x.Fetched().History, func(e client.Entry) bool {
+	v := x.Goods.View
+	hasDocuments := slices.ContainsFunc(x.Goods.Summary.Parts, func(p summary.Part) bool { return len(p.Documents) > 0 })
+	hasPast := v.Registration == nil || !x.Goods.Summary.Current || slices.ContainsFunc(x.Record().History, func(e client.Entry) bool {
 		switch e.Event.Body.(type) {
 		case *custodyv1.Attest, *custodyv1.Release, *custodyv1.Accept:
 			return true
@@ -199,7 +200,7 @@ func (x *itemFix) warnIfLasting(lot *Lot, change string) {
 	switch {
 	case change != "" && (len(lot.Sold) > 0 || hasDocuments || !v.Amendable):
 		x.warn(LastingWarning, "buyers of this item will see a lasting warning, since others may have relied on the record: "+change)
-	case change != "" && (hasPast || len(x.Line.Concerns) > 0):
+	case change != "" && (hasPast || len(x.Goods.Concerns) > 0):
 		x.warn(LastingWarning, "buyers may see a lasting warning, unless the record shows them that nobody relied on it: "+change)
 	default:
 		x.harmless = true

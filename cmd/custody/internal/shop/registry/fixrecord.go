@@ -9,7 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -22,22 +24,22 @@ import (
 
 // record is an item with all that is stated of it today.
 type record struct {
-	*dealer.Plan
+	*planning.Plan
 	// goods include a discreet description and the places of the lot. public is what the ledger has on the item itself.
 	goods, public *custodyv1.ItemRegister
 	inherited     *custodyv1.ItemRegister // only the places of the goods that it was split off
 	sealed        bool
 
 	// These are set once its fix is planned.
-	plans          []*dealer.Plan
+	plans          []*planning.Plan
 	kept           []book.Note // corrections that only the book has
-	keptWarnings   []dealer.Warning
+	keptWarnings   []business.Warning
 	change, result string
 	harmless       bool // buyers get no warning
 }
 
 // Values returns the present values of an item, for a Fix.
-func (s *Service) Values(ctx context.Context, t dealer.Target) (typedgoods.Values, error) {
+func (s *Service) Values(ctx context.Context, t stock.Target) (typedgoods.Values, error) {
 	r, err := s.readRecord(ctx, t)
 	if err != nil {
 		return nil, err
@@ -45,21 +47,21 @@ func (s *Service) Values(ctx context.Context, t dealer.Target) (typedgoods.Value
 	return typedgoods.ValuesOf(r.told()), nil
 }
 
-func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, error) {
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: t.Item})
+func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, error) {
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: t.Item})
 	if err != nil {
 		return nil, err
 	}
-	v := p.Line.View
+	v := p.Goods.View
 	if t.Prev != (ledger.EventID{}) && !bytes.Equal(t.Prev[:], v.Prev) {
-		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Line.Title() + " has changed since it was shown"}
+		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Goods.Title() + " has changed since it was shown"}
 	}
-	if err := s.core.CheckGoods(ctx, p); err != nil {
+	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
 	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v))}
 	g := r.public
-	for _, entry := range p.Fetched().History {
+	for _, entry := range p.Record().History {
 		if v.Details == nil {
 			book.Correct(g, entry.Event)
 		}
@@ -71,16 +73,16 @@ func (s *Service) readRecord(ctx context.Context, t dealer.Target) (*record, err
 	if g.Mass.Micrograms == 0 {
 		g.Mass = nil
 	}
-	for i, place := range p.Line.Summary.Places { // a view has no grades of lines
+	for i, place := range p.Goods.Summary.Places { // a view has no grades of lines
 		if place.Item == p.Item && place.Line > 0 && int(place.Line) <= len(g.Bill) {
-			g.Bill[place.Line-1].Description = p.Line.Summary.Parts[i].Description
+			g.Bill[place.Line-1].Description = p.Goods.Summary.Parts[i].Description
 		}
 	}
 	r.goods = proto.CloneOf(g)
-	r.goods.Description = p.Line.Goods.Description
-	r.goods.OutsideIds = p.Line.Goods.OutsideIds
+	r.goods.Description = p.Goods.Goods.Description
+	r.goods.OutsideIds = p.Goods.Goods.OutsideIds
 	r.sealed = described(r.goods) != described(g)
-	r.inherited, err = s.inheritedPlaces(ctx, p.Line)
+	r.inherited, err = s.inheritedPlaces(ctx, p.Goods)
 	fillPlaces(r.goods, r.inherited)
 	return r, err
 }
@@ -90,12 +92,12 @@ func described(g *custodyv1.ItemRegister) string {
 }
 
 // inheritedPlaces asks for the goods that an item was split off, unless its route has no such places.
-func (s *Service) inheritedPlaces(ctx context.Context, l *dealer.Line) (*custodyv1.ItemRegister, error) {
+func (s *Service) inheritedPlaces(ctx context.Context, l *stock.Item) (*custodyv1.ItemRegister, error) {
 	places := &custodyv1.ItemRegister{}
 	if l.View.Registration != nil {
 		return places, nil
 	}
-	splits, err := s.core.TraceSplits(ctx, l.ID) // LotOf needs them too
+	splits, err := s.core.Lineage.TraceSplits(ctx, l.ID) // LotOf needs them too
 	if err != nil {
 		return places, err
 	}
@@ -103,7 +105,7 @@ func (s *Service) inheritedPlaces(ctx context.Context, l *dealer.Line) (*custody
 		return places, nil
 	}
 	for _, split := range splits {
-		lot, err := s.core.Fetch(ctx, split.From, nil, 0)
+		lot, err := s.core.Records.Fetch(ctx, split.From, nil, 0)
 		if errors.Is(err, client.ErrRefused) { // the parcel of a seller
 			break
 		}
@@ -122,7 +124,7 @@ func fillPlaces(g, from *custodyv1.ItemRegister) {
 }
 
 func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {
-	return typedgoods.Edit(goods, changes, len(r.Line.View.Matter.GetChildren()) > 0)
+	return typedgoods.Edit(goods, changes, len(r.Goods.View.Matter.GetChildren()) > 0)
 }
 
 // toSign returns wanted without the discreet description and the lot's places, as far as those are unchanged.

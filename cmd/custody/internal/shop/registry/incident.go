@@ -4,7 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -18,13 +19,13 @@ func ParseIncident(text string) (custodyv1.IncidentKind, error) {
 }
 
 // PlanIncident plans a report of what happened to an item.
-func (s *Service) PlanIncident(ctx context.Context, t dealer.Target, kind custodyv1.IncidentKind) (*dealer.Plan, error) {
+func (s *Service) PlanIncident(ctx context.Context, t stock.Target, kind custodyv1.IncidentKind) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	p.Say("Report", "Reported", words.Of(kind))
-	p.Text = p.Line.Title() + " is reported " + words.Of(kind) + "."
+	p.Text = p.Goods.Title() + " is reported " + words.Of(kind) + "."
 	p.SetBody(&custodyv1.Incident{Item: p.Ref(), Kind: kind})
 	return p, nil
 }

@@ -9,7 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -41,11 +45,11 @@ type Misread struct {
 }
 
 // PlanMisread plans to correct each record on the ledger or, where the rules allow no amendment, in the book. It syncs first.
-func (s *Service) PlanMisread(ctx context.Context, request Misread) (*dealer.Batch, error) {
+func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.Batch, error) {
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
-	misread, err := s.core.Misreadings()
+	misread, err := s.core.Unrecorded.Misreadings()
 	if err != nil {
 		return nil, err
 	}
@@ -56,12 +60,12 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*dealer.Bat
 	if items == nil {
 		items = slices.Collect(maps.Keys(misread))
 	}
-	lines, linesErr := s.core.Lines(book.WithID(items...))
-	sales, err := s.core.Trades(book.Sales)
+	lines, linesErr := s.core.Stock.Items(book.WithID(items...))
+	sales, err := s.core.Lineage.Trades(book.Sales)
 	if err := cmp.Or(linesErr, err); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(lines, dealer.ByNumber)
+	slices.SortFunc(lines, stock.ByNumber)
 	x := &misreadPlan{Service: s, sales: sales}
 	for _, l := range lines {
 		found := misread[l.ID]
@@ -86,18 +90,18 @@ type misreadPlan struct {
 	*Service
 	sales []book.Trade
 
-	plans                 []*dealer.Plan
+	plans                 []*planning.Plan
 	notes                 []book.Note
-	warnings              []dealer.Warning
+	warnings              []business.Warning
 	amended, kept, unsure []string // labels
-	waiting               []dealer.Warning
+	waiting               []business.Warning
 	listed                []string // the names of corrected countries that built-in rules list
 	left                  int
 }
 
-func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stocklist.Misreading) error {
+func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []stocklist.Misreading) error {
 	obstacle, err := x.obstacle(ctx, l, found)
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	if err == nil && obstacle == "" {
 		plans, err = x.amend(ctx, l, found)
 	}
@@ -106,7 +110,7 @@ func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stock
 		return err
 	case obstacle != "":
 		x.warn(OriginWaits, l, found, "Its record cannot be corrected yet, so it stays listed: "+obstacle+", then correct it again.")
-		if l.State == dealer.Sent {
+		if l.State == stock.Sent {
 			x.warnings[len(x.warnings)-1].Values = map[string]string{"variant": "offer", "item": l.Label}
 		}
 		x.waiting = append(x.waiting, x.warnings[len(x.warnings)-1])
@@ -121,8 +125,8 @@ func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stock
 	if obstacle == "" {
 		x.noteListed(found)
 	}
-	if (l.State == dealer.Sent || l.State == dealer.Out) && l.With != (ledger.PartyID{}) {
-		x.warnings = append(x.warnings, dealer.Warning{
+	if (l.State == stock.Sent || l.State == stock.Out) && l.With != (ledger.PartyID{}) {
+		x.warnings = append(x.warnings, business.Warning{
 			Code: TellBuyer, Routine: true, Message: "Tell " + x.core.PartyName(l.With) + ", to whom you sent " + l.Label + ".",
 		})
 	}
@@ -135,15 +139,15 @@ func (x *misreadPlan) correct(ctx context.Context, l *dealer.Line, found []stock
 }
 
 // obstacle says how to remove a passing obstacle, if nothing else prevents the amendment.
-func (x *misreadPlan) obstacle(ctx context.Context, l *dealer.Line, found []stocklist.Misreading) (text string, _ error) {
+func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []stocklist.Misreading) (text string, _ error) {
 	switch {
-	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !dealer.IsAmendable(x.core, l.Copy, m.Change) }):
+	case slices.ContainsFunc(found, func(m stocklist.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Copy, m.Change) }):
 		return "", nil
-	case l.State == dealer.Sent:
+	case l.State == stock.Sent:
 		text = "withdraw your offer to " + x.core.PartyName(l.With)
-	case l.State == dealer.Out:
+	case l.State == stock.Out:
 		text = "get it back (it is " + l.Status + ")"
-	case l.State == dealer.InStock && dealer.Blocked(l.View, dealer.Altering) != "":
+	case l.State == stock.InStock && records.Blocked(l.View, records.Altering) != "":
 		text = "wait until its hold or dispute has ended"
 	default:
 		return "", nil
@@ -170,17 +174,17 @@ func (x *misreadPlan) noteListed(found []stocklist.Misreading) {
 }
 
 // amend returns nil if the ledger does not let the business change the item.
-func (x *misreadPlan) amend(ctx context.Context, l *dealer.Line, found []stocklist.Misreading) ([]*dealer.Plan, error) {
-	if l.State != dealer.InStock && len(l.View.GetWithin()) == 0 || !x.core.Owns(l.View) {
+func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []stocklist.Misreading) ([]*planning.Plan, error) {
+	if l.State != stock.InStock && len(l.View.GetWithin()) == 0 || !x.core.Owns(l.View) {
 		return nil, nil
 	}
-	r, err := x.readRecord(ctx, dealer.Target{Item: l.ID})
+	r, err := x.readRecord(ctx, stock.Target{Item: l.ID})
 	if err != nil {
 		return nil, err
 	}
 	fix := Fix{Values: typedgoods.Values{}}
 	for _, m := range found {
-		numbers := dealer.LinesWith(r.goods, m.Change)
+		numbers := unrecorded.LinesWith(r.goods, m.Change)
 		if numbers == nil { // it is in an item that is set in this one
 			return nil, nil
 		}
@@ -198,18 +202,18 @@ func (x *misreadPlan) amend(ctx context.Context, l *dealer.Line, found []stockli
 	}
 	plans, err := x.fixItem(ctx, r, fix, lot)
 	refusal, _ := errors.AsType[*fault.Error](err)
-	if slices.ContainsFunc(plans, func(p *dealer.Plan) bool { return p.Obstacle != nil }) ||
-		refusal != nil && refusal.Code != dealer.GoodsNotChecked && !dealer.IsUnavailable(err) || fault.CodeOf(err) == account.OldRules {
+	if slices.ContainsFunc(plans, func(p *planning.Plan) bool { return p.Obstacle != nil }) ||
+		refusal != nil && refusal.Code != planning.GoodsNotChecked && !records.IsUnavailable(err) || fault.CodeOf(err) == account.OldRules {
 		return nil, nil
 	}
 	for _, p := range plans { // the rest only repeats that the origin is misread
-		p.Warnings = slices.DeleteFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code != LastingWarning && w.Code != DocumentsLapse })
-		p.Concerns = slices.DeleteFunc(p.Concerns, func(c dealer.ItemConcern) bool { return c.Code == summary.OriginMisread })
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool { return w.Code != LastingWarning && w.Code != DocumentsLapse })
+		p.Concerns = slices.DeleteFunc(p.Concerns, func(c stock.ItemConcern) bool { return c.Code == summary.OriginMisread })
 	}
 	return plans, err
 }
 
-func (x *misreadPlan) keep(l *dealer.Line, found []stocklist.Misreading, isRight bool) {
+func (x *misreadPlan) keep(l *stock.Item, found []stocklist.Misreading, isRight bool) {
 	for _, m := range found {
 		if isRight {
 			m.Now = m.Was
@@ -219,7 +223,7 @@ func (x *misreadPlan) keep(l *dealer.Line, found []stocklist.Misreading, isRight
 	x.kept = append(x.kept, l.Label)
 }
 
-func (x *misreadPlan) warn(code fault.Code, l *dealer.Line, found []stocklist.Misreading, outcome string) {
+func (x *misreadPlan) warn(code fault.Code, l *stock.Item, found []stocklist.Misreading, outcome string) {
 	text := l.Label + ":"
 	for _, m := range found {
 		source := "and your book has no text that says so"
@@ -231,10 +235,10 @@ func (x *misreadPlan) warn(code fault.Code, l *dealer.Line, found []stocklist.Mi
 			text += " They say " + telling.Names{InWords: true}.Countries(m.Now, "or") + "."
 		}
 	}
-	x.warnings = append(x.warnings, dealer.Warning{Code: code, Routine: true, Message: text + " " + outcome})
+	x.warnings = append(x.warnings, business.Warning{Code: code, Routine: true, Message: text + " " + outcome})
 }
 
-func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
+func (x *misreadPlan) batch(isRight bool) (*planning.Batch, error) {
 	some := func(labels []string) string { return words.Some(labels, labelsMax, "and") }
 	count := len(x.amended) + len(x.kept)
 	switch {
@@ -251,9 +255,9 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 	case count == 0:
 		return nil, fault.New(NothingToFix, "", "no origin waits for your word")
 	}
-	b, err := dealer.Several(x.plans, nil)
+	b, err := planning.Several(x.plans, nil)
 	b.Warnings = append(x.warnings, b.Warnings...)
-	b.Action = &dealer.Action{
+	b.Action = &planning.Action{
 		Notes: x.notes, Recheck: func() error { return nil }, Store: func(*book.Tx) {}, Finish: func(context.Context) string { return "" },
 	}
 	if isRight {
@@ -262,7 +266,7 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 		return b, err
 	}
 	if x.plans != nil {
-		b.Warnings = append(b.Warnings, dealer.ForGood)
+		b.Warnings = append(b.Warnings, planning.ForGood)
 		b.Action.Text = "Corrected the origin of " + some(x.amended) + "."
 	}
 	if x.kept != nil {
@@ -271,7 +275,7 @@ func (x *misreadPlan) batch(isRight bool) (*dealer.Batch, error) {
 	if x.listed != nil {
 		text := "The history keeps " + telling.List(x.listed, "and") + ", which sanctions rules list; no correction removes that. " +
 			"Declarations will still name it, and screening may not be clear. Ask your supplier for a document of the true origin."
-		b.Warnings = append(b.Warnings, dealer.Warning{Code: OriginStays, Routine: true, Message: text})
+		b.Warnings = append(b.Warnings, business.Warning{Code: OriginStays, Routine: true, Message: text})
 		b.Action.Text += " " + text
 	}
 	if x.waiting != nil {

@@ -5,7 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -22,7 +23,7 @@ type Stake struct {
 }
 
 // PlanStakes plans who owns how much of an item; the managing owner comes first. All old and new owners sign.
-func (s *Service) PlanStakes(ctx context.Context, t dealer.Target, stakes []Stake) (*dealer.Plan, error) {
+func (s *Service) PlanStakes(ctx context.Context, t stock.Target, stakes []Stake) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
@@ -33,7 +34,7 @@ func (s *Service) PlanStakes(ctx context.Context, t dealer.Target, stakes []Stak
 		body.Owners = append(body.Owners, &custodyv1.TitlePart{Party: stake.Owner[:], Parts: stake.Parts})
 		signers = append(signers, stake.Owner)
 	}
-	for _, share := range p.Line.View.GetTitle().GetShares() {
+	for _, share := range p.Goods.View.GetTitle().GetShares() {
 		if owner := share.GetOwner().GetParty(); len(owner) > 0 && !slices.Contains(signers, wire.PartyID(owner)) {
 			body.Leaving = append(body.Leaving, owner)
 		}
@@ -50,12 +51,12 @@ func (s *Service) PlanStakes(ctx context.Context, t dealer.Target, stakes []Stak
 }
 
 // PlanReclaim plans taking back the custody of overdue goods. An association of the holder countersigns.
-func (s *Service) PlanReclaim(ctx context.Context, t dealer.Target, association ledger.PartyID) (*dealer.Plan, error) {
+func (s *Service) PlanReclaim(ctx context.Context, t stock.Target, association ledger.PartyID) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	holder := p.Line.View.GetCustody().GetParty()
+	holder := p.Goods.View.GetCustody().GetParty()
 	if len(holder) == 0 {
 		return nil, fault.New(ItemOutside, "", "the item is outside the ledger")
 	}

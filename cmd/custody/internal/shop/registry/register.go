@@ -10,7 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -29,7 +32,7 @@ const OwnEarlierItem fault.Code = "own-earlier-item"
 // Registration is goods that are new to the ledger.
 type Registration struct {
 	Goods *custodyv1.ItemRegister
-	dealer.Label
+	business.Label
 	Purchase Purchase
 	// Discreet puts description and numbers on the ledger as a salted hash only.
 	Discreet bool
@@ -48,7 +51,7 @@ type Registration struct {
 // The caller adds the Label and Purchase, and passes the result to PlanRegistration.
 func ParseRegistration(fields typedgoods.Fields, bill ...string) (Registration, error) {
 	r := Registration{fields: maps.Clone(fields)}
-	if text := fields["earlier"]; !strings.Contains(text, "/") && dealer.ReportNumbers(text) != nil && len(text) < reportBytesMax {
+	if text := fields["earlier"]; !strings.Contains(text, "/") && records.ReportNumbers(text) != nil && len(text) < reportBytesMax {
 		r.earlierReport = text
 		delete(r.fields, "earlier")
 	}
@@ -85,14 +88,14 @@ func (r Registration) obstacle(public *custodyv1.ItemRegister) error {
 		field = ""
 	}
 	refused := &client.Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message}
-	return &dealer.Refusal{
+	return &business.Refusal{
 		Refused: refused, Fault: fault.New(fault.Invalid, field, "The goods cannot be registered as described: %s.", rejection.Message),
 	}
 }
 
 // PlanRegistration plans a registration.
-func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *dealer.Plan, err error) {
-	if err := s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Picture: r.Picture}); err != nil {
+func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *planning.Plan, err error) {
+	if err := s.core.CheckLabel(ledger.ItemID{}, business.Label{Picture: r.Picture}); err != nil {
 		return nil, err
 	}
 	r.Goods = r.goodsWithPhoto()
@@ -118,12 +121,12 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 			return nil, err
 		}
 	}
-	p = dealer.NewPlan(public)
-	p.Line = &dealer.Line{
-		Label: words.OneLine(r.Stock), Row: book.Row{Copy: dealer.Unregistered(r.Goods), Private: book.Private{Name: r.Name}},
+	p = planning.NewPlan(public)
+	p.Goods = &stock.Item{
+		Label: words.OneLine(r.Stock), Row: book.Row{Copy: records.Unregistered(r.Goods), Private: book.Private{Name: r.Name}},
 	}
 	if r.gemNames != nil {
-		p.Line.Stone = dealer.Unregistered(r.gemNames.Goods(r.Goods)).Stone
+		p.Goods.Stone = records.Unregistered(r.gemNames.Goods(r.Goods)).Stone
 	}
 	p.Say("Register", "Registered")
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, r.Price.String())
@@ -131,23 +134,23 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DESCRIPTION, sealed)
 	p.Obstacle = r.obstacle(public)
 	for _, d := range typedgoods.Doubts(r.Goods, r.Stock) {
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: d.Code, Field: d.Field, Routine: d.Code != typedgoods.GrownReport,
 			Message: telling.Capital(d.Text) + ": " + words.OneLine(d.Value) + ". Check what you typed.",
 		})
 	}
 	if p.Obstacle == nil {
-		watch := s.core.WatchOnline(ctx)
+		watch := s.core.Stock.WatchOnline(ctx)
 		listed, err := watch.Registration(r.Goods)
 		if err != nil {
 			return nil, err
 		}
-		p.WarnListed(p.Line, listed)
+		p.WarnListed(p.Goods, listed)
 	}
 	if err := cmp.Or(s.warnIfVoided(p, r.Stock), s.checkEarlier(ctx, p, r)); err != nil {
 		return nil, err
 	}
-	*p.Change() = dealer.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods), Invoice: r.Purchase.File}
+	*p.Change() = planning.Change{Label: r.Label, Sealed: sealed, Trade: r.Purchase.trade(r.Goods), Invoice: r.Purchase.File}
 	if err := s.restock(ctx, p, r); err != nil {
 		return nil, err
 	}
@@ -159,11 +162,11 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *deal
 	if r.Discreet {
 		p.Exposed = exposed(public)
 		readers := s.core.Reader().Choose("Every association", "Whoever gets a proof")
-		p.Warn(dealer.Warning{Code: dealer.PartlyExposed, Message: readers + " still sees: " + p.Exposed + ".", Routine: true})
+		p.Warn(business.Warning{Code: planning.PartlyExposed, Message: readers + " still sees: " + p.Exposed + ".", Routine: true})
 	}
 	// Only public numbers are asked about: a question would tell the node a sealed one.
 	if p.Duplicates, err = s.core.SealedDuplicates(ctx, r.Goods.OutsideIds, r.Discreet); err == nil && p.Duplicates == nil {
-		p.Duplicates, err = s.core.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
+		p.Duplicates, err = s.core.Records.Duplicates(ctx, ledger.ItemID{}, public.OutsideIds)
 	}
 	p.WarnOfDuplicates()
 	return p, err
@@ -184,7 +187,7 @@ func noveltyOf(goods *custodyv1.ItemRegister) string {
 	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
 		return "naming a refiner"
 	}
-	return dealer.UnknownValuesText
+	return business.UnknownValuesText
 }
 
 // Purchase is what the book keeps of goods that were bought outside the ledger.

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -19,7 +20,7 @@ import (
 const DeliveredBefore fault.Code = "delivered-before"
 
 // restock makes a registration a further delivery, if it is meant as one.
-func (s *Service) restock(ctx context.Context, p *dealer.Plan, r Registration) error {
+func (s *Service) restock(ctx context.Context, p *planning.Plan, r Registration) error {
 	switch fits := r.Stock != "" && format.IsJewelryOrMetal(r.Goods); {
 	case r.Delivery && !fits:
 		return fault.New(fault.Invalid, "delivery", "expected jewelry or metal with a stock number; give stones a number of their own")
@@ -44,7 +45,7 @@ func (s *Service) restock(ctx context.Context, p *dealer.Plan, r Registration) e
 	if r.Purchase.Invoice != "" && slices.ContainsFunc(purchases, func(t book.Trade) bool {
 		return t.Invoice == r.Purchase.Invoice && parse.Key(t.Name) == parse.Key(r.Purchase.Supplier) && all.Product(t.Item) == product
 	}) {
-		p.Warn(dealer.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(
+		p.Warn(business.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(
 			"%.60q has a delivery with invoice %.60q already.", r.Stock, r.Purchase.Invoice)})
 	}
 	return cmp.Or(firstErr, allErr, err)

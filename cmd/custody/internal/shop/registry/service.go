@@ -8,11 +8,11 @@ import (
 
 // Service plans registrations, corrections, incidents, border crossings and changes of owners.
 type Service struct {
-	core *dealer.Service
+	core *dealer.Core
 	book *book.Book
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
+func New(core *dealer.Core) *Service {
 	return &Service{core: core, book: core.Book}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -28,7 +28,7 @@ func (s *Service) checkStockNumber(ctx context.Context, stock string) error {
 		return err
 	}
 	message := fmt.Sprintf("%.60q is the stock number of your %s", stock, other.Stone)
-	return &dealer.Refusal{
+	return &business.Refusal{
 		Refused: &client.Refused{Reason: ledger.ReferenceTaken, Message: message},
 		Fault:   fault.New(fault.Refused, "stock", "%s.", message),
 	}

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -27,17 +30,17 @@ const reportBytesMax = 32
 
 // itemOfReport returns the sold item with a report number. A node names no goods of other businesses.
 func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, error) {
-	if id, err := s.core.ResolveItem(ctx, report, dealer.Gone); err == nil {
-		if l, _ := s.core.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
+	if id, err := s.core.Stock.ResolveItem(ctx, report, stock.Gone); err == nil {
+		if l, _ := s.core.Stock.Item(id); l != nil && len(l.View.GetWithin()) > 0 {
 			return l.View.Within, nil
 		}
 		return id[:], nil
 	}
-	claims, err := s.core.Claims(ctx, report)
+	claims, err := s.core.Records.Claims(ctx, report)
 	if err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(claims, func(d dealer.Duplicate) bool { return d.Stolen }); at >= 0 {
+	if at := slices.IndexFunc(claims, func(d records.Duplicate) bool { return d.Stolen }); at >= 0 {
 		return nil, fault.New(EarlierMissing, "earlier", "%s", claims[at].Text)
 	}
 	if len(claims) == 0 {
@@ -48,14 +51,14 @@ func (s *Service) itemOfReport(ctx context.Context, report string) ([]byte, erro
 }
 
 // checkEarlier warns if a trade-in is reported missing, or if the business could continue its earlier record.
-func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registration) error {
+func (s *Service) checkEarlier(ctx context.Context, p *planning.Plan, r Registration) error {
 	if len(r.Goods.EarlierItem) == 0 {
 		return nil
 	}
 	var checked, stolen, lost bool
-	if l, _ := s.core.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
+	if l, _ := s.core.Stock.Item(wire.ItemID(r.Goods.EarlierItem)); l != nil && s.core.IsMe(l.View.GetCustody().GetOutside().GetReleasedBy()) {
 		checked, stolen, lost = true, l.View.Stolen, l.View.Lost
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: OwnEarlierItem, Field: "earlier", Values: map[string]string{"item": l.Label},
 			Message: "You sold " + l.Title() + " yourself. If you take it back instead, it keeps its history.",
 		})
@@ -73,11 +76,11 @@ func (s *Service) checkEarlier(ctx context.Context, p *dealer.Plan, r Registrati
 	call := s.core.Reader().Choose(" Call your association", " Find out why") + " before you buy them."
 	switch {
 	case stolen:
-		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
+		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported stolen." + call})
 	case lost:
-		p.Warn(dealer.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
+		p.Warn(business.Warning{Code: EarlierMissing, Field: "earlier", Message: "The goods on this certificate are reported lost." + call})
 	case !checked:
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: EarlierUnchecked, Field: "earlier", Routine: true,
 			Message: "Whether the earlier record is reported stolen could not be checked. That needs a certificate whose link still works.",
 		})

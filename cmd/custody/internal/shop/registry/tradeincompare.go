@@ -5,7 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -21,7 +24,7 @@ import (
 const tradeInPercentMax = 5
 
 // compareEarlier says what the earlier record of a trade-in describes, and warns if the goods are different.
-func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *custodyv1.ItemRegister, token string) error {
+func (s *Service) compareEarlier(ctx context.Context, p *planning.Plan, goods *custodyv1.ItemRegister, token string) error {
 	const signed = "You sign, for good, that these are the goods of that record."
 	earlier, err := s.earlierRecord(ctx, wire.ItemID(goods.EarlierItem), token)
 	if err != nil {
@@ -31,7 +34,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 		return err
 	}
 	if earlier == nil {
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: EarlierNamed, Field: "earlier", Routine: true,
 			Message: "The earlier record could not be read, so compare the goods with the certificate yourself. " + signed,
 		})
@@ -48,7 +51,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 	if was.Form == custodyv1.Form_FORM_PIECE {
 		what = "a piece (" + telling.TagWeight(was.Mass, was.Material) + ") of " + what
 	}
-	p.Warn(dealer.Warning{
+	p.Warn(business.Warning{
 		Code: EarlierNamed, Field: "earlier", Routine: true, Message: "The certificate's verified record describes " + what + ". " + signed,
 	})
 
@@ -57,7 +60,7 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 		is.parts = []rules.Matter{is.Matter}
 	}
 	if differing := differences(was, is); differing != nil {
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: EarlierDiffers, Field: "earlier",
 			Message: "What you entered differs from the certificate in " + telling.List(differing, "and") +
 				". It may belong to other goods: check what you entered, or leave the certificate out.",
@@ -67,15 +70,15 @@ func (s *Service) compareEarlier(ctx context.Context, p *dealer.Plan, goods *cus
 }
 
 // warnOfEarlier adds the concerns of a trade-in's earlier item. Its record may be nil.
-func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger.ItemID, record *summary.Summary) error {
-	l, _ := s.core.Item(item)
+func (s *Service) warnOfEarlier(ctx context.Context, p *planning.Plan, item ledger.ItemID, record *summary.Summary) error {
+	l, _ := s.core.Stock.Item(item)
 	switch {
 	case l != nil:
-		if err := s.core.CheckCopy(ctx, l); err != nil {
+		if err := s.core.Stock.CheckCopy(ctx, l); err != nil {
 			return err
 		}
 	case record != nil:
-		l = &dealer.Line{Label: "The earlier record"}
+		l = &stock.Item{Label: "The earlier record"}
 		l.ID = item
 		l.Stone = telling.Goods(record.Matter)
 	default:
@@ -84,21 +87,21 @@ func (s *Service) warnOfEarlier(ctx context.Context, p *dealer.Plan, item ledger
 	if record != nil && !s.core.IsCustomers(l.View) { // else CheckCopy has read it
 		l.Concerns = record.Concerns.With(l.Concerns...)
 	}
-	s.core.WarnOfConcerns(p, l)
+	s.core.Planner.WarnOfConcerns(p, l)
 	return nil
 }
 
 // earlierRecord returns the verified summary that a link shows, or that the business may read. Otherwise it returns nil.
 func (s *Service) earlierRecord(ctx context.Context, item ledger.ItemID, token string) (*summary.Summary, error) {
-	ctx, cancel := context.WithTimeout(ctx, dealer.NewsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, records.NewsTimeout)
 	defer cancel()
 	if _, err := ledger.ParseShareLink(token); err != nil {
-		if own, _ := s.core.FreshSummary(ctx, nil, item); own != nil {
+		if own, _ := s.core.Records.FreshSummary(ctx, nil, item); own != nil {
 			return own.Summary, nil
 		}
 		return nil, nil
 	}
-	first, cancel := context.WithTimeout(ctx, dealer.NewsTimeout/2) // the bundle of sold goods needs no quorum
+	first, cancel := context.WithTimeout(ctx, records.NewsTimeout/2) // the bundle of sold goods needs no quorum
 	defer cancel()
 	switch _, linked, err := s.core.Client.LinkedSummary(first, token); {
 	case err == nil:

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -21,7 +23,7 @@ import (
 // The code is dealer.GoodsInDoubt for a stop, a warning, a flag, or a country or name that screening rules list, and
 // dealer.GoodsNotChecked if there may be one. The line needs today's concerns: call CheckGoods first, or PlansFromCopy
 // after a sync.
-func (s *Service) CheckVoid(l *dealer.Line) error {
+func (s *Service) CheckVoid(l *stock.Item) error {
 	hidden, err := s.hiddenByVoid(l, l.Concerns)
 	return cmp.Or(err, errHides(hidden))
 }
@@ -30,21 +32,21 @@ func errHides(hidden string) error {
 	if hidden == "" {
 		return nil
 	}
-	return fault.New(dealer.GoodsInDoubt, "", "the record stays, because canceling it would hide this: %s", hidden)
+	return fault.New(planning.GoodsInDoubt, "", "the record stays, because canceling it would hide this: %s", hidden)
 }
 
 // hiddenByVoid describes the worst that a new record of the goods would lack, or returns "".
-func (s *Service) hiddenByVoid(l *dealer.Line, concerns summary.Concerns) (string, error) {
-	for _, c := range concerns.Filter(dealer.IsChecked) {
+func (s *Service) hiddenByVoid(l *stock.Item, concerns summary.Concerns) (string, error) {
+	for _, c := range concerns.Filter(records.IsChecked) {
 		if c.Code == summary.SupplierListed { // the text is stored, and would keep a name that was deleted
 			c.Detail = ""
 		}
-		if c.Rank >= summary.Warning || dealer.IsFlag(c) {
+		if c.Rank >= summary.Warning || records.IsFlag(c) {
 			return format.Ranked(c), nil
 		}
 	}
 	if concerns.Has(summary.NotChecked) || l.Summary == nil {
-		return "", fault.New(dealer.GoodsNotChecked, "", "the goods could not be checked for warnings; try again later")
+		return "", fault.New(planning.GoodsNotChecked, "", "the goods could not be checked for warnings; try again later")
 	}
 	listed, err := s.listedMention(l.Summary.Summary)
 	if listed == "" {
@@ -143,7 +145,7 @@ func (s *Service) listedMention(goods *summary.Summary) (string, error) {
 	}
 	own, err := chosen.Parse()
 	if err != nil {
-		return "", fault.New(dealer.GoodsNotChecked, "", "the goods could not be screened; correct your screening rules: %v", err)
+		return "", fault.New(planning.GoodsNotChecked, "", "the goods could not be screened; correct your screening rules: %v", err)
 	}
 	policies := []*screen.Policy{own}
 	if len(own.Rules) == 0 {

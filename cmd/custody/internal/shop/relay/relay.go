@@ -29,7 +29,7 @@ const UnknownCustomer fault.Code = "unknown-customer"
 
 // Service deals with customers' requests.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	supplier *origin.Suppliers
 	shipping *shipping.Service
@@ -39,6 +39,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, suppliers *origin.Suppliers, shipping *shipping.Service, papers *papers.Service) *Service {
+func New(core *dealer.Core, suppliers *origin.Suppliers, shipping *shipping.Service, papers *papers.Service) *Service {
 	return &Service{core: core, book: core.Book, supplier: suppliers, shipping: shipping, papers: papers}
 }

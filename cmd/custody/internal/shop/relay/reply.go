@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -81,7 +83,7 @@ func (s *Service) PlanReply(ctx context.Context, name, email string) (*Reply, er
 		}
 	}
 	if r.Items = len(declared); r.Items == 0 {
-		return nil, fault.New(dealer.NothingToDeclare, "", "none of these goods can be declared: %s", strings.Join(r.Warnings, "; "))
+		return nil, fault.New(business.NothingToDeclare, "", "none of these goods can be declared: %s", strings.Join(r.Warnings, "; "))
 	}
 	var others []string
 	for _, l := range lines {
@@ -122,7 +124,7 @@ func (s *Service) Sent(r *Reply) error { return s.core.WriteNotes(r.notes...) }
 // invoicesToDeclare returns whole ones, since the customer may keep several of their lines as one lot.
 func (s *Service) invoicesToDeclare(c *customer, lines []*line) (invoices [][]sold, _ error) {
 	all, _, soldErr := s.soldTo(c)
-	news, err := s.core.CustomerNews()
+	news, err := s.core.Unrecorded.CustomerNews()
 	wanted := map[string]bool{}
 	for _, group := range groupLines(lines) {
 		for _, sale := range group[0].sales {
@@ -160,7 +162,7 @@ func (s *Service) declare(ctx context.Context, r *Reply, z *zip.Writer, n int, s
 		request.Sales = append(request.Sales, sale.Trade)
 	}
 	d, err := s.papers.Declare(ctx, request)
-	if fault.CodeOf(err) == dealer.UnknownDelivery {
+	if fault.CodeOf(err) == records.UnknownDelivery {
 		r.Warnings = append(r.Warnings, err.Error())
 		return nil
 	} else if err != nil {
@@ -183,8 +185,8 @@ func (s *Service) declare(ctx context.Context, r *Reply, z *zip.Writer, n int, s
 	for _, sale := range sales {
 		if item := declared[sale.Item]; item != nil {
 			_, goods := item.Goods()
-			r.notes = append(r.notes, dealer.ToldNote(sale.row, goods))
-			r.notes = append(r.notes, dealer.ToldAnswersNote(sale.row, item.Answers()))
+			r.notes = append(r.notes, unrecorded.ToldNote(sale.row, goods))
+			r.notes = append(r.notes, unrecorded.ToldAnswersNote(sale.row, item.Answers()))
 			r.warns = r.warns || len(goods.WithAnswers(item.Answers()).Concerns.Public().Adverse()) > 0
 		}
 	}

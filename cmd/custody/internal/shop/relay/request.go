@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -232,20 +232,20 @@ func (s *Service) Dismiss(name string) error {
 		return err
 	}
 	all, _, soldErr := s.soldTo(c)
-	news, newsErr := s.core.CustomerNews()
+	news, newsErr := s.core.Unrecorded.CustomerNews()
 	var rows []*book.Row
 	for _, l := range all {
 		if _, has := news[l.Item]; has {
 			rows = append(rows, l.row)
 		}
 	}
-	summaries, summariesErr := s.core.SummariesOf(rows)
+	summaries, summariesErr := s.core.Records.SummariesOf(rows)
 	notes, err := s.deletions(c.id())
 	if err := cmp.Or(soldErr, newsErr, summariesErr, err); err != nil {
 		return err
 	}
 	for _, row := range rows {
-		notes = append(notes, dealer.ToldNote(row, summaries[row.ID].Summary))
+		notes = append(notes, unrecorded.ToldNote(row, summaries[row.ID].Summary))
 	}
 	return s.core.WriteNotes(notes...)
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -113,7 +113,7 @@ func (s *Service) Customers(ctx context.Context) ([]*Customer, error) {
 	known, _ := s.update(ctx)
 	asking, askingErr := book.JSONNotes[customer](s.book, book.AskingCustomer)
 	replied, repliedErr := book.JSONNotes[time.Time](s.book, repliedNote)
-	news, err := s.core.CustomerNews()
+	news, err := s.core.Unrecorded.CustomerNews()
 	var buyers map[string]*customer
 	if len(news) > 0 && err == nil {
 		buyers, err = s.customers(slices.Collect(maps.Keys(news))...)
@@ -175,7 +175,7 @@ func (s *Service) Exchange(ctx context.Context) {
 
 func (s *Service) mark() (string, error) {
 	own, ownErr := s.book.MarkOfNotes(book.AskingCustomer, requestNote, matchNote, passOnNote, sentStatesNote)
-	news, newsErr := s.core.CustomerNewsMark()
+	news, newsErr := s.core.Unrecorded.CustomerNewsMark()
 	suppliers, err := s.supplier.NewsMark()
 	return own + " " + news + " " + suppliers, cmp.Or(ownErr, newsErr, err)
 }
@@ -332,7 +332,7 @@ func (s *Service) gapsOf(lines []*line) (map[goodsMaterial]bool, error) {
 	gaps := map[goodsMaterial]bool{}
 	var known []book.Note
 	for items := range slices.Chunk(slices.Collect(maps.Keys(asked)), 1024) {
-		summaries, err := s.core.Summaries(items...)
+		summaries, err := s.core.Records.Summaries(items...)
 		if err != nil {
 			return nil, err
 		}
@@ -343,7 +343,7 @@ func (s *Service) gapsOf(lines []*line) (map[goodsMaterial]bool, error) {
 					gaps[key] = gaps[key] || origin.LacksOrigin(p)
 				}
 			}
-			known = append(known, dealer.ToldNote(sales[item].row, found.Summary))
+			known = append(known, unrecorded.ToldNote(sales[item].row, found.Summary))
 		}
 	}
 	return gaps, s.book.Update(func(t *book.Tx) error {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -13,16 +13,16 @@ import (
 )
 
 // Like returns the lines with the same materials and natures as an item, or all if the item is not among them.
-func Like(shelf []*dealer.Line, item ledger.ItemID) []*dealer.Line {
-	at := slices.IndexFunc(shelf, func(l *dealer.Line) bool { return l.ID == item })
+func Like(shelf []*stock.Item, item ledger.ItemID) []*stock.Item {
+	at := slices.IndexFunc(shelf, func(l *stock.Item) bool { return l.ID == item })
 	if at < 0 {
 		return shelf
 	}
 	want := kinds(shelf[at])
-	return slices.DeleteFunc(slices.Clone(shelf), func(l *dealer.Line) bool { return !slices.Equal(kinds(l), want) })
+	return slices.DeleteFunc(slices.Clone(shelf), func(l *stock.Item) bool { return !slices.Equal(kinds(l), want) })
 }
 
-func kinds(l *dealer.Line) (all []string) {
+func kinds(l *stock.Item) (all []string) {
 	for _, p := range materials(l.Goods).Parts {
 		if m := p.Matter; m.Material == custodyv1.Material_MATERIAL_METAL {
 			all = append(all, telling.AlloyName(m))
@@ -36,7 +36,7 @@ func kinds(l *dealer.Line) (all []string) {
 
 // Registered returns a delivery's materials from the book, without origins. It works for a canceled delivery too.
 func (x *Deliveries) Registered(delivery ledger.ItemID) (*summary.Summary, error) {
-	lines, err := x.core.Lines(book.WithID(delivery))
+	lines, err := x.core.Stock.Items(book.WithID(delivery))
 	if len(lines) == 0 {
 		return materials(nil), err
 	}

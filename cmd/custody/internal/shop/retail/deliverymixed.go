@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/report/certificate"
@@ -17,23 +20,23 @@ const Mixed fault.Code = "deliveries-mixed"
 
 // WarnIfMixed warns of goods that go out under one delivery's record, if sales by stock number may have left pieces of
 // a different delivery in their place. It asks no node.
-func (x *Deliveries) WarnIfMixed(p *dealer.Plan, lot *dealer.Line) error {
+func (x *Deliveries) WarnIfMixed(p *planning.Plan, lot *stock.Item) error {
 	if !x.IsRestocked(lot.ID) {
 		return nil
 	}
-	others, complete, err := x.Samples(lot.ID, x.OnShelf([]*dealer.Line{lot}))
+	others, complete, err := x.Samples(lot.ID, x.OnShelf([]*stock.Item{lot}))
 	if err != nil || complete && others == nil {
 		return err
 	}
-	known, err := x.core.Summaries(append(others, lot.ID)...)
+	known, err := x.core.Records.Summaries(append(others, lot.ID)...)
 	if !complete || slices.ContainsFunc(others, func(id ledger.ItemID) bool { return differ(known[lot.ID], known[id]) }) {
-		p.Warn(dealer.Warning{Code: Mixed, Routine: true, Message: lot.Label + " has deliveries that differ, and some were " +
+		p.Warn(business.Warning{Code: Mixed, Routine: true, Message: lot.Label + " has deliveries that differ, and some were " +
 			"sold without their tags, so the pieces may be mixed. Check each tag: this delivery's record holds only for its own."})
 	}
 	return err
 }
 
-func differ(a, b *dealer.ItemSummary) bool {
+func differ(a, b *records.Summary) bool {
 	if a == nil || b == nil {
 		return true
 	}

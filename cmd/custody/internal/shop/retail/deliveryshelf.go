@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -27,12 +30,12 @@ const Further fault.Code = "further-delivery"
 // Deliveries answers questions about deliveries from one reading of the book.
 type Deliveries struct {
 	*book.Deliveries
-	core  *dealer.Service
+	core  *dealer.Core
 	sales map[ledger.ItemID][]ledger.ItemID
 }
 
 // LoadDeliveries reads the book. It is cheap while no product is restocked.
-func LoadDeliveries(core *dealer.Service) (*Deliveries, error) {
+func LoadDeliveries(core *dealer.Core) (*Deliveries, error) {
 	x := &Deliveries{Deliveries: &book.Deliveries{}, core: core}
 	found, err := core.Book.HasDeliveries()
 	if !found {
@@ -42,7 +45,7 @@ func LoadDeliveries(core *dealer.Service) (*Deliveries, error) {
 		return nil, err
 	}
 	recorded, recordedErr := core.Book.SalesByNumber()
-	queued, err := core.Reservations()
+	queued, err := core.Stock.Reservations()
 	x.sales = map[ledger.ItemID][]ledger.ItemID{}
 	maps.Copy(x.sales, recorded)
 	for item, r := range queued {
@@ -52,7 +55,7 @@ func LoadDeliveries(core *dealer.Service) (*Deliveries, error) {
 }
 
 // Shelf returns the stock of a restocked number in the order of sale, and nil for any other text.
-func (x *Deliveries) Shelf(number string) ([]*dealer.Line, error) {
+func (x *Deliveries) Shelf(number string) ([]*stock.Item, error) {
 	number = strings.TrimPrefix(strings.TrimSpace(number), "stock:")
 	if number == "" {
 		return nil, nil
@@ -63,8 +66,8 @@ func (x *Deliveries) Shelf(number string) ([]*dealer.Line, error) {
 	if err != nil || at < 0 {
 		return nil, err
 	}
-	lines, err := x.core.Lines(selection.Or(book.WithID(x.Items(x.Product(rows[at].ID))...)))
-	lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool { return l.State != dealer.InStock || !book.IsNumberOf(l.Stock, number) })
+	lines, err := x.core.Stock.Items(selection.Or(book.WithID(x.Items(x.Product(rows[at].ID))...)))
+	lines = slices.DeleteFunc(lines, func(l *stock.Item) bool { return l.State != stock.InStock || !book.IsNumberOf(l.Stock, number) })
 	if len(lines) == 0 {
 		return nil, err
 	}
@@ -73,7 +76,7 @@ func (x *Deliveries) Shelf(number string) ([]*dealer.Line, error) {
 }
 
 // ShelfOf is LoadDeliveries followed by Shelf.
-func ShelfOf(core *dealer.Service, number string) ([]*dealer.Line, error) {
+func ShelfOf(core *dealer.Core, number string) ([]*stock.Item, error) {
 	x, err := LoadDeliveries(core)
 	if err != nil {
 		return nil, err
@@ -82,13 +85,13 @@ func ShelfOf(core *dealer.Service, number string) ([]*dealer.Line, error) {
 }
 
 // SaleOrder puts the oldest delivery first, and goods that the ledger would refuse to sell last.
-func (x *Deliveries) SaleOrder(a, b *dealer.Line) int {
-	return cmp.Or(cmp.Compare(dealer.Blocked(a.View, dealer.Selling), dealer.Blocked(b.View, dealer.Selling)),
-		x.Compare(a.ID, b.ID), dealer.ByNumber(a, b))
+func (x *Deliveries) SaleOrder(a, b *stock.Item) int {
+	return cmp.Or(cmp.Compare(records.Blocked(a.View, records.Selling), records.Blocked(b.View, records.Selling)),
+		x.Compare(a.ID, b.ID), stock.ByNumber(a, b))
 }
 
 // Pieces counts the unsold pieces of lines.
-func Pieces(lines ...*dealer.Line) (count uint32) {
+func Pieces(lines ...*stock.Item) (count uint32) {
 	for _, l := range lines {
 		count += max(l.View.GetMatter().GetCount(), 1, l.Queued) - l.Queued
 	}
@@ -97,7 +100,7 @@ func Pieces(lines ...*dealer.Line) (count uint32) {
 
 // OnShelf returns the deliveries that an unscanned piece may be from. One that is sold out on the ledger still counts
 // if it was sold by number beside these, since the customers may have taken the other pieces.
-func (x *Deliveries) OnShelf(shelf []*dealer.Line) (candidates []ledger.ItemID) {
+func (x *Deliveries) OnShelf(shelf []*stock.Item) (candidates []ledger.ItemID) {
 	for _, l := range shelf {
 		own := x.Of(l.ID)
 		candidates = append(candidates, own)
@@ -132,11 +135,11 @@ func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (sa
 		if candidate == x.Of(item) {
 			continue
 		}
-		lines, err := x.core.Lines(book.WithID(x.Splits.From(candidate)...))
+		lines, err := x.core.Stock.Items(book.WithID(x.Splits.From(candidate)...))
 		if err != nil {
 			return nil, false, err
 		}
-		lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool {
+		lines = slices.DeleteFunc(lines, func(l *stock.Item) bool {
 			return l.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || x.Of(l.ID) != candidate ||
 				!x.core.Owns(l.View) && !x.core.IsCustomers(l.View)
 		})
@@ -145,14 +148,14 @@ func (x *Deliveries) Samples(item ledger.ItemID, candidates []ledger.ItemID) (sa
 			continue
 		}
 		slices.SortFunc(lines, x.SaleOrder)
-		unsold := slices.IndexFunc(lines, func(l *dealer.Line) bool { return l.State == dealer.InStock })
+		unsold := slices.IndexFunc(lines, func(l *stock.Item) bool { return l.State == stock.InStock })
 		samples = append(samples, lines[max(unsold, 0)].ID)
 	}
 	return samples, complete, nil
 }
 
 // ProductNumbered returns the jewelry or metal that has or had a stock number, or zero.
-func ProductNumbered(core *dealer.Service, number string) (none ledger.ItemID, _ error) {
+func ProductNumbered(core *dealer.Core, number string) (none ledger.ItemID, _ error) {
 	if number == "" {
 		return none, nil
 	}
@@ -168,8 +171,8 @@ func ProductNumbered(core *dealer.Service, number string) (none ledger.ItemID, _
 }
 
 // MixedWarning asks whether goods are meant to share a stock number.
-func MixedWarning(number string) dealer.Warning {
-	return dealer.Warning{Code: Further, Field: "stock", Message: fmt.Sprintf(
+func MixedWarning(number string) business.Warning {
+	return business.Warning{Code: Further, Field: "stock", Message: fmt.Sprintf(
 		"You have stocked %.60q before. These goods become a further delivery of it, with their own supplier and origin.", number)}
 }
 
@@ -177,4 +180,4 @@ func MixedWarning(number string) dealer.Warning {
 func (s *Service) Deliveries() (*Deliveries, error) { return LoadDeliveries(s.core) }
 
 // ShelfOf is the function of that name for front ends.
-func (s *Service) ShelfOf(number string) ([]*dealer.Line, error) { return ShelfOf(s.core, number) }
+func (s *Service) ShelfOf(number string) ([]*stock.Item, error) { return ShelfOf(s.core, number) }

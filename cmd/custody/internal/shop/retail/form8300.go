@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -98,7 +97,7 @@ func (s *Service) CashReminder(sale book.Trade) string {
 	if len(inCash(sale)) == 0 || !telling.InUnitedStates(s.OwnCountry()) {
 		return ""
 	}
-	all, _ := s.core.Trades(book.Sales) // a book that cannot be read fails the commit
+	all, _ := s.core.Lineage.Trades(book.Sales) // a book that cannot be read fails the commit
 	all, _ = s.WithWaitingSales(all)
 	isSale := func(t book.Trade) bool { return t.Event == sale.Event }
 	with := append(slices.DeleteFunc(slices.Clone(all), isSale), sale)
@@ -107,8 +106,8 @@ func (s *Service) CashReminder(sale book.Trade) string {
 	before := slices.DeleteFunc(all, func(t book.Trade) bool {
 		return !slices.ContainsFunc(linked, func(l book.Trade) bool { return l.Event == t.Event })
 	})
-	known := form8300Flags(dealer.Signs(s.core), before)
-	for _, text := range form8300Flags(dealer.Signs(s.core), linked) {
+	known := form8300Flags(s.core.Signs(), before)
+	for _, text := range form8300Flags(s.core.Signs(), linked) {
 		if !slices.Contains(known, text) {
 			return text
 		}

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -60,15 +61,15 @@ func setOff(sales []book.Trade) {
 
 // allSales returns the recorded sales by date, with credits set off.
 func (s *Service) allSales() ([]book.Trade, error) {
-	all, err := s.core.Trades(book.Sales)
+	all, err := s.core.Lineage.Trades(book.Sales)
 	setOff(all)
 	return all, err
 }
 
 // PayInvoice notes one payment for the invoice that r.Sale names. It pays the open lines in their order; without an
 // amount, all of them.
-func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
-	return s.core.Once(ctx, r.Key, func() (*dealer.Result, error) {
+func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
+	return s.core.Outbox.Once(ctx, r.Key, func() (*outbox.Result, error) {
 		lines, open, err := s.openLines(r.Sale)
 		if err != nil {
 			return nil, err
@@ -82,9 +83,9 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*dealer.Res
 		if !ok || cents == 0 || cents > due {
 			return nil, fault.New(fault.Invalid, "amount", "the payment is %s: expected at most the %s that is open", amount, open)
 		}
-		text := fmt.Sprintf("Noted %s (%s) for invoice %s.", dealer.Signs(s.core).Price(amount), cmp.Or(r.Means, "other"), words.OneLine(r.Sale))
+		text := fmt.Sprintf("Noted %s (%s) for invoice %s.", s.core.Signs().Price(amount), cmp.Or(r.Means, "other"), words.OneLine(r.Sale))
 		if cents < due {
-			text += " " + dealer.Signs(s.core).Price(money.New(due-cents, open.Currency())) + " is still to be paid."
+			text += " " + s.core.Signs().Price(money.New(due-cents, open.Currency())) + " is still to be paid."
 		}
 		if partial, err := s.book.Note(book.PartialInvoice, words.Lower(r.Sale)); err != nil {
 			return nil, err
@@ -97,7 +98,7 @@ func (s *Service) PayInvoice(ctx context.Context, r PaymentRequest) (*dealer.Res
 		if err := s.appendPayment(&whole, r.Payment); err != nil {
 			return nil, err
 		}
-		result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", text, s.CashReminder(whole))}}
+		result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", text, s.CashReminder(whole))}}
 		return result, s.storePayments(r, result, func(t *book.Tx) {
 			p := whole.Payments[len(whole.Payments)-1]
 			for i, left := 0, cents; left > 0; i++ {

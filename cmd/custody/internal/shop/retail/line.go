@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -19,7 +19,7 @@ func GoodsText(row *book.Row, part *custodyv1.Portion) string {
 	if part == nil || row.Goods == nil {
 		return row.Stone
 	}
-	g := proto.CloneOf(dealer.CorrectedGoods(row))
+	g := proto.CloneOf(stock.CorrectedGoods(row))
 	g.Mass, g.Count = &custodyv1.Mass{Micrograms: part.Micrograms}, part.Count
 	if g.Form == custodyv1.Form_FORM_PIECE && g.Count > 1 && part.Micrograms > 0 {
 		return telling.Goods(telling.MatterOf(g)) + ", " + telling.TagWeight(part.Micrograms, g.Material) + " in all"
@@ -30,7 +30,7 @@ func GoodsText(row *book.Row, part *custodyv1.Portion) string {
 	if g.Material != custodyv1.Material_MATERIAL_METAL {
 		return words.OneLine(format.Name(g))
 	}
-	name := telling.AlloyName(telling.MatterOf(dealer.CorrectedGoods(row))) + " " + telling.TagWeight(part.Micrograms, g.Material)
+	name := telling.AlloyName(telling.MatterOf(stock.CorrectedGoods(row))) + " " + telling.TagWeight(part.Micrograms, g.Material)
 	if g.Count > 1 {
 		return telling.Count(int(g.Count), "piece") + ", " + name + " in all"
 	}

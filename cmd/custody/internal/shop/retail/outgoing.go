@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -41,20 +43,20 @@ func newShipmentID() string {
 }
 
 // PlanOutgoing plans sending goods to a business that is not a member, for to.Purpose.
-func (s *Service) PlanOutgoing(ctx context.Context, t dealer.Target, to Sale) (*dealer.Plan, error) {
+func (s *Service) PlanOutgoing(ctx context.Context, t stock.Target, to Sale) (*planning.Plan, error) {
 	return s.PlanRelease(ctx, t, Reasons[to.Purpose], to)
 }
 
 // PlanSaleToHolder plans selling goods to the non-member that has them on memo. Empty values are those of the memo.
-func (s *Service) PlanSaleToHolder(ctx context.Context, t dealer.Target, to Sale) (*dealer.Plan, error) {
-	l, _, err := s.core.LookUnproven(ctx, t.Item)
+func (s *Service) PlanSaleToHolder(ctx context.Context, t stock.Target, to Sale) (*planning.Plan, error) {
+	l, _, err := s.core.Stock.LookUnproven(ctx, t.Item)
 	if err != nil {
 		return nil, err
 	}
 	if !OnOutsideMemo(l) {
-		return nil, fault.New(dealer.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status)
+		return nil, fault.New(business.NotOnMemo, "", "%s is not on memo with a non-member: %s", l.Title(), l.Status)
 	}
-	var holder dealer.Outwork
+	var holder business.Outwork
 	if _, err := s.book.DecodeNote(book.Outwork, t.Item.String(), &holder); err != nil {
 		return nil, err
 	}
@@ -68,13 +70,13 @@ func (s *Service) PlanSaleToHolder(ctx context.Context, t dealer.Target, to Sale
 }
 
 // OnOutsideMemo reports whether a non-member has the goods on memo.
-func OnOutsideMemo(l *dealer.Line) bool {
+func OnOutsideMemo(l *stock.Item) bool {
 	return l.View.GetCustody().GetOutside().GetReason() == custodyv1.OutsideReason_OUTSIDE_REASON_MEMO
 }
 
 // OutgoingLine is a line for ReleaseTogether.
 type OutgoingLine struct {
-	Plan  *dealer.Plan // from the book's copy
+	Plan  *planning.Plan // from the book's copy
 	Part  *custodyv1.Portion
 	Price money.Price
 }
@@ -91,7 +93,7 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 	to.shipment = newShipmentID()
 	numbered := map[string]int{} // deliveries share a stock number, and their parts must not
 	for _, l := range lines {
-		stock := l.Plan.Line.Stock
+		stock := l.Plan.Goods.Stock
 		to.Part = l.Part
 		to.Price = l.Price
 		to.partNumber = ""
@@ -111,7 +113,7 @@ func (s *Service) ReleaseTogether(ctx context.Context, to Sale, lines []Outgoing
 		if err := l.Plan.Obstacle; err != nil {
 			return err
 		}
-		if err := s.core.WarnFromCopy(ctx, l.Plan); err != nil {
+		if err := s.core.Planner.WarnFromCopy(ctx, l.Plan); err != nil {
 			return err
 		}
 	}
@@ -132,31 +134,31 @@ func checkOutgoing(to Sale) error {
 }
 
 // addOutgoing has the book keep a release as a line of a shipment, and a sale also as a trade.
-func (s *Service) addOutgoing(p *dealer.Plan, to Sale) (err error) {
+func (s *Service) addOutgoing(p *planning.Plan, to Sale) (err error) {
 	if err := checkOutgoing(to); err != nil {
 		return err
 	}
 	s.warnOfMember(p, to)
-	row := &p.Line.Row
+	row := &p.Goods.Row
 	o := &book.Outgoing{
 		Shipment: cmp.Or(to.shipment, newShipmentID()), Number: words.OneLine(to.Invoice), Purpose: to.Purpose,
 		To: words.OneLine(to.Customer), Address: to.Address, Country: to.Country, At: cmp.Or(to.Day, s.core.Now()), Until: to.Due,
-		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: dealer.LineName(s.core, row), Goods: GoodsText(row, to.Part),
-		Report: row.Report, Treatments: p.Line.Treatments,
+		Stock: cmp.Or(p.Change().Label.Stock, row.Stock), Name: stock.LineName(s.core.Stock, row), Goods: GoodsText(row, to.Part),
+		Report: row.Report, Treatments: p.Goods.Treatments,
 	}
-	if s.core.GemNames(row.Copy) != nil {
-		named := book.Copy{Goods: dealer.NamedGoods(row), Stone: s.core.StoneIn(p.Line, telling.Tag{})}
+	if s.core.Stock.GemNames(row.Copy) != nil {
+		named := book.Copy{Goods: stock.NamedGoods(row), Stone: s.core.Stock.StoneIn(p.Goods, telling.Tag{})}
 		o.NamedGoods = GoodsText(&book.Row{Copy: named}, to.Part)
 	}
 	o.Rate, o.Price = LinePrice(to.Price, to.Part, row)
 	if o.Price.IsZero() && !to.Price.IsZero() && (to.Purpose != book.ForSale || to.Part != nil) {
-		return fault.New(fault.Invalid, "price", "%s: %.40q does not fit these goods; give the price of the whole line", p.Line.Label, to.Price)
+		return fault.New(fault.Invalid, "price", "%s: %.40q does not fit these goods; give the price of the whole line", p.Goods.Label, to.Price)
 	}
 	o.Price = cmp.Or(o.Price, to.Price)
 	to.Price = o.Price
 	p.Shipment = o.Shipment
 	p.Change().Outgoing = o
-	price := words.After("for ", dealer.Signs(s.core).Price(o.Price))
+	price := words.After("for ", s.core.Signs().Price(o.Price))
 	switch to.Purpose {
 	case book.ForSale:
 		err = s.addSale(p, to)
@@ -167,7 +169,7 @@ func (s *Service) addOutgoing(p *dealer.Plan, to Sale) (err error) {
 		p.Text = words.Join(" ", p.Text, strings.Join(p.Notes, " "))
 	case book.ForReturn:
 		err = s.addCredit(p, o, to.Part == nil)
-		p.Say("Return", "Returned", "to", o.To, words.After("for a credit of ", dealer.Signs(s.core).Price(o.Price)))
+		p.Say("Return", "Returned", "to", o.To, words.After("for a credit of ", s.core.Signs().Price(o.Price)))
 	case book.ForMemo:
 		p.Say("Send", "Sent", "to", o.To, s.core.Namer().Terms(custodyv1.Mode_MODE_MEMO, to.Due, nil, nil), price)
 	}
@@ -175,18 +177,18 @@ func (s *Service) addOutgoing(p *dealer.Plan, to Sale) (err error) {
 }
 
 // addCredit ties a return to its purchase. Without a price, the return of all that was bought is credited at cost.
-func (s *Service) addCredit(p *dealer.Plan, o *book.Outgoing, whole bool) error {
-	bought, err := s.PurchaseOf(p.Line)
+func (s *Service) addCredit(p *planning.Plan, o *book.Outgoing, whole bool) error {
+	bought, err := s.PurchaseOf(p.Goods)
 	if err != nil {
 		return err
 	}
-	if bought.Entry == 0 || bought.WithMember() || bought.Name != "" && !dealer.SameBusiness(bought.Name, o.To) {
-		p.Warn(dealer.Warning{Code: NoPurchase, Field: "to", Routine: bought.Name == "", Message: fmt.Sprintf(
+	if bought.Entry == 0 || bought.WithMember() || bought.Name != "" && !business.SameBusiness(bought.Name, o.To) {
+		p.Warn(business.Warning{Code: NoPurchase, Field: "to", Routine: bought.Name == "", Message: fmt.Sprintf(
 			"Your book has %s as bought from %s, so the credit is kept with the return only, and reduces no purchase.",
-			p.Line.Label, cmp.Or(words.OneLine(bought.Name), "nobody"))})
+			p.Goods.Label, cmp.Or(words.OneLine(bought.Name), "nobody"))})
 		return nil
 	}
-	v := p.Line.View
+	v := p.Goods.View
 	intact := v.GetRegistration().GetMass().GetMicrograms() == v.GetMatter().GetMicrograms() &&
 		max(v.GetRegistration().GetCount(), 1) == max(v.GetMatter().GetCount(), 1)
 	o.Reverses = book.Reversal{Offer: bought.Event, Whole: whole && bought.Item == p.Item && intact}
@@ -197,13 +199,13 @@ func (s *Service) addCredit(p *dealer.Plan, o *book.Outgoing, whole bool) error 
 }
 
 // PurchaseOf returns the latest purchase of goods, or of the lot that they were part of. It is zero if there is none.
-func (s *Service) PurchaseOf(l *dealer.Line) (book.Trade, error) {
-	found, err := s.core.TradesOf(l.ID, book.Purchases)
+func (s *Service) PurchaseOf(l *stock.Item) (book.Trade, error) {
+	found, err := s.core.Lineage.TradesOf(l.ID, book.Purchases)
 	if len(found) == 0 && err == nil && l.View.GetRegistration() == nil {
 		var splits book.Splits
 		splits, err = s.book.Splits()
 		for _, split := range splits.Of(l.ID) {
-			if found, err = s.core.TradesOf(split.From, book.Purchases); len(found) > 0 || err != nil {
+			if found, err = s.core.Lineage.TradesOf(split.From, book.Purchases); len(found) > 0 || err != nil {
 				break
 			}
 		}

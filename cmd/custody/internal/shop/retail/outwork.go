@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -17,8 +18,8 @@ import (
 )
 
 // PlanOutwork plans giving an item, and others with it, to a setter or workshop that is no member.
-func (s *Service) PlanOutwork(ctx context.Context, t dealer.Target, with []ledger.ItemID, to Sale) (*dealer.Plan, error) {
-	plans, names, err := planEach(t, with, func(t dealer.Target) (*dealer.Plan, error) {
+func (s *Service) PlanOutwork(ctx context.Context, t stock.Target, with []ledger.ItemID, to Sale) (*planning.Plan, error) {
+	plans, names, err := planEach(t, with, func(t stock.Target) (*planning.Plan, error) {
 		return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE, to)
 	})
 	if err != nil {
@@ -39,35 +40,35 @@ func (s *Service) PlanOutwork(ctx context.Context, t dealer.Target, with []ledge
 // planEach returns the plan of the target, followed by those of the other items, and the names of all.
 // The first plan has the obstacle and the warnings of all.
 func planEach(
-	t dealer.Target, others []ledger.ItemID, plan func(dealer.Target) (*dealer.Plan, error),
-) (plans []*dealer.Plan, names string, err error) {
+	t stock.Target, others []ledger.ItemID, plan func(stock.Target) (*planning.Plan, error),
+) (plans []*planning.Plan, names string, err error) {
 	first, err := plan(t)
 	if err != nil {
 		return nil, "", err
 	}
-	plans = []*dealer.Plan{first}
-	titles := []string{first.Line.Title()}
+	plans = []*planning.Plan{first}
+	titles := []string{first.Goods.Title()}
 	for _, item := range others {
-		if item == t.Item || slices.ContainsFunc(plans, func(p *dealer.Plan) bool { return p.Item == item }) {
+		if item == t.Item || slices.ContainsFunc(plans, func(p *planning.Plan) bool { return p.Item == item }) {
 			continue
 		}
-		p, err := plan(dealer.Target{Item: item})
+		p, err := plan(stock.Target{Item: item})
 		if err != nil {
 			return nil, "", err
 		}
 		first.Adopt(p)
 		plans = append(plans, p)
-		titles = append(titles, p.Line.Title())
+		titles = append(titles, p.Goods.Title())
 	}
 	return plans, telling.List(titles, "and"), nil
 }
 
 // planMadeOutside plans taking goods back as the one piece that a non-member has made of them.
-func (s *Service) planMadeOutside(ctx context.Context, t dealer.Target, in TakingIn) (*dealer.Plan, error) {
-	steps, names, err := planEach(t, in.With, func(t dealer.Target) (*dealer.Plan, error) {
+func (s *Service) planMadeOutside(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
+	steps, names, err := planEach(t, in.With, func(t stock.Target) (*planning.Plan, error) {
 		p, err := s.PlanTakeBack(ctx, t, TakingIn{Identity: in.Identity, Exactly: true})
-		if err == nil && s.core.SoldToCustomer(p.Line.View) {
-			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Line.Title())
+		if err == nil && s.core.SoldToCustomer(p.Goods.View) {
+			err = fault.New(fault.Invalid, "with", "%s was sold, and is not with a setter; take it back by itself first", p.Goods.Title())
 		}
 		return p, err
 	})
@@ -89,7 +90,7 @@ func (s *Service) planMadeOutside(ctx context.Context, t dealer.Target, in Takin
 	}
 	p.First(steps...)
 	p.Adopt(back)
-	p.Warn(dealer.ForGood)
+	p.Warn(planning.ForGood)
 	what := names + " back as one piece" + words.After(", with ", telling.List(in.Add, "and"))
 	p.Question = "Take " + what + "?"
 	p.Text = "Took " + what + "."

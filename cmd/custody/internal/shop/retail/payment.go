@@ -9,7 +9,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -56,7 +58,7 @@ func amountFor(sale book.Trade, amount money.Price) (money.Price, error) {
 
 // mismatch says why the last payment of a sale looks like a mistake, or returns "".
 func (s *Service) mismatch(sale book.Trade) string {
-	signs := dealer.Signs(s.core)
+	signs := s.core.Signs()
 	price, known := owed(sale)
 	currency := sale.Price.Currency()
 	last := len(sale.Payments) - 1
@@ -104,7 +106,7 @@ func (s *Service) appendPayment(sale *book.Trade, p book.Payment) (err error) {
 		return err
 	}
 	if p.Amount.Is(money.Each, money.PerCarat, money.PerGram) {
-		return fault.New(dealer.BadPrice, "", "%s is a rate: expected the total that was paid, as in 'cash 500EUR'", p.Amount)
+		return fault.New(business.BadPrice, "", "%s is a rate: expected the total that was paid, as in 'cash 500EUR'", p.Amount)
 	}
 	if p.Amount = cmp.Or(p.Amount, Unpaid(*sale)); p.Amount.IsZero() {
 		if isUnclear(*sale) {
@@ -131,14 +133,14 @@ type PaymentRequest struct {
 	Item ledger.ItemID
 	Sale string // buyer, invoice or event id; needed if several sales out of a parcel are unpaid
 	book.Payment
-	Key      dealer.RequestKey
+	Key      planning.RequestKey
 	Accepted []fault.Code // the warnings that the caller has accepted
 	Action   *book.Action // that the payment is undone with, if any; it needs a Key
 }
 
 // Pay adds a payment to a sale of an item. The result has no receipt, but for the mark of a repeat.
 // The warning PaymentMismatch is an error until the request accepts it.
-func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
+func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
 	if s.soldAgainUnbooked(r.Item) { // or the payment would go to the earlier sale
 		if _, err := s.addBareSale(ctx, r.Item); err != nil {
 			return nil, err
@@ -156,9 +158,9 @@ func (s *Service) Pay(ctx context.Context, r PaymentRequest) (*dealer.Result, er
 
 // ChangePayments calls change with the sales that a request may mean, unless the request is a repeat.
 func (s *Service) ChangePayments(
-	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*dealer.Result, error),
-) (*dealer.Result, error) {
-	return s.core.Once(ctx, r.Key, func() (*dealer.Result, error) {
+	ctx context.Context, r PaymentRequest, change func(PaymentRequest, []book.Trade) (*outbox.Result, error),
+) (*outbox.Result, error) {
+	return s.core.Outbox.Once(ctx, r.Key, func() (*outbox.Result, error) {
 		sales, err := s.salesMeant(r)
 		if err != nil {
 			return nil, err
@@ -168,7 +170,7 @@ func (s *Service) ChangePayments(
 }
 
 // AddPayment adds a payment to the sale that it fits. Call it from ChangePayments.
-func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
+func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 	sale, err := saleToPay(sales)
 	if err != nil {
 		return nil, err
@@ -179,10 +181,10 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Resu
 	if err := s.appendPayment(&sale, r.Payment); err != nil {
 		return nil, err
 	}
-	if text := s.mismatch(sale); text != "" && !slices.Contains(r.Accepted, dealer.PaymentMismatch) {
-		return nil, fault.New(dealer.PaymentMismatch, "", "%s", text)
+	if text := s.mismatch(sale); text != "" && !slices.Contains(r.Accepted, planning.PaymentMismatch) {
+		return nil, fault.New(planning.PaymentMismatch, "", "%s", text)
 	}
-	result := &dealer.Result{Summary: dealer.Summary{Text: words.Join(" ", s.paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
+	result := &outbox.Result{Summary: planning.Summary{Text: words.Join(" ", s.paymentText(sale), s.CashReminder(sale)), Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) {
 		t.AddPayment(sale.Event, sale.Payments[len(sale.Payments)-1])
 		t.UpholdSale(sale.Event)
@@ -194,14 +196,14 @@ func (s *Service) AddPayment(r PaymentRequest, sales []book.Trade) (*dealer.Resu
 }
 
 func (s *Service) salesMeant(r PaymentRequest) ([]book.Trade, error) {
-	requests, err := s.core.PendingRequests()
+	requests, err := s.core.Outbox.PendingRequests()
 	if err != nil {
 		return nil, err
 	}
 	for _, pending := range requests {
 		if slices.Contains(pending.Locks, r.Item) {
 			unknown := &client.OutcomeUnknown{Event: pending.Event, Cause: errors.New(pending.Title)}
-			return nil, fault.New(dealer.ItemPending, "",
+			return nil, fault.New(planning.ItemPending, "",
 				"the payment was not noted, because an earlier request is not confirmed yet: %w", unknown)
 		}
 	}
@@ -257,7 +259,7 @@ func severalSales(problem string, sales []book.Trade) error {
 
 // paymentText describes the last payment of a sale. It names no customer, since the book keeps it.
 func (s *Service) paymentText(sale book.Trade) string {
-	signs := dealer.Signs(s.core)
+	signs := s.core.Signs()
 	last := sale.Payments[len(sale.Payments)-1]
 	text := fmt.Sprintf("Noted %s (%s) for %s", signs.Price(last.Amount), last.Means, sale.Item)
 	if sale.WithMember() {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,11 +25,11 @@ func (s *Service) AdoptSale(ctx context.Context, item ledger.ItemID) error {
 // addBareSale adds to the book the business's sale of an item to a customer, if the ledger shows one that stands. The
 // row has no customer and no price. It merges with that of the computer that signed, should that arrive.
 func (s *Service) addBareSale(ctx context.Context, item ledger.ItemID) (added bool, err error) {
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
-	if err != nil || p.Fetched() == nil || !s.core.IsMe(p.Fetched().View.GetCustody().GetOutside().GetReleasedBy()) {
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
+	if err != nil || p.Record() == nil || !s.core.IsMe(p.Record().View.GetCustody().GetOutside().GetReleasedBy()) {
 		return false, nil // without a node, the book's answer stands
 	}
-	for _, entry := range slices.Backward(p.Fetched().History) {
+	for _, entry := range slices.Backward(p.Record().History) {
 		release, ok := entry.Event.Body.(*custodyv1.Release)
 		if !ok {
 			continue
@@ -54,6 +54,6 @@ func (s *Service) soldAgainUnbooked(item ledger.ItemID) bool {
 	if len(sales) == 0 || sales[len(sales)-1].TakenBack.IsZero() {
 		return false
 	}
-	line, err := s.core.Item(item)
-	return err == nil && line.State == dealer.Gone
+	line, err := s.core.Stock.Item(item)
+	return err == nil && line.State == stock.Gone
 }

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -18,11 +20,11 @@ import (
 
 // RemovePayment removes the payment that has the request's id (that of a PaymentRecord), means, amount
 // and day, as far as they are set. It does not choose between payments that differ.
-func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*dealer.Result, error) {
+func (s *Service) RemovePayment(ctx context.Context, r PaymentRequest) (*outbox.Result, error) {
 	return s.ChangePayments(ctx, r, s.removePayment)
 }
 
-func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
+func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 	var found book.Payment
 	var of ledger.EventID
 	var choices []string
@@ -47,8 +49,8 @@ func (s *Service) removePayment(r PaymentRequest, sales []book.Trade) (*dealer.R
 		return nil, fault.New(fault.Invalid, "", "several payments fit, so name the means, amount, day or sale: %s",
 			strings.Join(choices, "; "))
 	}
-	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found).text(dealer.Signs(s.core)), r.Item)
-	result := &dealer.Result{Summary: dealer.Summary{Text: text, Item: r.Item}}
+	text := fmt.Sprintf("Removed the payment of %s for %s.", newPayment(found).text(s.core.Signs()), r.Item)
+	result := &outbox.Result{Summary: planning.Summary{Text: text, Item: r.Item}}
 	return result, s.storePayments(r, result, func(t *book.Tx) { dropPayment(t, of, found) })
 }
 
@@ -77,5 +79,5 @@ func newPayment(p book.Payment) PaymentRecord {
 func (p PaymentRecord) String() string { return p.text("") }
 
 func (p PaymentRecord) text(signs format.Locale) string {
-	return fmt.Sprintf("%s (%s, %s)", signs.Money(p.Amount), p.Means, dealer.DayIn(signs, p.Day))
+	return fmt.Sprintf("%s (%s, %s)", signs.Money(p.Amount), p.Means, business.DayIn(signs, p.Day))
 }

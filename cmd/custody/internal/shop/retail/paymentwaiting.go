@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // payableSales returns the sales of an item in the order of the ledger, and last one that waits for the title.
 func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
-	sales, err := s.core.TradesOf(item, book.Sales)
+	sales, err := s.core.Lineage.TradesOf(item, book.Sales)
 	if err == nil && slices.ContainsFunc(sales, book.Trade.WithMember) { // another line's credit may pay for it
 		sales, err = s.allSales()
 		sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return t.Item != item })
@@ -25,9 +25,9 @@ func (s *Service) payableSales(item ledger.ItemID) ([]book.Trade, error) {
 }
 
 // storePayments stores a request's result with the change to a sale's payments.
-func (s *Service) storePayments(r PaymentRequest, result *dealer.Result, change func(*book.Tx)) error {
+func (s *Service) storePayments(r PaymentRequest, result *outbox.Result, change func(*book.Tx)) error {
 	return s.book.Update(func(t *book.Tx) error {
 		change(t)
-		return dealer.StoreResults(t, r.Key, ledger.EventID{}, []*dealer.Result{result})
+		return outbox.StoreResults(t, r.Key, ledger.EventID{}, []*outbox.Result{result})
 	})
 }

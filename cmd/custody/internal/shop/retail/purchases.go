@@ -7,7 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -73,7 +75,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 		for i, t := range batch {
 			items[i] = t.Item
 		}
-		lines := s.core.ReadableLines(items)
+		lines := s.core.Stock.ReadableItems(items)
 		for _, t := range batch {
 			if line := lines[t.Item]; line == nil || line.View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_VOID {
 				records = append(records, newPurchase(credits.Apply(named(*t)), asBought(line, *t, parted[t.Item])))
@@ -84,7 +86,7 @@ func (s *Service) LatestPurchases(q SalesQuery, limit int) (records []PurchaseRe
 }
 
 // asBought returns a line with the quantity that it had before parts of it were sent away or cut off.
-func asBought(line *dealer.Line, t book.Trade, parts []book.Split) *dealer.Line {
+func asBought(line *stock.Item, t book.Trade, parts []book.Split) *stock.Item {
 	if line == nil || len(parts) == 0 {
 		return line
 	}
@@ -101,7 +103,7 @@ func asBought(line *dealer.Line, t book.Trade, parts []book.Split) *dealer.Line 
 	shrunk := sent > 0 || first.GetCount() > line.Goods.GetCount() && !t.WithMember()
 	if count := line.PiecesInvoiced(); count != "" && first != nil {
 		if goods, err := typedgoods.Edit(first, typedgoods.Values{"count": count}, false); err == nil {
-			whole.Stone = dealer.Unregistered(goods).Stone
+			whole.Stone = records.Unregistered(goods).Stone
 			return &whole
 		}
 	}
@@ -110,15 +112,15 @@ func asBought(line *dealer.Line, t book.Trade, parts []book.Split) *dealer.Line 
 		goods := proto.CloneOf(first)
 		goods.Description = line.Goods.GetDescription()
 		goods.Nature = line.Goods.GetNature()
-		whole.Stone = dealer.Unregistered(goods).Stone
+		whole.Stone = records.Unregistered(goods).Stone
 	case sent > 0:
 		whole.Stone = telling.TagWeight(mass, line.Goods.GetMaterial()) + " when bought; left: " + line.Stone
 	}
 	return &whole
 }
 
-func newPurchase(t book.Trade, line *dealer.Line) PurchaseRecord {
-	t.Price = dealer.TotalPrice(t, line.Raw())
+func newPurchase(t book.Trade, line *stock.Item) PurchaseRecord {
+	t.Price = lineage.TotalPrice(t, line.Raw())
 	r := newSale(t, line)
 	return PurchaseRecord{
 		Day: r.Day, Supplier: t.Name, Party: r.Party, Item: r.Item, Goods: r.Goods, Cost: t.Net().String(), Invoice: t.Invoice,
@@ -144,7 +146,7 @@ func (s *Service) SetCost(r CostRequest) error {
 		return err
 	}
 	if r.Cost.Is(money.PerCarat, money.PerGram) {
-		line, err := s.core.Item(r.Item)
+		line, err := s.core.Stock.Item(r.Item)
 		if err != nil {
 			return err
 		}

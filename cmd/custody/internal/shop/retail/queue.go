@@ -9,7 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -76,7 +79,7 @@ func (s *Service) Probe(ctx context.Context, timeout time.Duration) (err error) 
 
 // PlanQueuedSale plans a sale to a customer that waits in the book. Neither this nor its Execute needs a node or the
 // key. If sale.Number has several deliveries, item is ignored.
-func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, error) {
+func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch, error) {
 	if sale.Cut != nil {
 		return nil, fault.New(fault.Invalid, "part", "the ledger cannot be reached, and cutting a length needs it; enter the sale later, with today's date")
 	}
@@ -88,7 +91,7 @@ func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, 
 		return nil, err
 	}
 	var sales WaitingSales
-	plan := func(item ledger.ItemID, part Sale) (*dealer.Plan, error) {
+	plan := func(item ledger.ItemID, part Sale) (*planning.Plan, error) {
 		p, queued, err := s.planFromBook(item, part)
 		if err == nil {
 			waiting, paid := s.newWaitingSale(p, ledger.EventID{}, sale.Country)
@@ -100,7 +103,7 @@ func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, 
 	}
 	plans, err := s.byNumber(sale, plan)
 	if plans == nil && err == nil {
-		plans = make([]*dealer.Plan, 1)
+		plans = make([]*planning.Plan, 1)
 		plans[0], err = plan(item, sale)
 	}
 	if err != nil {
@@ -109,9 +112,9 @@ func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*dealer.Batch, 
 	return s.queueBatch(plans, sales), nil
 }
 
-func (s *Service) queueBatch(plans []*dealer.Plan, sales WaitingSales) *dealer.Batch {
+func (s *Service) queueBatch(plans []*planning.Plan, sales WaitingSales) *planning.Batch {
 	const waits = "The ledger cannot be reached, so the sale waits in your book. It is signed once the ledger is back and your key is unlocked."
-	a := &dealer.Action{Sale: sales[0].id, Finish: func(context.Context) string { return "" }}
+	a := &planning.Action{Sale: sales[0].id, Finish: func(context.Context) string { return "" }}
 	a.Recheck = func() (err error) {
 		for _, sale := range sales {
 			_, lineErr := s.unsoldLine(sale.Item, cmp.Or(sale.Queue.Count, sale.Queue.inLot()))
@@ -127,28 +130,28 @@ func (s *Service) queueBatch(plans []*dealer.Plan, sales WaitingSales) *dealer.B
 			}
 		}
 	}
-	b := &dealer.Batch{Action: a}
+	b := &planning.Batch{Action: a}
 	for i, p := range plans {
 		a.Question = words.Join(" ", a.Question, p.Question)
 		a.Text = words.Join(" ", a.Text, p.Text)
 		a.Notes = append(a.Notes, sales[i].Note())
-		b.Warnings = dealer.WithWarnings(b.Warnings, p.Warnings)
+		b.Warnings = planning.WithWarnings(b.Warnings, p.Warnings)
 		b.Concerns = append(b.Concerns, p.Concerns...)
 	}
 	a.Text += " " + waits
-	b.Warnings = append(b.Warnings, dealer.Warning{Code: SaleWaits, Routine: true, Message: waits})
+	b.Warnings = append(b.Warnings, business.Warning{Code: SaleWaits, Routine: true, Message: waits})
 	return b
 }
 
 // planFromBook words and checks a sale by the book's copy. The plan has no event.
-func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*dealer.Plan, *Queued, error) {
+func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *Queued, error) {
 	l, err := s.unsoldLine(item, sale.Count)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := dealer.NewPlan(nil)
+	p := planning.NewPlan(nil)
 	p.Item = item
-	p.Line = l
+	p.Goods = l
 	if l.Queued > 0 {
 		sale.Count = cmp.Or(sale.Count, Pieces(l))
 	}
@@ -166,22 +169,22 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*dealer.Plan, *Qu
 		return nil, nil, err
 	}
 	others, othersErr := s.noteDeliveries(p, deliveries, l, sale)
-	lines, err := s.core.Lines(book.WithID(others...))
+	lines, err := s.core.Stock.Items(book.WithID(others...))
 	lines = slices.Insert(lines, 0, l)
 	if err := cmp.Or(othersErr, err); err != nil {
 		return nil, nil, err
 	}
-	if err := s.core.Describe(lines...); err != nil {
+	if err := s.core.Stock.Describe(lines...); err != nil {
 		return nil, nil, err
 	}
 	l.MarkUnchecked()
-	s.core.WarnOfConcerns(p, lines...)
-	s.core.WarnOfListed(p, lines...)
+	s.core.Planner.WarnOfConcerns(p, lines...)
+	s.core.Planner.WarnOfListed(p, lines...)
 	for i, w := range p.Warnings {
 		if w.Concern != nil {
 			q.Accepted = append(q.Accepted, concernMark(*w.Concern))
 			// As with a node, a script stops at a number that is stolen or on other goods too.
-			p.Warnings[i].Routine = dealer.LacksNews(*w.Concern) || !l.Contested && len(l.View.StolenNumbers) == 0
+			p.Warnings[i].Routine = stock.LacksNews(*w.Concern) || !l.Contested && len(l.View.StolenNumbers) == 0
 		}
 	}
 	q.MayBeFrom = p.Change().MayBeFrom
@@ -189,22 +192,22 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*dealer.Plan, *Qu
 }
 
 // unsoldLine returns an item's line, if the book knows no reason why count of its pieces cannot be sold.
-func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*dealer.Line, error) {
-	l, err := s.core.Item(item)
+func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*stock.Item, error) {
+	l, err := s.core.Stock.Item(item)
 	if err := cmp.Or(err, s.checkNotPending(item)); err != nil {
 		return nil, err
 	}
-	if l.Queued == 0 || l.State == dealer.Gone {
-		if err := s.core.CheckNotSold(item); err != nil {
+	if l.Queued == 0 || l.State == stock.Gone {
+		if err := s.core.Stock.CheckNotSold(item); err != nil {
 			return nil, err
 		}
 	}
 	switch recorded, sold := s.recordedSale(item); {
 	case sold: // the copy may not show it yet
 		return nil, fault.New(fault.Invalid, "", "%s was sold to %s on %s", l.Title(), customerOf(recorded), s.core.Day(recorded.At))
-	case l.State != dealer.InStock:
+	case l.State != stock.InStock:
 		return nil, fault.New(fault.Invalid, "", "%s is not in your stock: %s", l.Title(), l.Status)
-	case dealer.Blocked(l.View, dealer.Selling) != "":
+	case records.Blocked(l.View, records.Selling) != "":
 		return nil, fault.New(fault.Invalid, "", "the ledger would refuse the sale of %s: %s", l.Title(), l.Standing())
 	case l.Queued > 0 && count > Pieces(l):
 		return nil, fault.New(fault.Invalid, "part", "the sales that wait leave only %d of %s", Pieces(l), l.Label)
@@ -214,10 +217,10 @@ func (s *Service) unsoldLine(item ledger.ItemID, count uint32) (*dealer.Line, er
 
 // checkNotPending refuses goods of a request that a node may have recorded.
 func (s *Service) checkNotPending(item ledger.ItemID) error {
-	requests, err := s.core.PendingRequests()
+	requests, err := s.core.Outbox.PendingRequests()
 	for _, r := range requests {
 		if slices.Contains(r.Locks, item) {
-			return fault.New(dealer.ItemPending, "", "nothing was changed, because an earlier request is not confirmed yet: %s", r.Title)
+			return fault.New(planning.ItemPending, "", "nothing was changed, because an earlier request is not confirmed yet: %s", r.Title)
 		}
 	}
 	return err
@@ -240,7 +243,7 @@ func (s *Service) findRest(sale *WaitingSale) (err error) {
 		if q.view.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_CONSUMED || len(q.view.Prev) != len(ledger.EventID{}) || q.Count == 0 {
 			return nil
 		}
-		item = ledger.NewItemID(ledger.EventID(q.view.Prev), dealer.KeptOutput)
+		item = ledger.NewItemID(ledger.EventID(q.view.Prev), planning.KeptOutput)
 		if isRest, err := s.book.Note(book.Rest, item.String()); isRest == "" {
 			return err
 		}

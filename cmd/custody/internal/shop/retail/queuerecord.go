@@ -9,7 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -35,13 +39,13 @@ func (c SaleClash) MayRecord() bool {
 }
 
 // queueClash returns the clash of a queued sale whose goods are not sold on the ledger. line may be nil.
-func (sale WaitingSale) queueClash(line *dealer.Line, all WaitingSales) SaleClash {
+func (sale WaitingSale) queueClash(line *stock.Item, all WaitingSales) SaleClash {
 	switch q := sale.Queue; {
 	case sale.isOfLot() && q.view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
 		return LotChanged
-	case line == nil || line.Queued == 0 && line.State != dealer.InStock:
+	case line == nil || line.Queued == 0 && line.State != stock.InStock:
 		return GoodsGone
-	case dealer.ReservationsOf(all.inBrief())[sale.Item].Count > q.inLot():
+	case stock.ReservationsOf(all.inBrief())[sale.Item].Count > q.inLot():
 		return SoldTwice
 	case !sale.isOfLot() && !bytes.Equal(q.Prev, q.view.GetPrev()):
 		return GoodsChanged
@@ -66,7 +70,7 @@ func (s *Service) whyQueued(sale WaitingSale, clash SaleClash) string {
 }
 
 // QueueWarnings returns a warning if queued sales need a person.
-func (s *Service) QueueWarnings() ([]dealer.Warning, error) {
+func (s *Service) QueueWarnings() ([]business.Warning, error) {
 	sales, err := s.WaitingSales()
 	var held []string
 	for _, sale := range sales {
@@ -77,14 +81,14 @@ func (s *Service) QueueWarnings() ([]dealer.Warning, error) {
 	if held = slices.Compact(held); held == nil {
 		return nil, err
 	}
-	return []dealer.Warning{{
+	return []business.Warning{{
 		Code: SaleHeld, Values: map[string]string{"item": held[0]},
 		Message: "This computer cannot record the sale of " + words.Some(held, 8, "and") + " by itself.",
 	}}, err
 }
 
 // PlanRecording plans recording a queued sale of an item: the one with a buyer, invoice or id, or else the oldest.
-func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which string) (*dealer.Plan, error) {
+func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which string) (*planning.Plan, error) {
 	if err := s.catchUp(ctx); err != nil {
 		return nil, err
 	}
@@ -97,7 +101,7 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 			continue
 		}
 		if clash := s.clashOf(sale, all); !clash.MayRecord() {
-			return nil, fault.New(dealer.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
+			return nil, fault.New(stock.SoldAlready, "", "the sale of %s cannot be recorded: %s", s.goodsOf(sale), clashTexts[clash]).
 				With("item", s.core.ItemName(item))
 		}
 		return s.planRecording(ctx, sale)
@@ -107,35 +111,35 @@ func (s *Service) PlanRecording(ctx context.Context, item ledger.ItemID, which s
 
 // catchUp takes in the ledger, and what other computers have sold or canceled. Unlike Sync, it records no sale.
 func (s *Service) catchUp(ctx context.Context) error {
-	if syncer := s.core.BookSyncer(); syncer != nil {
+	if syncer := s.core.Syncer.BookSyncer(); syncer != nil {
 		syncer.RefreshNow(ctx)
 	}
 	return s.core.SyncLedger(ctx)
 }
 
-func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*dealer.Plan, error) {
+func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*planning.Plan, error) {
 	deliveries, loadErr := LoadDeliveries(s.core)
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: sale.Item})
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: sale.Item})
 	if err := cmp.Or(loadErr, err); err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(p.Line.View.Prev, sale.Queue.view.GetPrev()) {
-		return nil, fault.New(dealer.ItemChanged, "", "%s has just changed; look at your sales again", p.Line.Title())
+	if !bytes.Equal(p.Goods.View.Prev, sale.Queue.view.GetPrev()) {
+		return nil, fault.New(planning.ItemChanged, "", "%s has just changed; look at your sales again", p.Goods.Title())
 	}
 	terms := Sale{Country: sale.Country, Count: sale.Queue.Count}
 	others, err := s.release(ctx, p, deliveries, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, terms)
 	if err != nil {
 		return nil, err
 	}
-	if reason := dealer.Blocked(p.Line.View, dealer.Selling); reason != "" {
-		s.core.Expect(ctx, p, reason, dealer.InStock)
+	if reason := records.Blocked(p.Goods.View, records.Selling); reason != "" {
+		s.core.Planner.Expect(ctx, p, reason, stock.InStock)
 	}
 	sale.Release(p)
 	p.Change().MayBeFrom = sale.Queue.MayBeFrom
-	if err := s.core.CheckTrade(ctx, p, others...); err != nil {
+	if err := s.core.Planner.CheckTrade(ctx, p, others...); err != nil {
 		return nil, err
 	}
-	return s.core.FindDuplicates(ctx, p)
+	return s.core.Planner.FindDuplicates(ctx, p)
 }
 
 // RecordQueued signs the sales that this computer has queued, if the key opens without a question. Those that it
@@ -157,7 +161,7 @@ func (s *Service) RecordQueued(ctx context.Context) error {
 	if err := s.catchUp(ctx); err != nil {
 		return err
 	}
-	ctx, _ = dealer.NewAction(ctx) // it is no part of what the caller is doing
+	ctx, _ = planning.NewAction(ctx) // it is no part of what the caller is doing
 	for sale, due := next(); due; sale, due = next() {
 		tried[sale.id] = true
 		clash, err := s.recordUnasked(ctx, sale)
@@ -175,7 +179,7 @@ func (s *Service) RecordQueued(ctx context.Context) error {
 			}
 		}
 	}
-	s.core.BackUp(ctx)
+	s.core.Syncer.BackUp(ctx)
 	return nil
 }
 
@@ -190,13 +194,13 @@ func (s *Service) recordUnasked(ctx context.Context, sale WaitingSale) (SaleClas
 	}
 	for _, w := range p.Warnings {
 		switch {
-		case w.Concern != nil && dealer.LacksNews(*w.Concern):
+		case w.Concern != nil && stock.LacksNews(*w.Concern):
 			return "", w.Err()
 		case !w.Routine, w.Concern != nil && !slices.Contains(sale.Queue.Accepted, concernMark(*w.Concern)):
 			return NewConcern, nil
 		}
 	}
-	_, err = s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll})
+	_, err = s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(p), Decide: outbox.AcceptAll})
 	if refused, ok := errors.AsType[*client.Refused](err); ok && slices.Contains(ledger.Reasons, refused.Reason) &&
 		refused.Reason != ledger.StalePrev && refused.Reason != ledger.ItemConsumed {
 		return NotAccepted, err
@@ -207,12 +211,12 @@ func (s *Service) recordUnasked(ctx context.Context, sale WaitingSale) (SaleClas
 // ResolveWaiting finds the item of a waiting sale, whose stock number may also be that of other deliveries, or of
 // the rest of its lot. It does not sync, which could complete the sale.
 func (s *Service) ResolveWaiting(ctx context.Context, name string) (ledger.ItemID, error) {
-	queued, err := s.core.Reservations()
+	queued, err := s.core.Stock.Reservations()
 	named := slices.DeleteFunc(slices.Collect(maps.Keys(queued)), func(item ledger.ItemID) bool {
 		return !strings.EqualFold(s.core.ItemName(item), name)
 	})
 	if len(named) == 1 {
 		return named[0], err
 	}
-	return s.core.ResolveItem(ctx, name, dealer.Borrowed, dealer.Waiting)
+	return s.core.Stock.ResolveItem(ctx, name, stock.Borrowed, stock.Waiting)
 }

@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -54,7 +56,7 @@ func (s *Service) saleToEdit(item ledger.ItemID, named string) (none book.Trade,
 
 // EditSale corrects a sale, keeps the earlier values, and describes the result. Nothing is signed. If the payments
 // would not fit the price, it goes on only if confirm returns nil.
-func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(dealer.Warning) error) (string, error) {
+func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(business.Warning) error) (string, error) {
 	if e.Sale == "" {
 		if err := s.AdoptSale(ctx, e.Item); err != nil {
 			return "", err
@@ -70,14 +72,14 @@ func (s *Service) EditSale(ctx context.Context, e SaleEdit, confirm func(dealer.
 	}
 	if len(now.Payments) > 0 && (!now.Price.Equal(was.Price) || !reflect.DeepEqual(now.Payments, was.Payments)) {
 		if text := s.mismatch(now); text != "" {
-			if err := confirm(dealer.Warning{Code: dealer.PaymentMismatch, Message: text}); err != nil {
+			if err := confirm(business.Warning{Code: planning.PaymentMismatch, Message: text}); err != nil {
 				return "", err
 			}
 		}
 	}
-	_, err = s.core.Once(ctx, dealer.RequestKey{}, func() (*dealer.Result, error) {
+	_, err = s.core.Outbox.Once(ctx, planning.RequestKey{}, func() (*outbox.Result, error) {
 		if current, err := s.saleToEdit(e.Item, was.Event.String()); err != nil || !reflect.DeepEqual(current, was) {
-			return nil, cmp.Or[error](err, fault.New(dealer.ItemChanged, "", "the sale has just changed; look at it again"))
+			return nil, cmp.Or[error](err, fault.New(planning.ItemChanged, "", "the sale has just changed; look at it again"))
 		}
 		return nil, s.core.WriteNotesAnd(nil, func(t *book.Tx) { storeEdit(t, was, now) })
 	})
@@ -98,7 +100,7 @@ func (s *Service) edited(was book.Trade, e SaleEdit) (now book.Trade, err error)
 			return now, fault.At("price", err)
 		}
 		if !now.Price.Is(money.Total) {
-			return now, fault.New(dealer.BadPrice, "price", "%s is no total: expected the price of the whole sale", now.Price)
+			return now, fault.New(business.BadPrice, "price", "%s is no total: expected the price of the whole sale", now.Price)
 		}
 	}
 	if was.WithMember() && !reflect.DeepEqual(now, was) {
@@ -161,9 +163,9 @@ func storeEdit(t *book.Tx, was, now book.Trade) {
 }
 
 func (s *Service) describeEdit(was, now book.Trade) string {
-	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(dealer.Signs(s.core), now) + "."
+	text := "The sale of " + s.core.ItemName(now.Item) + " is in your book as: " + DescribeSale(s.core.Signs(), now) + "."
 	if unpaid := Unpaid(now); !unpaid.IsZero() && now.TakenBack.IsZero() {
-		text += " " + dealer.Signs(s.core).Price(unpaid) + " is still to be paid."
+		text += " " + s.core.Signs().Price(unpaid) + " is still to be paid."
 	}
 	if now.Name != was.Name && was.Name != "" {
 		text += " If a certificate names the earlier customer, print a new one."

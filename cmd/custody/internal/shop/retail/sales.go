@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -109,11 +109,11 @@ func (s *Service) Sales(q SalesQuery) (*SalesRecords, error) {
 			}
 		}
 	}
-	lines := s.core.ReadableLines(shown)
+	lines := s.core.Stock.ReadableItems(shown)
 	earlier, earlierErr := s.book.EarlierValues()
 	copied, copiedErr := s.book.Notes(book.CopiedSale)
 	partial, partialErr := s.book.Notes(book.PartialInvoice)
-	signs := dealer.Signs(s.core)
+	signs := s.core.Signs()
 	for _, linked := range customers {
 		if c := newCustomer(linked, lines, q, flags(linked, country, signs)); len(c.Sales) > 0 {
 			for i, sale := range c.Sales {
@@ -138,7 +138,7 @@ func (q SalesQuery) covers(sale book.Trade) bool {
 	return within(sale.At) || slices.ContainsFunc(sale.Payments, func(p book.Payment) bool { return within(p.At) })
 }
 
-func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q SalesQuery, flags []string) *CustomerRecord {
+func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*stock.Item, q SalesQuery, flags []string) *CustomerRecord {
 	c := &CustomerRecord{Flags: flags}
 	var total, cash money.Sum
 	for _, sale := range linked {
@@ -159,7 +159,7 @@ func newCustomer(linked []book.Trade, lines map[ledger.ItemID]*dealer.Line, q Sa
 }
 
 // withCount adds the number sold to findings and other counted metal, whose name has only a weight.
-func withCount(sale book.Trade, line *dealer.Line) *dealer.Line {
+func withCount(sale book.Trade, line *stock.Item) *stock.Item {
 	if line == nil || sale.Part > 0 || line.Goods.GetMaterial() != custodyv1.Material_MATERIAL_METAL || line.Goods.Count < 2 {
 		return line
 	}
@@ -168,7 +168,7 @@ func withCount(sale book.Trade, line *dealer.Line) *dealer.Line {
 	return &counted
 }
 
-func newSale(from book.Trade, line *dealer.Line) SaleRecord {
+func newSale(from book.Trade, line *stock.Item) SaleRecord {
 	sale := SaleRecord{
 		Day: format.ISODay(from.At), Customer: from.Name, Address: from.Address, Item: from.Item.String(), Goods: from.Item.String(),
 		Price: from.Price.String(), Invoice: from.Invoice, Note: from.Note, Payments: []PaymentRecord{}, Event: from.Event.String(),

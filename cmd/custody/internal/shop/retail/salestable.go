@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -32,7 +32,7 @@ var columns = []sheet.Column{
 
 // Table gives a workbook, or else CSV as the shop's spreadsheet writes it, with a row for each
 // payment. Only the first row of a sale has its price, so that every column adds up.
-func (r *SalesRecords) Table(settings dealer.Settings, workbook bool) ([]byte, error) {
+func (r *SalesRecords) Table(settings business.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, c := range r.Customers {
 		for _, s := range c.Sales {

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -49,18 +51,18 @@ func (s Sale) hasDetails() bool {
 }
 
 // PlanSale plans a sale to a private customer.
-func (s *Service) PlanSale(ctx context.Context, t dealer.Target, sale Sale) (*dealer.Plan, error) {
+func (s *Service) PlanSale(ctx context.Context, t stock.Target, sale Sale) (*planning.Plan, error) {
 	return s.PlanRelease(ctx, t, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
 }
 
 // PlanRelease plans handing goods to anybody who is not on the ledger. Unless that is a consumer,
 // the ledger gets a salted hash of the name.
-func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custodyv1.OutsideReason, to Sale) (*dealer.Plan, error) {
+func (s *Service) PlanRelease(ctx context.Context, t stock.Target, reason custodyv1.OutsideReason, to Sale) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.core.CheckNotSold(t.Item); err != nil {
+	if err := s.core.Stock.CheckNotSold(t.Item); err != nil {
 		return nil, err
 	}
 	if to.Country, err = s.saleCountry(ctx, to.Country); err != nil {
@@ -74,21 +76,21 @@ func (s *Service) PlanRelease(ctx context.Context, t dealer.Target, reason custo
 	if err != nil {
 		return nil, err
 	}
-	if err := s.core.CheckTrade(ctx, p, others...); err != nil {
+	if err := s.core.Planner.CheckTrade(ctx, p, others...); err != nil {
 		return nil, err
 	}
 	if o := p.Change().Outgoing; o != nil {
-		o.Treatments = p.Line.Treatments // the check may have found one
+		o.Treatments = p.Goods.Treatments // the check may have found one
 	}
-	return s.core.FindDuplicates(ctx, p)
+	return s.core.Planner.FindDuplicates(ctx, p)
 }
 
 // release makes p the release of its goods, without checking their concerns. It returns an item of each other
 // delivery that they may be from.
 func (s *Service) release(
-	ctx context.Context, p *dealer.Plan, deliveries *Deliveries, reason custodyv1.OutsideReason, to Sale,
+	ctx context.Context, p *planning.Plan, deliveries *Deliveries, reason custodyv1.OutsideReason, to Sale,
 ) (others []ledger.ItemID, err error) {
-	whole := p.Line
+	whole := p.Goods
 	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 		s.warnOfMember(p, to)
 	} else {
@@ -97,11 +99,11 @@ func (s *Service) release(
 			return nil, err
 		}
 	}
-	p.Warn(dealer.ForGood)
+	p.Warn(planning.ForGood)
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: reason, Country: to.Country})
 	var cutNote string
 	if to.Cut != nil {
-		p.Line, cutNote, err = s.workshop.CutFirst(ctx, p, *to.Cut)
+		p.Goods, cutNote, err = s.workshop.CutFirst(ctx, p, *to.Cut)
 	} else {
 		to.Part, err = s.separate(ctx, p, to)
 	}
@@ -112,7 +114,7 @@ func (s *Service) release(
 		return nil, err
 	}
 	if to.Cut != nil { // price and wording are of the length, and the checks are of the spool
-		p.Line = whole
+		p.Goods = whole
 		p.Note(cutNote)
 	}
 	if others, err = s.noteDeliveries(p, deliveries, whole, to); err != nil {
@@ -126,23 +128,23 @@ func (s *Service) release(
 			return nil, err
 		}
 	}
-	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone, dealer.Waiting)
-	s.core.Expect(ctx, p, ledger.NotOwner, dealer.Borrowed, dealer.InRepair)
-	s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
-	if p.Line.View.GetCustody().GetOutside() == nil {
-		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out)
+	s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone, stock.Waiting)
+	s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.Borrowed, stock.InRepair)
+	s.core.Planner.Expect(ctx, p, ledger.OfferOpen, stock.Sent)
+	if p.Goods.View.GetCustody().GetOutside() == nil {
+		s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Out)
 	}
 	return others, nil
 }
 
 // addTerms words a release, and adds what the book keeps of it.
-func (s *Service) addTerms(p *dealer.Plan, reason custodyv1.OutsideReason, to Sale) error {
+func (s *Service) addTerms(p *planning.Plan, reason custodyv1.OutsideReason, to Sale) error {
 	if !wire.IsSale(reason) {
 		if !to.Due.IsZero() && to.Due.Before(s.core.Now()) {
-			return fault.New(dealer.DueTooEarly, "until", "the goods would be due back by %s, which is in the past", s.core.Day(to.Due))
+			return fault.New(business.DueTooEarly, "until", "the goods would be due back by %s, which is in the past", s.core.Day(to.Due))
 		}
 		p.Say("Release", "Released", "to", words.OneLine(to.Customer), "in", telling.Country(to.Country), "("+words.Of(reason)+")")
-		p.Change().Outwork = &dealer.Outwork{With: to.Customer, Due: to.Due}
+		p.Change().Outwork = &business.Outwork{With: to.Customer, Due: to.Due}
 	}
 	switch {
 	case format.ISODay(to.Day) > format.ISODay(s.core.Now()):
@@ -173,13 +175,13 @@ func (s *Service) saleCountry(ctx context.Context, country string) (string, erro
 	return own.GetParty().GetCountry(), err
 }
 
-func (s *Service) warnOfMember(p *dealer.Plan, to Sale) {
+func (s *Service) warnOfMember(p *planning.Plan, to Sale) {
 	customer := to.Customer
 	for party, name := range s.core.Contacts() {
-		if party.String() == customer || dealer.SameBusiness(name, customer) {
+		if party.String() == customer || business.SameBusiness(name, customer) {
 			name = cmp.Or(name, customer)
-			p.Warn(dealer.Warning{
-				Code: dealer.BuyerIsMember, Field: "to", Values: map[string]string{"party": name}, Routine: to.Purpose != "",
+			p.Warn(business.Warning{
+				Code: planning.BuyerIsMember, Field: "to", Values: map[string]string{"party": name}, Routine: to.Purpose != "",
 				Message: name + " is a member, and would not get the item this way.",
 			})
 			return
@@ -199,12 +201,12 @@ func ParseDay(text string) (time.Time, error) {
 	return start.Add(12 * time.Hour), nil
 }
 
-func (s *Service) addSale(p *dealer.Plan, to Sale) error {
+func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	if format.ISODay(to.Day) > format.ISODay(s.core.Now()) {
 		return futureDay(to.Day)
 	}
-	count := p.Line.View.GetMatter().GetCount()
-	weight := book.PricedWeight(to.Price, &p.Line.Row)
+	count := p.Goods.View.GetMatter().GetCount()
+	weight := book.PricedWeight(to.Price, &p.Goods.Row)
 	if 0 < to.Count && to.Count < count {
 		weight = money.Prorate(weight, uint64(to.Count), uint64(count))
 	}
@@ -218,10 +220,10 @@ func (s *Service) addSale(p *dealer.Plan, to Sale) error {
 			return fault.At("paid", err)
 		}
 		if text := s.mismatch(sale); text != "" {
-			p.Warn(dealer.Warning{Code: dealer.PaymentMismatch, Field: "paid", Message: text})
+			p.Warn(business.Warning{Code: planning.PaymentMismatch, Field: "paid", Message: text})
 		}
 	}
-	terms := words.After("for ", words.OneLine(dealer.Signs(s.core).Price(to.Price)))
+	terms := words.After("for ", words.OneLine(s.core.Signs().Price(to.Price)))
 	if !to.Day.IsZero() {
 		terms = words.Join(" ", terms, "on", s.core.Day(to.Day))
 	}
@@ -235,7 +237,7 @@ func (s *Service) addSale(p *dealer.Plan, to Sale) error {
 
 // TakingIn says how goods that come back were recognised, and what was found.
 type TakingIn struct {
-	dealer.Label
+	business.Label
 	Identity custodyv1.Identity // zero: on the shop's word
 	Mass     *custodyv1.Mass    // nil: as before
 	Count    uint32
@@ -251,11 +253,11 @@ type TakingIn struct {
 }
 
 // PlanTakeBack plans taking back what the shop sold or gave to somebody outside the ledger.
-func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn) (*dealer.Plan, error) {
+func (s *Service) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn) (*planning.Plan, error) {
 	if len(in.With)+len(in.Add) > 0 {
 		return s.planMadeOutside(ctx, t, in)
 	}
-	if line, _ := s.core.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
+	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 && !in.Exactly {
 		t.Item = wire.ItemID(line.View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)
@@ -269,10 +271,10 @@ func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn
 	p.Say("Take", "Took", "back into your stock")
 	identity := cmp.Or(in.Identity, custodyv1.Identity_IDENTITY_STATED)
 	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: identity, Mass: in.Mass, Count: in.Count})
-	if outside := p.Line.View.GetCustody().GetOutside(); outside == nil {
-		s.core.Expect(ctx, p, ledger.ItemNotOutside, dealer.States...)
+	if outside := p.Goods.View.GetCustody().GetOutside(); outside == nil {
+		s.core.Planner.Expect(ctx, p, ledger.ItemNotOutside, stock.States...)
 	} else if !s.core.IsMe(outside.ReleasedBy) {
-		s.core.Expect(ctx, p, ledger.NotReleaser, dealer.States...)
+		s.core.Planner.Expect(ctx, p, ledger.NotReleaser, stock.States...)
 	}
 	if !in.Exactly {
 		if err := s.mentionRepair(ctx, p); err != nil {
@@ -282,31 +284,31 @@ func (s *Service) PlanTakeBack(ctx context.Context, t dealer.Target, in TakingIn
 			return nil, err
 		}
 	}
-	if err := s.core.CheckGoods(ctx, p); err != nil {
+	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
-	if len(p.Line.View.GetStolenNumbers()) > 0 {
-		return s.core.FindDuplicates(ctx, p)
+	if len(p.Goods.View.GetStolenNumbers()) > 0 {
+		return s.core.Planner.FindDuplicates(ctx, p)
 	}
 	return p, nil
 }
 
 // mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
-func (s *Service) mentionRepair(ctx context.Context, p *dealer.Plan) error {
-	fromVendor := p.Line.Outgoing != nil && p.Line.Outgoing.Purpose == book.ForReturn
-	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Line.View) {
+func (s *Service) mentionRepair(ctx context.Context, p *planning.Plan) error {
+	fromVendor := p.Goods.Outgoing != nil && p.Goods.Outgoing.Purpose == book.ForReturn
+	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Goods.View) {
 		return nil
 	}
-	if s.CheckNeverLeft(ctx, p.Line.View) == nil {
-		p.Warn(dealer.Warning{
+	if s.CheckNeverLeft(ctx, p.Goods.View) == nil {
+		p.Warn(business.Warning{
 			Code: SaleStays, Routine: true,
 			Message: "The sale and its payments stay listed, as returned, and the piece shows as pre-owned. If it never left the shop, void the sale instead.",
 		})
 	}
 	available, err := s.core.OnVersion3(ctx)
 	if available {
-		p.Warn(dealer.Warning{
-			Code: dealer.BecomesStock, Routine: true, Values: map[string]string{"item": p.Line.Label},
+		p.Warn(business.Warning{
+			Code: business.BecomesStock, Routine: true, Values: map[string]string{"item": p.Goods.Label},
 			Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
 		})
 	}

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -15,14 +17,14 @@ import (
 
 // PlanByNumber plans the release of pieces of a restocked number, from the oldest delivery on, with one plan for each
 // delivery. It returns nil if to.Number is no such number, or is sold out.
-func (s *Service) PlanByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*dealer.Plan, error) {
+func (s *Service) PlanByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*planning.Plan, error) {
 	to.shipment = newShipmentID()
-	return s.byNumber(to, func(item ledger.ItemID, part Sale) (*dealer.Plan, error) {
-		return s.PlanRelease(ctx, dealer.Target{Item: item}, reason, part)
+	return s.byNumber(to, func(item ledger.ItemID, part Sale) (*planning.Plan, error) {
+		return s.PlanRelease(ctx, stock.Target{Item: item}, reason, part)
 	})
 }
 
-func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*dealer.Plan, error)) (plans []*dealer.Plan, _ error) {
+func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*planning.Plan, error)) (plans []*planning.Plan, _ error) {
 	all, err := ShelfOf(s.core, to.Number)
 	shelf := Like(all, to.Like)
 	switch total := Pieces(shelf...); {
@@ -34,9 +36,9 @@ func (s *Service) byNumber(to Sale, plan func(ledger.ItemID, Sale) (*dealer.Plan
 		return nil, fault.New(fault.Missing, "part", "%s has %d pieces from several deliveries; say how many go", to.Number, total)
 	case to.Count <= Pieces(shelf[0]):
 		p, err := plan(shelf[0].ID, to)
-		return []*dealer.Plan{p}, err
+		return []*planning.Plan{p}, err
 	}
-	shortest := slices.MinFunc(all, func(a, b *dealer.Line) int { return len(a.Stock) - len(b.Stock) })
+	shortest := slices.MinFunc(all, func(a, b *stock.Item) int { return len(a.Stock) - len(b.Stock) })
 	numbers, err := s.workshop.PartNumbers(shortest.Stock, len(shelf))
 	if err != nil {
 		return nil, err
@@ -81,7 +83,7 @@ func (s Sale) share(before, count uint32) Sale {
 }
 
 // remindOfAllCash checks the cash of a divided sale as one sum.
-func (s *Service) remindOfAllCash(plans []*dealer.Plan) {
+func (s *Service) remindOfAllCash(plans []*planning.Plan) {
 	last := plans[len(plans)-1]
 	if last.Change().Trade == nil {
 		return
@@ -97,7 +99,7 @@ func (s *Service) remindOfAllCash(plans []*dealer.Plan) {
 }
 
 // noteDeliveries has the book keep which deliveries a piece may be from, and returns an item of each other one.
-func (s *Service) noteDeliveries(p *dealer.Plan, x *Deliveries, lot *dealer.Line, to Sale) ([]ledger.ItemID, error) {
+func (s *Service) noteDeliveries(p *planning.Plan, x *Deliveries, lot *stock.Item, to Sale) ([]ledger.ItemID, error) {
 	if !x.IsRestocked(lot.ID) && to.Number == "" {
 		return nil, nil
 	}
@@ -106,7 +108,7 @@ func (s *Service) noteDeliveries(p *dealer.Plan, x *Deliveries, lot *dealer.Line
 		return nil, err
 	}
 	c := p.Change()
-	sharesNumber := slices.ContainsFunc(shelf, func(l *dealer.Line) bool { return l.ID != lot.ID && l.Stock == lot.Stock })
+	sharesNumber := slices.ContainsFunc(shelf, func(l *stock.Item) bool { return l.ID != lot.ID && l.Stock == lot.Stock })
 	if sharesNumber && c.Trade != nil && c.Label.Stock == "" && to.Cut == nil && to.partNumber != lot.Stock {
 		next, err := s.workshop.PartNumber(lot.Stock) // or its number would name another delivery
 		if err != nil {
@@ -116,7 +118,7 @@ func (s *Service) noteDeliveries(p *dealer.Plan, x *Deliveries, lot *dealer.Line
 	}
 	shelf = Like(shelf, to.Like)
 	if to.Number != "" && len(Like(shelf, lot.ID)) < len(shelf) {
-		p.Warn(dealer.Warning{Code: Mixed, Routine: true, Message: fmt.Sprintf(
+		p.Warn(business.Warning{Code: Mixed, Routine: true, Message: fmt.Sprintf(
 			"The deliveries of %s differ in material or nature, and this sale is taken from: %s. To sell another, scan its tag.",
 			to.Number, lot.Specs())})
 	}

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -20,15 +22,15 @@ import (
 const AllPiecesGo fault.Code = "all-pieces-go"
 
 // separate makes a release one of a part, if the sale names one. It returns that part, or nil if all goes.
-func (s *Service) separate(ctx context.Context, p *dealer.Plan, to Sale) (*custodyv1.Portion, error) {
+func (s *Service) separate(ctx context.Context, p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
 	part, err := partOf(p, to)
 	if part == nil {
 		return nil, err
 	}
-	if p.Line.State == dealer.Out {
-		return nil, fault.New(fault.Invalid, "part", "%s is %s; take it back first, and then sell the part", p.Line.Title(), p.Line.Status)
+	if p.Goods.State == stock.Out {
+		return nil, fault.New(fault.Invalid, "part", "%s is %s; take it back first, and then sell the part", p.Goods.Title(), p.Goods.Status)
 	}
-	split, err := s.workshop.PlanSplit(ctx, p.Item, part, dealer.Label{Stock: to.partNumber})
+	split, err := s.workshop.PlanSplit(ctx, p.Item, part, business.Label{Stock: to.partNumber})
 	if invalid, ok := errors.AsType[*fault.Error](err); ok && invalid.Field == "take" {
 		invalid.Field = "part"
 	}
@@ -38,12 +40,12 @@ func (s *Service) separate(ctx context.Context, p *dealer.Plan, to Sale) (*custo
 	p.SplitFirst(split)
 	p.Change().Label.Stock = split.Change().Taken.Stock
 	nameAsPart(p, part)
-	taken := split.Body().(*custodyv1.Transform).Outputs[dealer.TakenOutput]
+	taken := split.Body().(*custodyv1.Transform).Outputs[planning.TakenOutput]
 	return &custodyv1.Portion{Micrograms: taken.Mass.GetMicrograms(), Count: cmp.Or(taken.Count, part.Count)}, nil
 }
 
 // mentionLinks says, the first time that a lot is divided, that its links end.
-func (s *Service) mentionLinks(p *dealer.Plan, lot ledger.ItemID) error {
+func (s *Service) mentionLinks(p *planning.Plan, lot ledger.ItemID) error {
 	if s.core.IsSelfKept() {
 		return nil
 	}
@@ -54,18 +56,18 @@ func (s *Service) mentionLinks(p *dealer.Plan, lot ledger.ItemID) error {
 	return err
 }
 
-func nameAsPart(p *dealer.Plan, part *custodyv1.Portion) {
+func nameAsPart(p *planning.Plan, part *custodyv1.Portion) {
 	amount := fmt.Sprint(part.Count)
 	if part.Micrograms > 0 {
-		amount = format.TagPortion(part, p.Line.View.GetMatter())
+		amount = format.TagPortion(part, p.Goods.View.GetMatter())
 	}
-	p.Line = new(*p.Line)
-	p.Line.Label = amount + " of " + p.Line.Label
+	p.Goods = new(*p.Goods)
+	p.Goods.Label = amount + " of " + p.Goods.Label
 }
 
 // partOf returns the part that a sale names, or nil for all. It asks no node.
-func partOf(p *dealer.Plan, to Sale) (*custodyv1.Portion, error) {
-	m := p.Line.View.GetMatter()
+func partOf(p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
+	m := p.Goods.View.GetMatter()
 	several := m.GetForm() == custodyv1.Form_FORM_PIECE && m.Count > 1
 	switch count := cmp.Or(to.Count, to.Part.GetCount()); {
 	case to.Part != nil && IsWhole(to.Part, m):
@@ -73,19 +75,19 @@ func partOf(p *dealer.Plan, to Sale) (*custodyv1.Portion, error) {
 	case to.Part.GetMicrograms() > 0:
 		return to.Part, nil
 	case count == 0 && several:
-		p.Warn(dealer.Warning{
+		p.Warn(business.Warning{
 			Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count),
 		})
 		return nil, nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:
 		return nil, nil
 	case to.Purpose != "" && m.GetForm() == custodyv1.Form_FORM_COUNTED_PARCEL && !wire.IsAlike(m):
-		return nil, fault.New(fault.Invalid, "part", "%s is a parcel; weigh the part, and give it as in 0.24ct/%d", p.Line.Title(), count)
+		return nil, fault.New(fault.Invalid, "part", "%s is a parcel; weigh the part, and give it as in 0.24ct/%d", p.Goods.Title(), count)
 	case workshop.MayCut(m):
 		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; for a length of it, add the unit, such as 18in or 3.2g",
-			p.Line.Title())
+			p.Goods.Title())
 	case !several && m.GetMaterial() != custodyv1.Material_MATERIAL_METAL:
-		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Line.Title())
+		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Goods.Title())
 	case count > m.Count:
 		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	default:

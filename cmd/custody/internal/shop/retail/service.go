@@ -10,12 +10,12 @@ import (
 
 // Service sells, takes back and books payments.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	workshop *workshop.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, workshop *workshop.Service) *Service {
+func New(core *dealer.Core, workshop *workshop.Service) *Service {
 	return &Service{core: core, book: core.Book, workshop: workshop}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -81,10 +81,10 @@ func (s *Service) PurchaseTotals(q SalesQuery) (t Totals, _ error) {
 	for _, split := range splits {
 		parted[split.From] = append(parted[split.From], split)
 	}
-	lines := s.core.ReadableLines(byWeight)
+	lines := s.core.Stock.ReadableItems(byWeight)
 	for _, p := range all {
 		p = credits.Apply(p)
-		p.Price = dealer.TotalPrice(p, asBought(lines[p.Item], p, parted[p.Item]).Raw())
+		p.Price = lineage.TotalPrice(p, asBought(lines[p.Item], p, parted[p.Item]).Raw())
 		if p.TakenBack.IsZero() {
 			t.add(p.Net())
 		} else {

@@ -10,7 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -135,20 +136,20 @@ func (s *Service) memoAmong(offers []*book.Offer, id ledger.EventID) (memo *book
 }
 
 // SalesInBrief returns the waiting sales in the form that the core needs for lists and plans.
-func (s *Service) SalesInBrief() ([]dealer.WaitingSale, error) {
+func (s *Service) SalesInBrief() ([]stock.WaitingSale, error) {
 	sales, err := s.WaitingSales()
 	return sales.inBrief(), err
 }
 
-func (all WaitingSales) inBrief() (brief []dealer.WaitingSale) {
+func (all WaitingSales) inBrief() (brief []stock.WaitingSale) {
 	for _, sale := range all {
 		brief = append(brief, sale.inBrief())
 	}
 	return brief
 }
 
-func (sale WaitingSale) inBrief() dealer.WaitingSale {
-	brief := dealer.WaitingSale{Item: sale.Item, Customer: customerOf(sale.Trade), At: sale.Trade.At}
+func (sale WaitingSale) inBrief() stock.WaitingSale {
+	brief := stock.WaitingSale{Item: sale.Item, Customer: customerOf(sale.Trade), At: sale.Trade.At}
 	if q := sale.Queue; q != nil {
 		brief.Queued = true
 		brief.Count = q.Count
@@ -285,7 +286,7 @@ var clashTexts = map[SaleClash]string{
 }
 
 func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
-	line, err := s.core.Item(sale.Item)
+	line, err := s.core.Stock.Item(sale.Item)
 	switch {
 	case sale.Canceled:
 		return PaidAfterCancel
@@ -293,14 +294,14 @@ func (s *Service) clashOf(sale WaitingSale, all WaitingSales) SaleClash {
 		return MemoLost
 	case sale.Queue == nil && len(all.Of(sale.Item)) > 1:
 		return SoldTwice
-	case err == nil && line.State == dealer.Gone && s.core.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
+	case err == nil && line.State == stock.Gone && s.core.IsMe(line.View.GetCustody().GetOutside().GetReleasedBy()):
 		if _, ok := s.recordedSale(sale.Item); ok {
 			return SoldTwice
 		}
 		return SoldOnLedger
 	case sale.Queue != nil:
 		return sale.queueClash(line, all)
-	case err == nil && line.State == dealer.Gone:
+	case err == nil && line.State == stock.Gone:
 		return GoodsGone
 	}
 	return ""
@@ -382,7 +383,7 @@ const (
 // PlanWaitingSale words and checks on line the sale of goods that came with a memo's offer. It returns the sale
 // and its payments, for the caller to store.
 func (s *Service) PlanWaitingSale(
-	ctx context.Context, line *dealer.Plan, offer ledger.EventID, sale Sale,
+	ctx context.Context, line *planning.Plan, offer ledger.EventID, sale Sale,
 ) (waiting WaitingSale, paid book.Trade, err error) {
 	if sale.Country, err = s.saleCountry(ctx, sale.Country); err != nil {
 		return waiting, paid, err
@@ -391,17 +392,17 @@ func (s *Service) PlanWaitingSale(
 	if err := s.addSale(line, sale); err != nil {
 		return waiting, paid, err
 	}
-	if err := s.core.CheckCopy(ctx, line.Line); err != nil {
+	if err := s.core.Stock.CheckCopy(ctx, line.Goods); err != nil {
 		return waiting, paid, err
 	}
-	if err := s.core.WarnFromCopy(ctx, line); err != nil {
+	if err := s.core.Planner.WarnFromCopy(ctx, line); err != nil {
 		return waiting, paid, err
 	}
 	waiting, paid = s.newWaitingSale(line, offer, sale.Country)
 	return waiting, paid, nil
 }
 
-func (s *Service) newWaitingSale(line *dealer.Plan, offer ledger.EventID, country string) (waiting WaitingSale, paid book.Trade) {
+func (s *Service) newWaitingSale(line *planning.Plan, offer ledger.EventID, country string) (waiting WaitingSale, paid book.Trade) {
 	waiting = WaitingSale{Item: line.Item, Offer: offer, Country: country, Trade: *line.Change().Trade}
 	rand.Read(waiting.id[:])
 	waiting.Trade.At = cmp.Or(waiting.Trade.At, s.core.Now())
@@ -415,7 +416,7 @@ func (s *Service) newWaitingSale(line *dealer.Plan, offer ledger.EventID, countr
 }
 
 // Release makes p the event that records the sale.
-func (sale WaitingSale) Release(p *dealer.Plan) {
+func (sale WaitingSale) Release(p *planning.Plan) {
 	p.Say("Record the sale of", "Recorded the sale of")
 	p.SetBody(&custodyv1.Release{Item: p.Ref(), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: sale.Country})
 	c := p.Change()

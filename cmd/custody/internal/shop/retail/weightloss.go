@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -92,11 +93,11 @@ func (w weighedPiece) fitsScales(now *custodyv1.Mass) bool {
 }
 
 // weighReturn turns the new weight of a piece that comes back lighter into a loss of metal.
-func (s *Service) weighReturn(ctx context.Context, p *dealer.Plan, in TakingIn) error {
-	if in.Mass == nil || p.Obstacle != nil || p.Fetched() == nil {
+func (s *Service) weighReturn(ctx context.Context, p *planning.Plan, in TakingIn) error {
+	if in.Mass == nil || p.Obstacle != nil || p.Record() == nil {
 		return nil
 	}
-	piece := weighedPiece{view: p.Fetched().View, name: p.Line.Label}
+	piece := weighedPiece{view: p.Record().View, name: p.Goods.Label}
 	for _, child := range piece.view.Matter.GetChildren() {
 		found, err := s.core.Client.GetItem(ctx, wire.ItemID(child), client.Linearizable)
 		if err != nil {
@@ -115,7 +116,7 @@ func (s *Service) weighReturn(ctx context.Context, p *dealer.Plan, in TakingIn) 
 }
 
 // addLoss adds to a plan the rework that records what a piece has lost. Only metal is lost in this way.
-func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiece, in TakingIn) error {
+func (s *Service) addLoss(ctx context.Context, p *planning.Plan, piece weighedPiece, in TakingIn) error {
 	was, now := piece.recorded(), in.Mass.Micrograms
 	weight := func(micrograms uint64) string {
 		return vocabulary.Rounded(micrograms, cmp.Or(in.Mass.Unit, custodyv1.Unit_UNIT_GRAM), 3)
@@ -123,7 +124,7 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	refuse := func(code fault.Code, field, why string) error {
 		what := fmt.Sprintf("%s weighs %s, and the record says %s. %s", piece.name,
 			weight(now), weight(was), cmp.Or(workshop.UnitHint(in.Mass, was), why))
-		return &dealer.Refusal{
+		return &business.Refusal{
 			Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(code, field, "%s", what),
 		}
 	}
@@ -178,7 +179,7 @@ func (s *Service) addLoss(ctx context.Context, p *dealer.Plan, piece weighedPiec
 	if stoneFits {
 		message += " A missing stone could weigh as much, so count them."
 	}
-	p.Warn(dealer.Warning{Code: WeightLost, Field: "mass", Message: message})
+	p.Warn(business.Warning{Code: WeightLost, Field: "mass", Message: message})
 	p.Text += fmt.Sprintf(" It has lost %s of metal, and now weighs %s.", weight(lost), weight(now))
 	return nil
 }

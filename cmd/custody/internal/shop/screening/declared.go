@@ -28,7 +28,7 @@ func (s *Service) ScreenDeclared(
 	if len(with.Lists.Lists()) > 0 { // built-in rules name no partners
 		err = s.addSellers(partners)
 	}
-	noted, notedErr := s.core.ConcernsBeyondRecord()
+	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	if err := cmp.Or(err, notedErr); err != nil {
 		return nil, err
 	}

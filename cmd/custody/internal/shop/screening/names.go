@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -131,13 +131,13 @@ func (s *Service) partnersOf(ctx context.Context, with *Screener, goods []book.C
 	all := map[ledger.ItemID]knownPartners{}
 	hasOwn := false
 	for _, c := range goods {
-		all[c.ID] = knownPartners{parties: dealer.PartiesOf(c.View)}
+		all[c.ID] = knownPartners{parties: records.PartiesOf(c.View)}
 		hasOwn = hasOwn || c.Place != book.Offered
 	}
 	if !hasOwn || !with.IsSetUp() {
 		return all, nil
 	}
-	if err := s.core.SyncSummaries(ctx); err != nil { // it finds what went into new goods
+	if err := s.core.Syncer.SyncSummaries(ctx); err != nil { // it finds what went into new goods
 		return nil, err
 	}
 	return all, s.addSellers(all)
@@ -150,7 +150,7 @@ func (s *Service) addSellers(all map[ledger.ItemID]knownPartners) error {
 	for _, t := range purchases {
 		bought = append(bought, t.Item)
 	}
-	heirs, err := s.core.HeirsOf(bought)
+	heirs, err := s.core.Lineage.HeirsOf(bought)
 	for _, t := range purchases {
 		for _, item := range heirs[t.Item] {
 			p := all[item]

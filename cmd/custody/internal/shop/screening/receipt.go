@@ -6,7 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -18,7 +21,7 @@ const screenTimeout = 15 * time.Second
 
 // ScreenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
 // may be the only true record of where the goods are.
-func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOptions) {
+func (s *Service) ScreenReceipt(ctx context.Context, p *planning.Plan, o ScreenOptions) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout)
 	defer cancel()
 	with, err := s.Screener(o)
@@ -27,10 +30,10 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOpt
 	}
 	var r *Screening
 	if err == nil {
-		r, err = s.ScreenLines(ctx, with, []*dealer.Line{p.Line}, nil)
+		r, err = s.ScreenLines(ctx, with, []*stock.Item{p.Goods}, nil)
 	}
 	if err != nil {
-		p.Warn(notScreened(p.Line.Title(), err))
+		p.Warn(notScreened(p.Goods.Title(), err))
 		return
 	}
 	item := r.Items[0]
@@ -40,18 +43,18 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *dealer.Plan, o ScreenOpt
 	case screen.Clear:
 		p.Note(text)
 	case screen.Undetermined:
-		p.Warn(dealer.Warning{Code: GoodsUndecided, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(business.Warning{Code: GoodsUndecided, Routine: true, Message: p.Goods.Title() + ". " + text})
 	case screen.Flagged:
-		p.Warn(dealer.Warning{Code: GoodsFlagged, Routine: true, Message: p.Line.Title() + ". " + text})
+		p.Warn(business.Warning{Code: GoodsFlagged, Routine: true, Message: p.Goods.Title() + ". " + text})
 	}
 }
 
-func notScreened(goods string, err error) dealer.Warning {
+func notScreened(goods string, err error) business.Warning {
 	cause := err.Error()
-	if dealer.IsUnavailable(err) {
+	if records.IsUnavailable(err) {
 		cause = "the records cannot be read just now; screen your stock later"
 	}
-	return dealer.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
+	return business.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
 }
 
 // sentences words the screening of one item.
@@ -82,8 +85,8 @@ type Delivered struct {
 // ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
 // It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
 func (s *Service) ScreenDelivery(
-	ctx context.Context, plans []*dealer.Plan, withOrigin bool,
-) (lines []Delivered, warnings []dealer.Warning) {
+	ctx context.Context, plans []*planning.Plan, withOrigin bool,
+) (lines []Delivered, warnings []business.Warning) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout+time.Duration(len(plans))*50*time.Millisecond)
 	defer cancel()
 	with, err := s.Screener(ScreenOptions{})
@@ -92,17 +95,17 @@ func (s *Service) ScreenDelivery(
 	}
 	var r *Screening
 	if err == nil {
-		goods := make([]*dealer.Line, len(plans))
+		goods := make([]*stock.Item, len(plans))
 		for i, line := range plans {
-			goods[i] = line.Line
+			goods[i] = line.Goods
 		}
 		r, err = s.ScreenLines(ctx, with, goods, nil)
 	}
 	if err != nil {
-		return nil, []dealer.Warning{notScreened("The goods", err)}
+		return nil, []business.Warning{notScreened("The goods", err)}
 	}
 	for _, o := range r.Omitted {
-		warnings = append(warnings, notScreened(o.Label, dealer.Omissions{o}.Err()))
+		warnings = append(warnings, notScreened(o.Label, records.Omissions{o}.Err()))
 	}
 	lines = make([]Delivered, len(plans))
 	for _, item := range r.Items {
@@ -119,8 +122,8 @@ func (s *Service) ScreenDelivery(
 			for _, reason := range item.mainReasons() {
 				causes = words.AppendOnce(causes, reason.Cause())
 			}
-			warnings = append(warnings, dealer.Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
-				plans[i].Line.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
+			warnings = append(warnings, business.Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
+				plans[i].Goods.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
 		}
 	}
 	return lines, warnings

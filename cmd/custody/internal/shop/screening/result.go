@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -14,18 +15,18 @@ import (
 
 // Screening is the result for several items.
 type Screening struct {
-	Rules    string                `json:"policy"`
-	Lists    []string              `json:"lists"` // each with its date
-	Totals   ScreeningTotals       `json:"totals"`
-	Caveat   string                `json:"caveat,omitempty"` // about incomplete lists
-	Concerns []dealer.ConcernGroup `json:"concerns"`         // stops and warnings
-	Causes   []*ScreenCause        `json:"causes"`           // the worst first, then the largest
+	Rules    string               `json:"policy"`
+	Lists    []string             `json:"lists"` // each with its date
+	Totals   ScreeningTotals      `json:"totals"`
+	Caveat   string               `json:"caveat,omitempty"` // about incomplete lists
+	Concerns []stock.ConcernGroup `json:"concerns"`         // stops and warnings
+	Causes   []*ScreenCause       `json:"causes"`           // the worst first, then the largest
 	// Matches are those of the partners and of the goods' names. Partners' decided matches are among them.
 	Matches []screen.Match `json:"matches"`
 	Items   []ScreenedItem `json:"items"`
 	Note    string         `json:"note"`
 	// Omitted has the items that were not screened. They are in no total.
-	Omitted dealer.Omissions `json:"omitted,omitempty"`
+	Omitted records.Omissions `json:"omitted,omitempty"`
 	// Reviewed is the rule file's review date, if it has one.
 	Reviewed string `json:"reviewed,omitempty"`
 	// RulesOmit is what the rule file says that it does not cover.
@@ -219,7 +220,7 @@ func (t *tally) result(items []ScreenedItem) *Screening {
 	slices.SortStableFunc(t.Causes, func(a, b *ScreenCause) int {
 		return cmp.Or(cmp.Compare(b.Verdict, a.Verdict), len(b.Items)-len(a.Items))
 	})
-	t.Concerns = dealer.GroupConcerns(t.adverse, func(l labeledConcerns) (string, []telling.Concern) { return l.label, l.concerns })
+	t.Concerns = stock.GroupConcerns(t.adverse, func(l labeledConcerns) (string, []telling.Concern) { return l.label, l.concerns })
 	t.Matches = t.lists.CheckAll(t.names)
 	return t.Screening
 }

@@ -5,7 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -67,11 +68,11 @@ func NewScreener(o ScreenOptions, lists *screen.Watchlist, partners screen.Partn
 
 // ScreenStock screens all that the business owns or holds, and the names of all its partners. The caller syncs first.
 func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, error) {
-	lines, err := s.core.Matching(dealer.Query{Brief: true})
+	lines, err := s.core.Stock.Matching(stock.Query{Brief: true})
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(lines, dealer.ByNumber)
+	slices.SortFunc(lines, stock.ByNumber)
 	names, err := s.PartnerNames()
 	if err != nil {
 		return nil, err
@@ -84,7 +85,7 @@ func (s *Service) ScreenStock(ctx context.Context, with *Screener) (*Screening, 
 // The result has each item once, in their order.
 func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...ledger.ItemID) (*Screening, error) {
 	if len(items) == 0 {
-		lines, err := s.core.Matching(dealer.Query{State: dealer.Waiting})
+		lines, err := s.core.Stock.Matching(stock.Query{State: stock.Waiting})
 		if err != nil {
 			return nil, err
 		}
@@ -96,13 +97,13 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 		seen[id] = true
 		return repeated
 	})
-	lines := make([]*dealer.Line, len(items))
+	lines := make([]*stock.Item, len(items))
 	err := meter.Each(ctx, "Screening the goods", len(items), func(ctx context.Context, i int) error {
-		f, err := s.core.Fetch(ctx, items[i], nil, 0)
+		f, err := s.core.Records.Fetch(ctx, items[i], nil, 0)
 		if err != nil {
-			return s.core.Explain(ctx, items[i], err)
+			return s.core.Stock.Explain(ctx, items[i], err)
 		}
-		lines[i], err = s.core.LineOf(f)
+		lines[i], err = s.core.Stock.ItemOf(f)
 		return err
 	})
 	if err != nil {
@@ -112,7 +113,7 @@ func (s *Service) ScreenIncoming(ctx context.Context, with *Screener, items ...l
 }
 
 // ScreenLines screens goods, and names that belong to none of them. An item that cannot be read is omitted.
-func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*dealer.Line, names []string) (*Screening, error) {
+func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*stock.Item, names []string) (*Screening, error) {
 	items := make([]ScreenedItem, len(lines))
 	at := map[ledger.ItemID]int{}
 	for i, l := range lines {
@@ -174,20 +175,20 @@ func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*deal
 		items = []ScreenedItem{}
 	}
 	r := t.result(items)
-	r.Omitted = dealer.NameOmissions(omitted, s.core.ItemName)
+	r.Omitted = records.NameOmissions(omitted, s.core.ItemName)
 	return r, nil
 }
 
 // screenSummaries screens goods by their verified summaries. On an open ledger it also cites the entries.
 func (s *Service) screenSummaries(
-	ctx context.Context, with *Screener, lines []*dealer.Line, keep func(ledger.ItemID, *screen.Report),
+	ctx context.Context, with *Screener, lines []*stock.Item, keep func(ledger.ItemID, *screen.Report),
 ) ([]proof.Omission, error) {
-	var q dealer.SummaryQuery
+	var q records.SummaryQuery
 	for _, l := range lines {
 		q.Goods = append(q.Goods, l.Copy)
 	}
 	partners, partnersErr := s.partnersOf(ctx, with, q.Goods)
-	noted, notedErr := s.core.ConcernsBeyondRecord()
+	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	confidentialFrom, err := s.core.Client.Confidential(ctx)
 	if err := cmp.Or(partnersErr, notedErr, err); err != nil {
 		return nil, err
@@ -211,7 +212,7 @@ func (s *Service) screenSummaries(
 		keep(r.Item, reportOf(with, r, result, nil))
 		return nil
 	}
-	return s.core.ReadSummaries(ctx, q)
+	return s.core.Records.ReadSummaries(ctx, q)
 }
 
 func reportOf(with *Screener, r *proof.Summarized, result screen.Result, moved []screen.Moved) *screen.Report {
@@ -225,7 +226,7 @@ func reportOf(with *Screener, r *proof.Summarized, result screen.Result, moved [
 
 // ScreenItem screens goods that the business has, had or is offered. The verdicts on their moves need the entries.
 func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.ItemID, moves bool) (*screen.Report, error) {
-	r, err := s.core.FreshSummary(ctx, dealer.WithEntries, item)
+	r, err := s.core.Records.FreshSummary(ctx, records.WithEntries, item)
 	if fault.CodeOf(err) == proof.OwnersProve && !moves {
 		return s.screenHeld(ctx, with, item)
 	}
@@ -242,7 +243,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 		upstream.Entries = g.Subjects[0]
 		moved = with.SummarizedMoves(upstream.Entries, upstream.Detailed())
 	}
-	view, news, err := dealer.FetchNews(ctx, s.core.Client, item)
+	view, news, err := records.FetchNews(ctx, s.core.Client, item)
 	if r.Signed != nil {
 		news = nil
 	}
@@ -252,7 +253,7 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 			partners, err = s.partnersOf(ctx, with, []book.Copy{{ID: item, View: view}})
 		}
 	}
-	noted, notedErr := s.core.ConcernsBeyondRecord()
+	noted, notedErr := s.core.Unrecorded.ConcernsBeyondRecord()
 	result := partners[item].screen(with, r, noted[item])
 	result.Include(noted[item].With(news...))
 	return reportOf(with, r, result, moved), cmp.Or(err, notedErr)
@@ -260,20 +261,20 @@ func (s *Service) ScreenItem(ctx context.Context, with *Screener, item ledger.It
 
 // screenHeld screens goods of another owner by a node's description, while no quorum signs their summary.
 func (s *Service) screenHeld(ctx context.Context, with *Screener, item ledger.ItemID) (*screen.Report, error) {
-	l, f, err := s.core.LookUnproven(ctx, item)
+	l, f, err := s.core.Stock.LookUnproven(ctx, item)
 	if err != nil {
 		return nil, err
 	}
 	u := screen.Unproven{
 		Item: item, Set: f.View.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE, Now: uint64(s.core.Now().UnixMilli()),
 		HSCode:   f.View.Registration.GetHsCode(),
-		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !dealer.IsFlag(c) }),
+		Concerns: l.Concerns.Filter(func(c summary.Concern) bool { return !records.IsFlag(c) }),
 		Why:      "only its owner can see its documents and history; ask the owner for the proof file",
 	}
 	for _, share := range f.View.GetTitle().GetShares() {
 		u.Owners = append(u.Owners, wire.PartyID(share.GetOwner().GetParty()))
 	}
-	for open := []*dealer.Fetched{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+	for open := []*records.Record{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
 		u.Parts = append(u.Parts, open[0].View.GetMatter())
 	}
 	return with.Report(with.Described(u, with.asOf), nil), nil

@@ -8,14 +8,14 @@ import (
 
 // Service screens goods and names.
 type Service struct {
-	core *dealer.Service
+	core *dealer.Core
 	book *book.Book
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service) *Service {
+func New(core *dealer.Core) *Service {
 	return &Service{core: core, book: core.Book}
 }
 
 // HomeRules is dealer.Service.HomeRules.
-func (s *Service) HomeRules() string { return s.core.HomeRules() }
+func (s *Service) HomeRules() string { return s.core.Stock.HomeRules() }

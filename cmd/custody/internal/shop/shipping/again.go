@@ -5,7 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -33,14 +34,14 @@ func (s *Service) NumberOf(shipment string) (string, error) {
 }
 
 // RenewOffers gives plans that replace the lost events of a shipment new deadlines, and their lines of its manifest.
-func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*dealer.Plan) error {
+func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*planning.Plan) error {
 	m, err := s.manifestOf(shipment)
 	if err != nil {
 		return err
 	}
 	listed := m.byOffer()
 	now := s.core.Now()
-	var sealed []*dealer.Plan
+	var sealed []*planning.Plan
 	for _, p := range plans {
 		if offer, ok := p.Body().(*custodyv1.Offer); ok {
 			renewDeadline(offer, now)
@@ -62,7 +63,7 @@ func (s *Service) RenewOffers(ctx context.Context, shipment string, plans []*dea
 // leftOut says, by lost event, why each other line cannot be answered.
 func (s *Service) RenewAnswers(
 	ctx context.Context, lost []book.Loss, answers LostAnswers,
-) (_ *dealer.Batch, leftOut map[ledger.EventID]string, err error) {
+) (_ *planning.Batch, leftOut map[ledger.EventID]string, err error) {
 	if err := s.core.SyncLedger(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -78,7 +79,7 @@ func (s *Service) RenewAnswers(
 		}
 	}
 	whole := &ShipmentPlan{}
-	var declines []*dealer.Plan
+	var declines []*planning.Plan
 	for _, id := range shipments {
 		sh, err := s.Shipment(id)
 		if err != nil {
@@ -95,16 +96,16 @@ func (s *Service) RenewAnswers(
 				accepted = append(accepted, line)
 				continue
 			}
-			p, err := s.PlanDecline(ctx, dealer.Target{Item: line.Item, Offer: line.Offer}, a.decline.Reason)
+			p, err := s.PlanDecline(ctx, stock.Target{Item: line.Item, Offer: line.Offer}, a.decline.Reason)
 			if err != nil {
 				return nil, nil, err
 			}
-			p.Change().Replaces = &dealer.Replacement{Event: a.event}
+			p.Change().Replaces = &planning.Replacement{Event: a.event}
 			declines = append(declines, p)
 		}
 		if err := s.acceptLines(ctx, whole, sh, accepted, false); err != nil {
 			return nil, nil, err
 		}
 	}
-	return &dealer.Batch{Plans: append(whole.plans, declines...), Warnings: whole.Warnings}, leftOut, nil
+	return &planning.Batch{Plans: append(whole.plans, declines...), Warnings: whole.Warnings}, leftOut, nil
 }

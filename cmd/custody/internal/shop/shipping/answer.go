@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -23,7 +24,7 @@ func (sh *Shipment) AwaitsAnswer() bool { return sh.Incoming && len(sh.In(LineOp
 type Incoming struct {
 	*Shipment
 	// Warnings are those of accepting all open lines. ShipmentAnswer may have fewer, never other codes.
-	Warnings []dealer.Warning `json:"-"`
+	Warnings []business.Warning `json:"-"`
 }
 
 // Incoming syncs, and returns a shipment with the origin, screening and next stock number of each open line.
@@ -41,19 +42,19 @@ func (s *Service) Incoming(ctx context.Context, id string) (*Incoming, error) {
 
 // ListedGoods warns of a shipment's goods with a listed country or name, as sending or accepting them does.
 // It asks no node.
-func (s *Service) ListedGoods(sh *Shipment) ([]dealer.Warning, error) {
+func (s *Service) ListedGoods(sh *Shipment) ([]business.Warning, error) {
 	lines := slices.DeleteFunc(slices.Clone(sh.Lines), (*ShipmentLine).void)
 	var items []ledger.ItemID
 	for _, l := range lines {
 		items = append(items, l.now(), l.Item)
 	}
-	known, err := s.core.Summaries(items...)
-	watch := s.core.Watch()
-	var warnings []dealer.Warning
+	known, err := s.core.Records.Summaries(items...)
+	watch := s.core.Stock.Watch()
+	var warnings []business.Warning
 	for _, l := range lines {
 		if goods := cmp.Or(known[l.now()], known[l.Item]); goods != nil {
 			if sentence := watch.Goods(goods.Summary); sentence != "" {
-				warnings = append(warnings, dealer.Warning{Code: dealer.GoodsListed, Routine: true, Message: l.Label + ": " + sentence})
+				warnings = append(warnings, business.Warning{Code: stock.GoodsListed, Routine: true, Message: l.Label + ": " + sentence})
 			}
 		}
 	}
@@ -124,7 +125,7 @@ func (s *Service) planAnswer(ctx context.Context, sh *Shipment, a ShipmentAnswer
 	if err := s.acceptLines(ctx, p, sh, accepted, withOrigin); err != nil {
 		return nil, err
 	}
-	plans, err := s.core.PlansFromCopy(ctx, itemsOf(declined))
+	plans, err := s.core.Planner.PlansFromCopy(ctx, itemsOf(declined))
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +170,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	if len(lines) == 0 {
 		return nil
 	}
-	plans, plansErr := s.core.PlansFromCopy(ctx, itemsOf(lines))
+	plans, plansErr := s.core.Planner.PlansFromCopy(ctx, itemsOf(lines))
 	numbers, err := s.newNumberer(sh.Partner)
 	lost, lostErr := s.LostAnswers()
 	m, manifestErr := s.manifestOf(sh.ID)
@@ -191,14 +192,14 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 		if earlier != nil && earlier.stock != "" {
 			l.NextStock = earlier.stock
 			r.Stock = earlier.stock
-		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Line.Stock == "" || l.Part != "") {
+		} else if r.Stock == "" && isPriced(mode) && (sh.Credit || line.Goods.Stock == "" || l.Part != "") {
 			if !sh.Credit && wire.MovesTitle(mode) {
-				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Line.Goods); err != nil {
+				if r.Stock, r.restocks, err = numbers.reordered(l.SenderStock, line.Goods.Goods); err != nil {
 					return err
 				}
 			}
 			if r.Stock == "" {
-				r.Stock = numbers.next(line.Line.Goods.GetMaterial())
+				r.Stock = numbers.next(line.Goods.Goods.GetMaterial())
 			}
 			l.NextStock = r.Stock
 		}
@@ -211,12 +212,12 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 			return err
 		}
 		earlier.replaceWith(line)
-		line.Line.Label = cmp.Or(l.SenderStock, l.Label)
+		line.Goods.Label = cmp.Or(l.SenderStock, l.Label)
 		if sh.Credit {
-			line.Line.Label = l.returnedName()
+			line.Goods.Label = l.returnedName()
 		}
 		p.completesSale = p.completesSale || mode == custodyv1.Mode_MODE_MEMO_TO_SALE
-		if err := s.core.WarnFromCopy(ctx, line); err != nil {
+		if err := s.core.Planner.WarnFromCopy(ctx, line); err != nil {
 			return err
 		}
 		listed[l.Offer].warnOfFigures(line)
@@ -229,7 +230,7 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 	}
 	switch {
 	case !sh.HasManifest && isPriced(mode):
-		p.Warnings = append(p.Warnings, dealer.Warning{
+		p.Warnings = append(p.Warnings, business.Warning{
 			Code: NoManifest, Routine: true, Message: "No prices came with these goods. If they arrive later, they go into your book.",
 		})
 	case sh.HasManifest:
@@ -248,10 +249,10 @@ func (s *Service) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipment
 }
 
 // nameSender puts the sender's own name into the address book, unless another business has it there.
-func (p *ShipmentPlan) nameSender(n dealer.Namer, sh *Shipment) {
+func (p *ShipmentPlan) nameSender(n business.Namer, sh *Shipment) {
 	for _, taken := range n.Known {
-		if dealer.SameBusiness(taken, sh.sender.Name) {
-			p.Warnings = append(p.Warnings, dealer.Warning{Code: dealer.NameTaken, Message: fmt.Sprintf(
+		if business.SameBusiness(taken, sh.sender.Name) {
+			p.Warnings = append(p.Warnings, business.Warning{Code: business.NameTaken, Message: fmt.Sprintf(
 				"The sender calls itself %q, but your address book has another business of that name. Call them before you accept or pay.", sh.sender.Name)})
 			return
 		}

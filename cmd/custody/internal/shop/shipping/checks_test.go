@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -82,10 +84,10 @@ func TestOfferedPartOfMetal(t *testing.T) {
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	_, chains := seller.Lots(t)
 	terms := client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE, Part: &custodyv1.Portion{Count: 3}}
-	sent := Must(seller.Shipping.PlanOffer(ctx, dealer.Target{Item: chains}, shipping.Sending{OfferTerms: terms}))
+	sent := Must(seller.Shipping.PlanOffer(ctx, stock.Target{Item: chains}, shipping.Sending{OfferTerms: terms}))
 	seller.Do(sent, nil)
 	WantText(t, sent.Text, "only 15 g, 3 pieces")
-	WantText(t, Must(buyer.Fresh().Inbox())[0].Text, "only 15 g, 3 pieces")
+	WantText(t, Must(buyer.Fresh().Stock.Inbox())[0].Text, "only 15 g, 3 pieces")
 	origin := Must(buyer.Shipping.Incoming(ctx, Must(buyer.Shipping.Shipments(1))[0].ID)).Lines[0].Origin
 	WantEqual(t, "origin", strings.Join(origin, "; "),
 		"the 15 g offered, out of a parcel of gold: origin unknown; other metal: origin unknown")
@@ -94,7 +96,7 @@ func TestOfferedPartOfMetal(t *testing.T) {
 		Kind: shipping.SaleShipment, To: terms.To, Lines: []shipping.LineRequest{{Item: chains, Part: terms.Part}},
 	})
 	WantText(t, err, "locks the whole lot")
-	if f, ok := errors.AsType[*fault.Error](err); !ok || f.Code != dealer.ItemSent || f.Values["variant"] != "part" {
+	if f, ok := errors.AsType[*fault.Error](err); !ok || f.Code != business.ItemSent || f.Values["variant"] != "part" {
 		t.Errorf("refusal: %#v", f)
 	}
 }
@@ -108,7 +110,7 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	shop.CarryOut(shop.Shipping.PlanMemoSale(ctx, item, retail.Sale{Customer: "A Customer", Price: money.Stored("900 USD")}))
 	sale := func() retail.SaleRecord { return Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0] }
 	deposit := retail.PaymentRequest{
-		Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(dealer.NewRequestKey("1", "deposit")),
+		Item: item, Payment: book.Payment{Means: "cash", Amount: money.Stored("200")}, Key: Must(planning.NewRequestKey("1", "deposit")),
 	}
 	for range 2 {
 		WantText(t, Must(shop.Retail.Pay(ctx, deposit)).Text, "700 USD is still to be paid")
@@ -118,7 +120,7 @@ func TestPaymentsStayWithAWaitingSale(t *testing.T) {
 	WantEqual(t, "unpaid while it waits", sale().Unpaid, "700 USD")
 
 	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
-	WantEqual(t, "recorded sales", len(Must(shop.Fresh().TradesOf(item, book.Sales))), 1)
+	WantEqual(t, "recorded sales", len(Must(shop.Fresh().Lineage.TradesOf(item, book.Sales))), 1)
 	WantText(t, Must(shop.Retail.Pay(ctx, retail.PaymentRequest{Item: item, Payment: book.Payment{Means: "card"}})).Text, "Noted 700 USD")
 	WantEqual(t, "payments", len(sale().Payments), 2)
 }
@@ -168,10 +170,10 @@ func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
 	clasps := seller.Do(seller.PlanGoods("gold 18k 100g form=part count=20")).Item
 	grain := seller.Do(seller.PlanGoods("gold 18k 100g form=bulk")).Item
 	for item, part := range map[ledger.ItemID]string{grain: "25g", clasps: "25g/5"} {
-		Must(0, seller.Fresh().SetLabel(item, dealer.Label{Price: money.Stored("8000 USD")}))
+		Must(0, seller.Fresh().SetLabel(item, business.Label{Price: money.Stored("8000 USD")}))
 		line := shipping.LineRequest{Item: item, Part: Must(typedgoods.PortionOrCount(part)), Price: money.Stored("90 USD/g")}
 		WantEqual(t, "agreed", buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, line)).Lines[0].Price.String(), "2250 USD")
-		rest := Must(seller.Fresh().Table(dealer.TableQuery{Items: []ledger.ItemID{item}}))
+		rest := Must(seller.Fresh().Stock.Table(stock.TableQuery{Items: []ledger.ItemID{item}}))
 		WantEqual(t, "rest", strings.Join(rest.Prices, ""), "6000 USD")
 		WantEqual(t, "asked", seller.SyncedShipment(seller.Ship(shipping.SaleShipment, buyer,
 			shipping.LineRequest{Item: item})).Lines[0].Price.String(), "6000 USD")

@@ -9,7 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -22,9 +23,9 @@ import (
 const OfferReveals fault.Code = "offer-reveals"
 
 // firstOfferWarnings says what an offer of the title reveals, unless the receiver has had one before.
-func (s *Service) firstOfferWarnings(ctx context.Context, p *dealer.Plan) ([]dealer.Warning, error) {
+func (s *Service) firstOfferWarnings(ctx context.Context, p *planning.Plan) ([]business.Warning, error) {
 	offer := p.Body().(*custodyv1.Offer)
-	if !wire.MovesTitle(offer.Mode) || p.Fetched() == nil || p.Obstacle != nil || listingOf(p).isCredit() || s.book.Absent() {
+	if !wire.MovesTitle(offer.Mode) || p.Record() == nil || p.Obstacle != nil || listingOf(p).isCredit() || s.book.Absent() {
 		return nil, nil
 	}
 	to := wire.PartyID(offer.To)
@@ -34,7 +35,7 @@ func (s *Service) firstOfferWarnings(ctx context.Context, p *dealer.Plan) ([]dea
 	if from, err := s.core.Client.Confidential(ctx); from != 0 || err != nil {
 		return nil, err
 	}
-	return []dealer.Warning{{Code: OfferReveals, Routine: true, Message: "Trade on this ledger is open. Even if it declines, " +
+	return []business.Warning{{Code: OfferReveals, Routine: true, Message: "Trade on this ledger is open. Even if it declines, " +
 		s.core.Namer().PartyName(to) + " can read the history of goods that you offer it: your supplier, " +
 		"and who else had them or bought from their lot. It sees no prices of others."}}, nil
 }
@@ -67,11 +68,11 @@ func neutralName(f book.KeptFile, kind string) string {
 
 // statedDescription returns a discreet description without its proof, the registration. That names the first
 // owner and weighs the whole lot.
-func statedDescription(p *dealer.Plan) string {
+func statedDescription(p *planning.Plan) string {
 	if p.Body().(*custodyv1.Offer).Part != nil {
-		return typedgoods.FormatGoods(p.Line.Goods.Description, nil)
+		return typedgoods.FormatGoods(p.Goods.Goods.Description, nil)
 	}
-	return typedgoods.FormatGoods(p.Line.Goods.Description, p.Line.Goods.OutsideIds)
+	return typedgoods.FormatGoods(p.Goods.Goods.Description, p.Goods.Goods.OutsideIds)
 }
 
 // takesDescription reports whether goods are confidential, and neither the ledger nor the book describes them.

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -82,31 +84,31 @@ func (s *Service) PlanCredit(ctx context.Context, r CreditRequest) (*ShipmentPla
 // creditLines returns what is in stock of a bought line, or a part of that, each item with its share of the price.
 func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custodyv1.Portion, splits book.Splits) ([]LineRequest, error) {
 	purchase, purchaseErr := s.tradeOf(l.Received, l.Offer)
-	stock, err := s.core.Lines(book.WithID(splits.From(l.Received)...))
+	onHand, err := s.core.Stock.Items(book.WithID(splits.From(l.Received)...))
 	if err := cmp.Or(purchaseErr, err); err != nil {
 		return nil, err
 	}
-	stock = slices.DeleteFunc(stock, func(line *dealer.Line) bool {
-		return line.State != dealer.InStock || line.ID != l.Received &&
+	onHand = slices.DeleteFunc(onHand, func(line *stock.Item) bool {
+		return line.State != stock.InStock || line.ID != l.Received &&
 			slices.ContainsFunc(splits.Of(line.ID), func(s book.Split) bool { return s.From == l.Received && s.Entry <= purchase.Entry })
 	})
-	if len(stock) == 0 || l.Returned {
+	if len(onHand) == 0 || l.Returned {
 		return nil, fault.New(NotReturnable, "", "%s is not on your shelf: it was returned, sent, sold or worked on; leave it out", l.Label)
 	}
 	bought, err := s.quantityBought(l)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(stock, func(a, b *dealer.Line) int {
+	slices.SortFunc(onHand, func(a, b *stock.Item) int {
 		x, y := a.View.Matter, b.View.Matter
-		return cmp.Or(cmp.Compare(y.Micrograms, x.Micrograms), cmp.Compare(y.Count, x.Count), dealer.ByNumber(a, b))
+		return cmp.Or(cmp.Compare(y.Micrograms, x.Micrograms), cmp.Compare(y.Count, x.Count), stock.ByNumber(a, b))
 	})
 	if part != nil { // it comes out of the largest packet
-		if stock = stock[:1]; retail.IsWhole(part, stock[0].View.Matter) {
+		if onHand = onHand[:1]; retail.IsWhole(part, onHand[0].View.Matter) {
 			part = nil
 		}
-		part, err = s.completePortion(ctx, &dealer.Plan{Line: stock[0]}, "part", part)
-		if err := cmp.Or(err, CheckPart(stock[0], part)); err != nil {
+		part, err = s.completePortion(ctx, &planning.Plan{Goods: onHand[0]}, "part", part)
+		if err := cmp.Or(err, CheckPart(onHand[0], part)); err != nil {
 			return nil, err
 		}
 	}
@@ -114,7 +116,7 @@ func (s *Service) creditLines(ctx context.Context, l *ShipmentLine, part *custod
 		purchase.Price = cmp.Or(l.Price, purchase.Price)
 	}
 	var requests []LineRequest
-	for _, line := range stock {
+	for _, line := range onHand {
 		m := line.View.Matter
 		goes := cmp.Or(part, &custodyv1.Portion{Micrograms: m.Micrograms, Count: m.Count})
 		share, whole := goes.Micrograms, bought.Micrograms
@@ -145,7 +147,7 @@ func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
 	if l.offer.Part != nil && !l.Short {
 		return &custodyv1.Portion{Micrograms: l.offer.Part.Micrograms, Count: max(l.offer.Part.Count, 1)}, nil
 	}
-	item, err := s.core.Item(l.Received)
+	item, err := s.core.Stock.Item(l.Received)
 	if err != nil {
 		return nil, err
 	}
@@ -162,7 +164,7 @@ func (s *Service) quantityBought(l *ShipmentLine) (*custodyv1.Portion, error) {
 
 // tradeOf returns the zero trade if the book has none under the offer.
 func (s *Service) tradeOf(item ledger.ItemID, offer ledger.EventID) (book.Trade, error) {
-	trades, err := s.core.TradesOf(item, book.AllTrades)
+	trades, err := s.core.Lineage.TradesOf(item, book.AllTrades)
 	if at := slices.IndexFunc(trades, func(t book.Trade) bool { return t.Event == offer }); at >= 0 {
 		return trades[at], err
 	}
@@ -180,7 +182,7 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 		fits := sold != nil && offers[i].Mode == custodyv1.Mode_MODE_SALE && wire.MovesTitle(sold.Mode) &&
 			wire.PartyID(sold.To) == m.From && sold.Received != (ledger.ItemID{})
 		if fits && l.Item != sold.Received { // the seller cannot see the buyer's splits
-			was, err := s.core.Item(wire.ItemID(sold.Item.Item))
+			was, err := s.core.Stock.Item(wire.ItemID(sold.Item.Item))
 			fits = err == nil && rows[l.Item] != nil && (sold.Part != nil || isDivisible(was.View.Matter)) &&
 				was.Goods.GetMaterial() == rows[l.Item].Goods.GetMaterial()
 		}
@@ -197,7 +199,7 @@ func (s *Service) verifyReversals(m *manifest, offers []*book.Offer, rows map[le
 
 // takeBack checks a line of a return against its sale, and returns its label. The stock number is empty if the goods
 // need the next one. taken has the numbers and credits of the lines before.
-func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label dealer.Label, err error) {
+func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (label business.Label, err error) {
 	sold, err := s.book.OfferOf(l.reverses)
 	if sold == nil {
 		return label, err
@@ -213,11 +215,11 @@ func (s *Service) takeBack(p *ShipmentPlan, l *ShipmentLine, taken *takenBack) (
 	name := l.returnedName()
 	rest, _ := sale.Net().Cents()
 	if cents, ok := l.Price.CentsIn(sale.Price.Currency()); !l.Price.IsZero() && (!ok || cents > rest) {
-		p.Warnings = append(p.Warnings, dealer.Warning{Code: CreditDiffers, Message: fmt.Sprintf(
+		p.Warnings = append(p.Warnings, business.Warning{Code: CreditDiffers, Message: fmt.Sprintf(
 			"%s: they ask for a credit of %s, but its sale stands at %s in your book.", name, l.Price, cmp.Or(sale.Net().String(), "no price"))})
 	}
 	if l.Item != sold.Received {
-		p.Warnings = append(p.Warnings, dealer.Warning{Code: CreditDiffers, Routine: true, Message: fmt.Sprintf(
+		p.Warnings = append(p.Warnings, business.Warning{Code: CreditDiffers, Routine: true, Message: fmt.Sprintf(
 			"%s: that it comes out of your %s is the sender's word. Check the goods.", name, s.core.ItemName(item))})
 	}
 	label.Stock = own.Stock
@@ -241,7 +243,7 @@ type takenBack struct {
 }
 
 // adviseCredit replaces the obstacle of a plain return if the goods were bought from a member.
-func (s *Service) adviseCredit(p *dealer.Plan) error {
+func (s *Service) adviseCredit(p *planning.Plan) error {
 	splits, splitsErr := s.book.Splits()
 	items := []ledger.ItemID{p.Item}
 	for _, split := range splits.Of(p.Item) {
@@ -255,8 +257,8 @@ func (s *Service) adviseCredit(p *dealer.Plan) error {
 		sh, err := s.Shipment(o.Shipment)
 		if err == nil && sh.IsInvoice() {
 			bought := fault.New(GoodsBought, "", "%s is yours, bought with the %s. A plain return is for goods of others.",
-				p.Line.Title(), sh.Title()).With("shipment", sh.ID[:8])
-			p.Obstacle = &dealer.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Line.Status}, Fault: bought}
+				p.Goods.Title(), sh.Title()).With("shipment", sh.ID[:8])
+			p.Obstacle = &business.Refusal{Refused: &client.Refused{Reason: ledger.OwnGoods, Message: p.Goods.Status}, Fault: bought}
 		}
 		return err
 	}

@@ -40,8 +40,8 @@ func wantBooks(t *testing.T, seller, buyer *Shop, total, open, refund uint64) {
 	sold, _ := money.Stored(strings.Join(customer.Total, "")).Cents()
 	WantEqual(t, "cents sold, bought, open and to refund",
 		[4]uint64{sold, cost.Cents("USD"), unpaid.Cents("USD"), overpaid.Cents("USD")}, [4]uint64{total, total, open, refund})
-	WantEqual(t, "the buyer's sales", len(Must(buyer.Trades(book.Sales))), 0)
-	WantEqual(t, "the seller has bought", slices.ContainsFunc(Must(seller.Trades(book.Purchases)), book.Trade.WithMember), false)
+	WantEqual(t, "the buyer's sales", len(Must(buyer.Lineage.Trades(book.Sales))), 0)
+	WantEqual(t, "the seller has bought", slices.ContainsFunc(Must(seller.Lineage.Trades(book.Purchases)), book.Trade.WithMember), false)
 }
 
 func TestReturnForCredit(t *testing.T) {
@@ -67,7 +67,7 @@ func TestReturnForCredit(t *testing.T) {
 	wantBooks(t, seller, buyer, 300_00, 150_00, 0)
 	WantEqual(t, "credit", seller.AcceptAll(back).Credit, true)
 	wantBooks(t, seller, buyer, 200_00, 50_00, 0)
-	WantEqual(t, "stock number", Must(seller.Item(first)).Stock, "N-1")
+	WantEqual(t, "stock number", Must(seller.Stock.Item(first)).Stock, "N-1")
 	_, err = creditOf(buyer, invoice.ID, first, "")
 	WantEqual(t, "second return", fault.CodeOf(err), shipping.NotReturnable)
 

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,9 +28,9 @@ type lineGoods struct {
 }
 
 func (s *Service) goodsOf(row *book.Row) lineGoods {
-	g := lineGoods{Name: shortText(dealer.LineName(s.core, row), textBytesMax), Figures: s.core.Figures(row.ID)}
+	g := lineGoods{Name: shortText(stock.LineName(s.core.Stock, row), textBytesMax), Figures: s.core.Unrecorded.Figures(row.ID)}
 	if g.Figures != nil {
-		g.PlainName = shortText(dealer.PaperName(s.core, row), textBytesMax)
+		g.PlainName = shortText(stock.PaperName(s.core.Stock, row), textBytesMax)
 	}
 	return g
 }
@@ -36,7 +39,7 @@ func (s *Service) goodsOf(row *book.Row) lineGoods {
 func (g lineGoods) verified() lineGoods {
 	v := lineGoods{Name: shortText(g.Name, textBytesMax), PlainName: shortText(g.PlainName, textBytesMax)}
 	for _, f := range g.Figures[:min(len(g.Figures), lineFiguresMax)] {
-		if dealer.IsPlausible(f.Change) {
+		if unrecorded.IsPlausible(f.Change) {
 			v.Figures = append(v.Figures, f)
 		}
 	}
@@ -55,14 +58,14 @@ func (s *Service) listedLine(item ledger.ItemID, offer *custodyv1.OpenOffer) (ma
 	return m.byOffer()[id], err
 }
 
-func (l manifestLine) warnOfFigures(p *dealer.Plan) {
-	if c := dealer.FigureConcern(l.Figures); c.Changes != nil {
-		p.Warnings = slices.DeleteFunc(p.Warnings, func(w dealer.Warning) bool { // the same news, without its source
+func (l manifestLine) warnOfFigures(p *planning.Plan) {
+	if c := unrecorded.FigureConcern(l.Figures); c.Changes != nil {
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool { // the same news, without its source
 			return w.Concern != nil && w.Concern.Code == c.Code && slices.Contains(c.Changes, w.Concern.Changes[0])
 		})
-		p.Warn(dealer.Warning{
-			Code: dealer.GoodsInDoubt, Routine: true, Concern: &c,
-			Message: p.Line.Title() + ": the sender corrects the record: " + telling.Correction(c) + ". Your book will keep that.",
+		p.Warn(business.Warning{
+			Code: planning.GoodsInDoubt, Routine: true, Concern: &c,
+			Message: p.Goods.Title() + ": the sender corrects the record: " + telling.Correction(c) + ". Your book will keep that.",
 		})
 	}
 }
@@ -124,7 +127,7 @@ func (s *Service) adoptFigures(kept corrections, o *book.Offer, figures []book.F
 	}
 	goods := []ledger.ItemID{item}
 	if len(rows) > 0 && item == offered {
-		goods = s.core.WithParts(rows[0].Copy, 0).Items()
+		goods = s.core.Records.WithParts(rows[0].Copy, 0).Items()
 	}
 	for _, id := range goods {
 		earlier := kept[id]

@@ -8,7 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -21,7 +22,7 @@ import (
 
 // kindOf returns what the ledger has a file as, or "". copied is its kind in the entries that the business has read;
 // the keyed hashes of the goods' summary cover the others. As in keepDocumentKind, a kind that names businesses wins.
-func kindOf(sum, copied string, item ledger.ItemID, goods *dealer.ItemSummary) string {
+func kindOf(sum, copied string, item ledger.ItemID, goods *records.Summary) string {
 	hash, err := hex.DecodeString(sum)
 	if err != nil || goods == nil {
 		return copied
@@ -40,10 +41,10 @@ func kindOf(sum, copied string, item ledger.ItemID, goods *dealer.ItemSummary) s
 
 // listContents adds documents to the manifest's lines of offers, and returns
 // for each plan the documents that could go. ticks is as in ShipmentRequest.
-func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
+func (s *Service) listContents(ctx context.Context, plans []*planning.Plan, ticks map[string]bool) ([][]ShipmentFile, error) {
 	var items []ledger.ItemID
 	for _, p := range plans {
-		items = append(items, p.Fetched().Items()...)
+		items = append(items, p.Record().Items()...)
 	}
 	kept, err := s.book.FilesByItem(items)
 	if err != nil {
@@ -65,18 +66,18 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 	for i, p := range plans {
 		offer := p.Body().(*custodyv1.Offer)
 		returns := offer.Mode == custodyv1.Mode_MODE_RETURN
-		for _, item := range p.Fetched().Items() {
+		for _, item := range p.Record().Items() {
 			for _, f := range kept[item] {
 				if slices.ContainsFunc(files[i], func(other ShipmentFile) bool { return other.SHA256 == f.SHA256 }) {
 					continue
 				}
 				delete(unknown, f.SHA256)
 				fits := f.Bytes <= fileBytesMax && len(listingOf(p).Files) < lineFilesMax
-				kind := kindOf(f.SHA256, kinds[f.SHA256], p.Item, p.Line.Summary)
+				kind := kindOf(f.SHA256, kinds[f.SHA256], p.Item, p.Goods.Summary)
 				goes, ticked := ticks[f.SHA256]
 				if goes && !fits {
 					return nil, fault.New(fault.Invalid, "documents", "%s cannot go with %s: a line takes %d documents of up to %d MiB",
-						f.Name, p.Line.Label, lineFilesMax, fileBytesMax>>20)
+						f.Name, p.Goods.Label, lineFilesMax, fileBytesMax>>20)
 				}
 				if !ticked {
 					goes = fits && !returns && book.IsLaboratoryReport(kind)
@@ -102,7 +103,7 @@ func (s *Service) listContents(ctx context.Context, plans []*dealer.Plan, ticks 
 
 // listDescriptions opens the sealed descriptions of goods for their receiver. PlanOffer does not: its
 // sender discloses a description by hand.
-func (s *Service) listDescriptions(ctx context.Context, plans []*dealer.Plan) error {
+func (s *Service) listDescriptions(ctx context.Context, plans []*planning.Plan) error {
 	sealed, err := s.book.Notes(book.Sealed)
 	if err != nil || len(sealed) == 0 {
 		return err

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -68,12 +68,12 @@ func (s *Service) fixGoods() error {
 			}
 		}
 		if row != nil {
-			l := &dealer.Line{Row: *row}
-			if err := s.core.Describe(l); err != nil {
+			l := &stock.Item{Row: *row}
+			if err := s.core.Stock.Describe(l); err != nil {
 				return err
 			}
-			if s.core.Figures(row.ID) != nil {
-				row = &s.core.Builder().Line(row).Row
+			if s.core.Unrecorded.Figures(row.ID) != nil {
+				row = &s.core.Stock.Builder().Item(row).Row
 			}
 			texts[o] = book.JSONText(sentGoods{retail.GoodsText(row, o.Part), row.Report, l.Treatments})
 		}

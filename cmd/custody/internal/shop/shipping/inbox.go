@@ -3,7 +3,7 @@ package shipping
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -11,12 +11,12 @@ import (
 
 // OpenShipments returns the unsettled shipments that the items of notices are on, oldest first. It leaves out a
 // return or invoice that only settles lines of a memo among them. It asks no node.
-func (s *Service) OpenShipments(notices []dealer.Notice) ([]*Shipment, error) {
+func (s *Service) OpenShipments(notices []stock.Notice) ([]*Shipment, error) {
 	items := make([]ledger.ItemID, len(notices))
 	var ids []string
 	for i, n := range notices {
 		items[i] = n.ID
-		if n.Outgoing != nil && n.State == dealer.Out {
+		if n.Outgoing != nil && n.State == stock.Out {
 			ids = append(ids, n.Outgoing.Shipment)
 		}
 	}

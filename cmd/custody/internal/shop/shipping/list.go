@@ -9,7 +9,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -105,8 +106,8 @@ func readLines(table *sheet.Sheet, header sheet.Row) (lines []TypedLine, err err
 		if row.Line <= header.Line {
 			continue
 		}
-		if len(lines) == dealer.PlansMax {
-			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, dealer.PlansMax)
+		if len(lines) == planning.PlansMax {
+			return nil, fault.New(fault.Invalid, "list", "row %d: expected at most %d lines in one shipment", row.Line, planning.PlansMax)
 		}
 		line, err := lineOfRow(row, columns, len(header.Cells))
 		if err := cmp.Or(err, checkUnread(header, row, unread)); err != nil {
@@ -171,8 +172,8 @@ func withCurrency(price, currency string) string {
 
 // ResolveLines reads typed lines. The caller syncs first.
 func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRequest, error) {
-	if len(typed) > dealer.PlansMax {
-		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), dealer.PlansMax)
+	if len(typed) > planning.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), planning.PlansMax)
 	}
 	rows, err := s.book.Rows(book.In(book.Shelf, book.Busy).Brief())
 	if err != nil {
@@ -188,7 +189,7 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 		if found := byStock[t.Item]; len(found) == 1 && t.Item != "" {
 			lines[i].Item = found[0]
 		} else {
-			lines[i].Item, errs[0] = s.core.ResolveItem(ctx, t.Item, dealer.InStock, dealer.Borrowed)
+			lines[i].Item, errs[0] = s.core.Stock.ResolveItem(ctx, t.Item, stock.InStock, stock.Borrowed)
 		}
 		if t.Part != "" {
 			lines[i].Part, errs[1] = typedgoods.PortionOrCount(t.Part)
@@ -215,7 +216,7 @@ func (s *Service) LineFiles(lines []LineRequest) (files []book.KeptFile, err err
 		return nil, err
 	}
 	for _, row := range rows {
-		items = append(items, s.core.WithParts(row.Copy, 0).Items()[1:]...)
+		items = append(items, s.core.Records.WithParts(row.Copy, 0).Items()[1:]...)
 	}
 	byItem, err := s.book.FilesByItem(items)
 	for _, kept := range byItem {

@@ -10,7 +10,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -42,9 +44,9 @@ func (all LostAnswers) renewedBy(offer []byte) *LostAnswer {
 }
 
 // replaceWith has an acceptance take over the purchase and the label. It does nothing if a is nil.
-func (a *LostAnswer) replaceWith(p *dealer.Plan) {
+func (a *LostAnswer) replaceWith(p *planning.Plan) {
 	if a != nil {
-		p.Change().Replaces = &dealer.Replacement{Event: a.event, Receipt: &a.move}
+		p.Change().Replaces = &planning.Replacement{Event: a.event, Receipt: &a.move}
 	}
 }
 
@@ -88,7 +90,7 @@ type answerMatcher struct {
 
 func (s *Service) newAnswerMatcher(all []book.Loss) (*answerMatcher, error) {
 	m := &answerMatcher{
-		Service: s, newIDs: s.core.LossCheck.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
+		Service: s, newIDs: s.core.Syncer.LossCheck.ReplacedIDs(all), bought: map[ledger.EventID]bool{},
 		lines: map[ledger.EventID]receivedLine{}, byKey: map[string][]receivedLine{},
 	}
 	manifests, manifestsErr := s.book.Notes(book.Manifest)
@@ -162,12 +164,12 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	if o == nil || a.decline == nil && wire.MovesTitle(o.Mode) != m.bought[answered] {
 		return a, err
 	}
-	had := dealer.CurrentID(l.Item, m.newIDs)
+	had := syncing.CurrentID(l.Item, m.newIDs)
 	sameItem := had == wire.ItemID(o.Item.Item)
 	if o.Part != nil {
 		had = ledger.NewItemID(l.Event, 0)
 	} else if !sameItem { // a sender's word must not take the label of goods that are still there
-		if line, err := m.core.Item(had); err == nil && line.Place != book.Gone {
+		if line, err := m.core.Stock.Item(had); err == nil && line.Place != book.Gone {
 			return a, nil
 		}
 	}
@@ -180,7 +182,7 @@ func (m *answerMatcher) match(l book.Loss) (*LostAnswer, error) {
 	goods, goodsErr := m.book.Note(book.OfferedGoods, answered.String())
 	a.same = price == was.Total && proto.Equal(event.GetAccept().GetReceived(), o.Part) && (sameItem || goods == o.Goods)
 	private, err := m.book.PrivateOf(had)
-	if m.core.CheckLabel(had, dealer.Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {
+	if m.core.CheckLabel(had, business.Label{Stock: private.Stock}) == nil && (!sameItem || o.Part != nil) {
 		a.stock = private.Stock
 	}
 	return a, cmp.Or(goodsErr, err)

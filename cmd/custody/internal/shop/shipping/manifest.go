@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -135,7 +135,7 @@ func (s *Service) sentManifest(shipment string) (*manifest, error) {
 }
 
 // Enclose makes a manifest for each shipment among a request's offers.
-func (l *listing) Enclose(signed []dealer.Signed) (encoded []json.RawMessage, err error) {
+func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, err error) {
 	var all []*manifest
 	byID := map[string]*manifest{}
 	for _, e := range signed {
@@ -167,8 +167,8 @@ func (l *listing) Enclose(signed []dealer.Signed) (encoded []json.RawMessage, er
 		if line.isCredit() {
 			e.Change.Notes = append(slices.Clip(e.Change.Notes), line.Reverses.Note(event.ID))
 		}
-		if p.Fetched() != nil {
-			sent := sentGoods{retail.GoodsText(&p.Line.Row, offer.Part), p.Line.Report, p.Line.Treatments}
+		if p.Record() != nil {
+			sent := sentGoods{retail.GoodsText(&p.Goods.Row, offer.Part), p.Goods.Report, p.Goods.Treatments}
 			c := e.Change
 			c.Notes = append(slices.Clip(c.Notes), book.Note{
 				Kind: book.OfferedGoods, Subject: event.ID.String(), Value: book.JSONText(sent),
@@ -210,7 +210,7 @@ type listing struct {
 }
 
 // listingOf returns nil for a plan that is in no manifest.
-func listingOf(p *dealer.Plan) *listing {
+func listingOf(p *planning.Plan) *listing {
 	l, _ := p.Attachment().(*listing)
 	return l
 }

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -21,7 +21,7 @@ const (
 	// bodyBytesMax is enough for PlansMax lines with long names and a few documents each.
 	bodyBytesMax = 8 << 20
 	// bodyObjectsMax bounds the memory that decoding takes.
-	bodyObjectsMax = 10 + dealer.PlansMax*(8+lineFilesMax)
+	bodyObjectsMax = 10 + planning.PlansMax*(8+lineFilesMax)
 )
 
 var errNoSuchOffers = errors.New("the ledger shows no such offers between you and its sender; they may have been withdrawn")
@@ -30,7 +30,7 @@ var errNoSuchOffers = errors.New("the ledger shows no such offers between you an
 func parseLetter(data []byte) (b letterBody, err error) {
 	if len(data) > bodyBytesMax || bytes.Count(data, []byte("{")) > bodyObjectsMax {
 		return b, fault.New(ManifestTooLarge, "", "the list of goods is too large: expected at most %d lines and %d MiB",
-			dealer.PlansMax, bodyBytesMax>>20)
+			planning.PlansMax, bodyBytesMax>>20)
 	}
 	text, ok := bytes.CutPrefix(data, []byte(letterFormat))
 	if !ok || json.Unmarshal(text, &b) != nil || !b.hasOneField() {
@@ -39,11 +39,11 @@ func parseLetter(data []byte) (b letterBody, err error) {
 	tooLarge := func(l manifestLine) bool {
 		return len(l.Files) > lineFilesMax || len(l.Openings) > ledger.CommitmentsMax
 	}
-	if m := b.Manifest; m != nil && (len(m.Lines) > dealer.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
-		b.Keep != nil && len(b.Keep.Offers) > dealer.PlansMax || b.Revision != nil && len(b.Revision.Lines) > dealer.PlansMax {
+	if m := b.Manifest; m != nil && (len(m.Lines) > planning.PlansMax || slices.ContainsFunc(m.Lines, tooLarge)) ||
+		b.Keep != nil && len(b.Keep.Offers) > planning.PlansMax || b.Revision != nil && len(b.Revision.Lines) > planning.PlansMax {
 		return letterBody{}, fault.New(ManifestTooLarge, "",
 			"the list of goods is too large: expected at most %d lines with %d documents each",
-			dealer.PlansMax, lineFilesMax)
+			planning.PlansMax, lineFilesMax)
 	}
 	return b, nil
 }

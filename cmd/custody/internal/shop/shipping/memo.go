@@ -10,7 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -84,7 +87,7 @@ func (s *Service) PlanSettlement(ctx context.Context, r Settlement) (*ShipmentPl
 		return nil, err
 	}
 	if at := slices.IndexFunc(back, func(l *ShipmentLine) bool { return slices.Contains(kept, l) }); at >= 0 {
-		return nil, fault.New(dealer.NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
+		return nil, fault.New(business.NamedTwice, "lines", "%s cannot be both returned and kept", back[at].Label)
 	}
 	p := &ShipmentPlan{service: s, Shipment: sh}
 	if sh.Incoming {
@@ -143,9 +146,9 @@ func (s *Service) acceptNext(ctx context.Context, p *ShipmentPlan, lines []*Ship
 		for _, l := range open {
 			if next.Kind == MemoSaleShipment && (l.Price.IsZero() || l.Price != agreed[l.Item] || next.Partner != p.Partner) {
 				p.Warnings = append(p.Warnings,
-					dealer.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
-						l.Label, next.Title(), cmp.Or(dealer.Signs(s.core).Price(l.Price), "no price"),
-						cmp.Or(dealer.Signs(s.core).Price(agreed[l.Item]), "no price"))})
+					business.Warning{Code: PriceChanged, Message: fmt.Sprintf("%s is on %s with %s, and on the memo with %s.",
+						l.Label, next.Title(), cmp.Or(s.core.Signs().Price(l.Price), "no price"),
+						cmp.Or(s.core.Signs().Price(agreed[l.Item]), "no price"))})
 			}
 		}
 		if err := s.acceptLines(ctx, p, next, open, false); err != nil {
@@ -201,7 +204,7 @@ func (s *Service) counted(lines []*ShipmentLine, what string, withTotal bool) st
 	}
 	text := telling.Count(len(lines), "line") + " " + what
 	if withTotal {
-		text += words.After(" for ", dealer.Signs(s.core).Totals(totalOfLines(lines)))
+		text += words.After(" for ", s.core.Signs().Totals(totalOfLines(lines)))
 		text += words.After(", ", money.NotInTotal(sumOfLines(lines)))
 	}
 	return text
@@ -251,18 +254,18 @@ func (s *Service) MemoOf(item ledger.ItemID) (*Shipment, *ShipmentLine, error) {
 // the title at the memo's price. Neither this nor its Execute needs the key, or a node once the country is known.
 func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale retail.Sale) (*ShipmentPlan, error) {
 	sh, l, err := s.MemoOf(item)
-	if err := cmp.Or(err, s.core.CheckNotSold(item)); err != nil {
+	if err := cmp.Or(err, s.core.Stock.CheckNotSold(item)); err != nil {
 		return nil, err
 	}
-	plans, err := s.core.PlansFromCopy(ctx, []ledger.ItemID{item})
+	plans, err := s.core.Planner.PlansFromCopy(ctx, []ledger.ItemID{item})
 	if err != nil {
 		return nil, err
 	}
 	line := plans[0]
 	switch {
-	case sh == nil || !s.core.Holds(line.Line.View):
-		return nil, fault.New(dealer.NotOnMemo, "", "%s is not with you on memo: %s", line.Line.Title(), line.Line.Status)
-	case sale.Cut != nil, sale.Count != 0 && sale.Count != max(line.Line.View.GetMatter().GetCount(), 1):
+	case sh == nil || !s.core.Holds(line.Goods.View):
+		return nil, fault.New(business.NotOnMemo, "", "%s is not with you on memo: %s", line.Goods.Title(), line.Goods.Status)
+	case sale.Cut != nil, sale.Count != 0 && sale.Count != max(line.Goods.View.GetMatter().GetCount(), 1):
 		return nil, fault.New(fault.Invalid, "part", "a line of a memo is sold as a whole; keep %s first, then sell some of it", l.Label)
 	}
 	waiting, paid, err := s.retail.PlanWaitingSale(ctx, line, l.Offer, sale)
@@ -271,17 +274,17 @@ func (s *Service) PlanMemoSale(ctx context.Context, item ledger.ItemID, sale ret
 	}
 	waiting.Kept = l.State == LineKept
 	buying := fmt.Sprintf("You buy it on %s%s; the sale waits in your book until it is invoiced.",
-		sh.Title(), words.After(" for ", dealer.Signs(s.core).Price(l.Price)))
+		sh.Title(), words.After(" for ", s.core.Signs().Price(l.Price)))
 	return &ShipmentPlan{
 		service: s, Shipment: sh, Question: line.Question, Text: line.Text + " " + buying, Concerns: line.Concerns,
-		Warnings: append(line.Warnings, dealer.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),
+		Warnings: append(line.Warnings, business.Warning{Code: retail.SaleWaits, Routine: true, Message: buying}),
 		notes:    append(keepNotes(l.offer, true), waiting.Note()),
 		paid:     paid,
 	}, nil
 }
 
 // waitingReleases plans the waiting sales of goods that the business owns by now.
-func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*dealer.Plan, err error) {
+func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*planning.Plan, err error) {
 	sales, err := s.retail.WaitingSales()
 	for _, sale := range sales {
 		if sale.Queue != nil {
@@ -293,8 +296,8 @@ func (s *Service) waitingReleases(ctx context.Context, unasked bool) (plans []*d
 		if unasked && (sale.Memo() == nil || !sale.Memo().KeptHere) { // two computers would sign two sales
 			continue
 		}
-		p, err := s.core.StartPlan(ctx, dealer.Target{Item: sale.Item})
-		if err != nil || p.Line.State != dealer.InStock || s.core.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
+		p, err := s.core.StartPlan(ctx, stock.Target{Item: sale.Item})
+		if err != nil || p.Goods.State != stock.InStock || s.core.Planner.CheckGoods(ctx, p) != nil || unasked && len(p.Warnings) > 0 {
 			continue
 		}
 		sale.Release(p)
@@ -308,7 +311,7 @@ func (s *Service) releaseWaiting(ctx context.Context, unasked bool) (string, err
 	if len(plans) == 0 || err != nil {
 		return "", err
 	}
-	done, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...), Decide: dealer.AcceptAll})
+	done, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(plans...), Decide: outbox.AcceptAll})
 	var texts []string
 	for _, r := range done.Results {
 		texts = append(texts, r.Text)
@@ -346,14 +349,14 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 		agreed := slices.DeleteFunc(sh.In(LineInvoiced), func(l *ShipmentLine) bool {
 			return !slices.ContainsFunc(offers, func(o *book.Offer) bool { return o.Event.ID == l.Offer && o.KeptHere })
 		})
-		if len(agreed) == 0 || s.core.Secret() == nil || s.core.UpdateSummaries(ctx) != nil {
+		if len(agreed) == 0 || s.core.Secret() == nil || s.core.Syncer.UpdateSummaries(ctx) != nil {
 			continue
 		}
 		p := &ShipmentPlan{service: s, Shipment: sh}
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
-		if _, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p.plans...), Decide: dealer.AcceptAll}); err != nil {
+		if _, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(p.plans...), Decide: outbox.AcceptAll}); err != nil {
 			return signed, err
 		}
 		signed, saleIsDue = true, true
@@ -367,7 +370,7 @@ func (s *Service) finishKept(ctx context.Context) (signed bool, err error) {
 	return signed, s.core.WriteNotes(done...)
 }
 
-func needsPerson(w dealer.Warning) bool { return w.Code != MixedCurrencies }
+func needsPerson(w business.Warning) bool { return w.Code != MixedCurrencies }
 
 // declinedShown is for how long the inbox shows what a receiver declined.
 const declinedShown = 7 * 24 * time.Hour

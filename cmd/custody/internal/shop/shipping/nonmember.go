@@ -7,7 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -66,13 +68,13 @@ func (s *Service) planOutgoing(ctx context.Context, r ShipmentRequest, askingPri
 		p.newNumber = number
 	}
 	for i, line := range lines {
-		line.Plan.Warnings = slices.DeleteFunc(line.Plan.Warnings, func(w dealer.Warning) bool {
-			return w.Code == dealer.Irreversible || w.Code == retail.AllPiecesGo || w.Code == dealer.BuyerIsMember && i > 0
+		line.Plan.Warnings = slices.DeleteFunc(line.Plan.Warnings, func(w business.Warning) bool {
+			return w.Code == planning.Irreversible || w.Code == retail.AllPiecesGo || w.Code == planning.BuyerIsMember && i > 0
 		})
 		if err := p.add(line.Plan); err != nil {
 			return nil, err
 		}
-		l := outgoingLine(*line.Plan.Change().Outgoing, line.Plan.Line)
+		l := outgoingLine(*line.Plan.Change().Outgoing, line.Plan.Goods)
 		l.Item = line.Plan.Item
 		l.State = LineOpen
 		p.Lines = append(p.Lines, l)
@@ -90,45 +92,45 @@ func (s *Service) outgoingLines(ctx context.Context, requests []LineRequest, ask
 	for _, r := range requests {
 		items = append(items, r.Item)
 	}
-	plans, err := s.core.PlansFromCopy(ctx, items)
-	if err := cmp.Or(err, s.core.CheckNotSold(items...)); err != nil {
+	plans, err := s.core.Planner.PlansFromCopy(ctx, items)
+	if err := cmp.Or(err, s.core.Stock.CheckNotSold(items...)); err != nil {
 		return nil, err
 	}
 	var lines []retail.OutgoingLine
 	events := len(plans)
 	for i, r := range requests {
 		p := plans[i]
-		if retail.IsWhole(r.Part, p.Line.View.GetMatter()) {
+		if retail.IsWhole(r.Part, p.Goods.View.GetMatter()) {
 			r.Part = nil
 		} else {
 			events++
 		}
 		weighed, err := s.completePortion(ctx, p, "part", r.Part)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
+			return nil, fmt.Errorf("%s: %w", p.Goods.Label, err)
 		}
 		if askingPrices {
-			r.Price = cmp.Or(r.Price, askingPriceOf(p.Line, weighed))
+			r.Price = cmp.Or(r.Price, askingPriceOf(p.Goods, weighed))
 		}
 		lines = append(lines, retail.OutgoingLine{Plan: p, Part: r.Part, Price: r.Price})
 	}
-	if events > dealer.PlansMax {
+	if events > planning.PlansMax {
 		return nil, fault.New(fault.Invalid, "lines", "%d lines, counting each part of a lot twice: expected at most %d in one shipment",
-			events, dealer.PlansMax)
+			events, planning.PlansMax)
 	}
 	return lines, nil
 }
 
 // reenter adds to p the return of lines that a non-member has.
 func (s *Service) reenter(ctx context.Context, p *ShipmentPlan, lines []*ShipmentLine) error {
-	plans, err := s.core.PlansFromCopy(ctx, itemsOf(lines))
+	plans, err := s.core.Planner.PlansFromCopy(ctx, itemsOf(lines))
 	if err != nil {
 		return err
 	}
 	for _, line := range plans {
 		line.Say("Take", "Took", "back into your stock")
 		line.SetBody(&custodyv1.Reenter{Item: line.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED})
-		s.core.WarnOfConcerns(line, line.Line)
+		s.core.Planner.WarnOfConcerns(line, line.Goods)
 		if err := p.add(line); err != nil {
 			return err
 		}
@@ -144,7 +146,7 @@ func outgoingHead(o book.Outgoing) *Shipment {
 }
 
 // outgoingLine returns a line as it was sent, with today's concerns. goods is nil if the book has no copy yet.
-func outgoingLine(o book.Outgoing, goods *dealer.Line) *ShipmentLine {
+func outgoingLine(o book.Outgoing, goods *stock.Item) *ShipmentLine {
 	l := &ShipmentLine{
 		Item: o.Item, Received: o.Item, Offer: o.Event, Label: o.Stock, SenderStock: o.Stock, Rate: o.Rate, Price: o.Price,
 		State: LineHeld, Concerns: []telling.Concern{}, released: o.Entry,
@@ -177,14 +179,14 @@ func outgoingLine(o book.Outgoing, goods *dealer.Line) *ShipmentLine {
 func (s *Service) readOutgoing(id string) (*Shipment, error) {
 	lines, err := s.book.OutgoingLines(id)
 	if err != nil || len(lines) == 0 {
-		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, id))
+		return nil, cmp.Or[error](err, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", business.ErrUnknown, id))
 	}
 	var items []ledger.ItemID
 	for _, o := range lines {
 		items = append(items, o.Item)
 	}
-	goods := s.core.ReadableLines(items)
-	if err := s.core.Describe(slices.Collect(maps.Values(goods))...); err != nil {
+	goods := s.core.Stock.ReadableItems(items)
+	if err := s.core.Stock.Describe(slices.Collect(maps.Values(goods))...); err != nil {
 		return nil, err
 	}
 	sh := outgoingHead(lines[0])
@@ -199,7 +201,7 @@ func (s *Service) readOutgoing(id string) (*Shipment, error) {
 }
 
 // ErrPartial refuses a paper that would pass a part of an invoice or memo off as the whole.
-var ErrPartial = fault.New(dealer.CarriedOver, "", "only some of its lines moved here with your stock; "+
+var ErrPartial = fault.New(business.CarriedOver, "", "only some of its lines moved here with your stock; "+
 	"print or declare the whole in your old records, or declare the items by their stock numbers")
 
 // withOutgoing merges the shipments to non-members into a list, the latest first. A limit of 0 is none.

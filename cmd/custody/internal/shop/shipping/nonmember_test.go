@@ -7,7 +7,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -43,16 +45,16 @@ func TestShipmentsToNonMembers(t *testing.T) {
 			for i, price := range []string{"100 USD", "300 USD/ct", "50 USD each"} {
 				lines[i].Price = Must(money.Parse(price))
 			}
-			id := Must(s.Execute(ctx, dealer.Operation{
-				Key: dealer.RequestKey{ID: "1"}, Plan: Planned(Must(planOutside(s, kind, lines...))), Decide: dealer.AcceptAll,
+			id := Must(s.Outbox.Execute(ctx, outbox.Operation{
+				Key: planning.RequestKey{ID: "1"}, Plan: Planned(Must(planOutside(s, kind, lines...))), Decide: outbox.AcceptAll,
 			})).Shipment
 			other := m.OtherComputer(s)
 			sh := other.SyncedShipment(id)
 			WantEqual(t, "total", fmt.Sprint(sh.Total, sh.Lines[1].Label), "[800 USD]M.1")
-			WantEqual(t, "sales", len(Must(other.Trades(book.Sales))), sales)
+			WantEqual(t, "sales", len(Must(other.Lineage.Trades(book.Sales))), sales)
 			WantEqual(t, "number is free", Must(other.Shipping.NextShipmentNumber(kind)) == sh.Number, false)
 			for _, l := range sh.Lines {
-				goods := Must(other.Item(l.Item))
+				goods := Must(other.Stock.Item(l.Item))
 				WantEqual(t, "reason", goods.View.Custody.GetOutside().Reason, retail.Reasons[book.Purpose(kind)])
 				WantEqual(t, "due", !goods.Due.IsZero(), kind == "memo")
 				WantText(t, goods.Status, outsider)
@@ -70,7 +72,7 @@ func TestShipmentsToNonMembers(t *testing.T) {
 
 			Must(0, s.Undo.Commit(ctx, Must(s.Undo.Plan(ctx, sh.Number)), true))
 			WantEqual(t, "withdrawn", len(other.SyncedShipment(id).In(shipping.LineWithdrawn)), 3)
-			WantEqual(t, "sales after undo", len(Must(s.Trades(book.Sales))), 0)
+			WantEqual(t, "sales after undo", len(Must(s.Lineage.Trades(book.Sales))), 0)
 			WantEqual(t, "logged as undone", Must(s.Undo.Recent(1))[0].Undone, true)
 			Must(0, s.Book.Forget(Must(s.Book.Mentions(outsider))))
 			WantEqual(t, "name kept", bytes.Contains(Must(os.ReadFile(s.Book.Path)), []byte(outsider)), false)
@@ -85,16 +87,16 @@ func TestLargeMemoToANonMember(t *testing.T) {
 	s := m.Trader("North Gems")
 	lines := m.Stones(s, 201, "100 USD")
 	stale := Must(planOutside(s, "memo", lines...))
-	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: lines[200].Item}, Order))
-	_, err := s.Execute(ctx, dealer.Operation{Plan: Planned(stale), Decide: dealer.AcceptAll})
-	WantEqual(t, "all or none", fmt.Sprint(err != nil, len(Must(s.Fresh().Lines(book.In(book.Shelf))))), "true 200")
+	s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: lines[200].Item}, Order))
+	_, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: Planned(stale), Decide: outbox.AcceptAll})
+	WantEqual(t, "all or none", fmt.Sprint(err != nil, len(Must(s.Fresh().Stock.Items(book.In(book.Shelf))))), "true 200")
 
 	id := s.CarryOut(planOutside(s, "memo", lines[:200]...)).Shipment
-	WantEqual(t, "open", Must(s.Shipping.OpenShipments(Must(s.Fresh().Inbox())))[0].ID, id)
+	WantEqual(t, "open", Must(s.Shipping.OpenShipments(Must(s.Fresh().Stock.Inbox())))[0].ID, id)
 	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
 		Shipment: id, Keep: []ledger.ItemID{lines[0].Item, lines[1].Item}, Return: []ledger.ItemID{lines[2].Item},
 	}))
-	s.Fresh().Do(s.Retail.PlanSaleToHolder(ctx, dealer.Target{Item: lines[3].Item}, retail.Sale{}))
+	s.Fresh().Do(s.Retail.PlanSaleToHolder(ctx, stock.Target{Item: lines[3].Item}, retail.Sale{}))
 	WantEqual(t, "memo", s.SyncedShipment(id).Status(), "196 held, 3 sold, 1 returned")
 	WantEqual(t, "sales", fmt.Sprint(Must(s.Retail.Sales(retail.SalesQuery{Text: outsider})).Customers[0].Total), "[300 USD]")
 }
@@ -107,7 +109,7 @@ func TestReturnToVendorCreditsThePurchase(t *testing.T) {
 	}))
 	cost := func() string { return Must(s.Fresh().Retail.Purchases(retail.SalesQuery{}))[0].Cost }
 	WantWarnings(t, Must(s.Retail.PlanOutgoing(ctx, stone, retail.Sale{Purpose: book.ForReturn, Customer: "Another"})),
-		dealer.Irreversible, retail.NoPurchase)
+		planning.Irreversible, retail.NoPurchase)
 	s.Do(s.Retail.PlanOutgoing(ctx, stone, retail.Sale{Purpose: book.ForReturn, Customer: outsider}))
 	WantEqual(t, "credited", cost(), "0 USD")
 	Must(0, s.Undo.Commit(ctx, Must(s.Undo.Plan(ctx, Must(s.Undo.Recent(1))[0].ID)), true))

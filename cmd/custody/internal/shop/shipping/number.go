@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -22,7 +22,7 @@ var firstNumbers = map[ShipmentKind]string{
 
 // refreshNumbers takes in what the other computers have sent, however recently the book was synced.
 func (s *Service) refreshNumbers(ctx context.Context) {
-	if syncer := s.core.BookSyncer(); syncer != nil {
+	if syncer := s.core.Syncer.BookSyncer(); syncer != nil {
 		syncer.RefreshNow(ctx)
 	}
 }
@@ -33,7 +33,7 @@ func (s *Service) sentNumbers() ([]book.ShipmentNumber, error) {
 	numbers = slices.DeleteFunc(numbers, func(n book.ShipmentNumber) bool { return !n.Own })
 	heads, headsErr := s.book.OutgoingHeads()
 	numbers = append(outgoingNumbers(heads), numbers...)
-	requests, err := s.core.PendingRequests()
+	requests, err := s.core.Outbox.PendingRequests()
 	for _, r := range requests {
 		numbers = append(numbers, outgoingNumbers(r.Outgoing)...)
 		for _, encoded := range r.Enclosures {
@@ -94,7 +94,7 @@ func (s *Service) NextShipmentNumber(kind ShipmentKind) (string, error) {
 }
 
 // shipmentNumber checks a typed number, or proposes one. It warns of the number of a shipment that was withdrawn.
-func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []dealer.Warning, err error) {
+func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string, reused []business.Warning, err error) {
 	if number = words.OneLine(typed); number == "" {
 		number, err = s.NextShipmentNumber(kind)
 		return number, nil, err
@@ -108,7 +108,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		return "", nil, err
 	}
 	if slices.ContainsFunc(slices.Concat(old.Shipments, old.Invoices), func(n string) bool { return words.Lower(n) == words.Lower(number) }) {
-		reused = []dealer.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records."}}
+		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: number + " is a number in your old records."}}
 	}
 	numbers, err := s.sentNumbers()
 	for _, n := range numbers {
@@ -124,7 +124,7 @@ func (s *Service) shipmentNumber(kind ShipmentKind, typed string) (number string
 		case fault.CodeOf(err) != UnknownShipment:
 			return "", nil, err
 		}
-		reused = []dealer.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
+		reused = []business.Warning{{Code: NumberUsed, Field: "number", Message: fmt.Sprintf("%s was the number of %s.", number, what)}}
 	}
 	return number, reused, err
 }

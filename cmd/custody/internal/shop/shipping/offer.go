@@ -5,7 +5,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -46,7 +48,7 @@ func (o Sending) Check() error {
 }
 
 // PlanOffer plans a sale, memo, return or other offer.
-func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*dealer.Plan, error) {
+func (s *Service) PlanOffer(ctx context.Context, t stock.Target, o Sending) (*planning.Plan, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
@@ -54,7 +56,7 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 	if err != nil {
 		return nil, err
 	}
-	if err := s.core.CheckNotSold(t.Item); err != nil {
+	if err := s.core.Stock.CheckNotSold(t.Item); err != nil {
 		return nil, err
 	}
 	if err := s.warnIfMixed(p); err != nil {
@@ -64,12 +66,12 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 		return nil, err
 	}
 	if o.Mode != custodyv1.Mode_MODE_RETURN { // giving goods back sells nothing twice
-		if err := s.core.CheckTrade(ctx, p); err != nil {
+		if err := s.core.Planner.CheckTrade(ctx, p); err != nil {
 			return nil, err
 		}
 	}
-	if p.Fetched() != nil {
-		if _, err := s.listContents(ctx, []*dealer.Plan{p}, nil); err != nil {
+	if p.Record() != nil {
+		if _, err := s.listContents(ctx, []*planning.Plan{p}, nil); err != nil {
 			return nil, err
 		}
 		photo, _, _ := s.book.Picture(t.Item) // the goods can go without it
@@ -83,13 +85,13 @@ func (s *Service) PlanOffer(ctx context.Context, t dealer.Target, o Sending) (*d
 		return nil, err
 	}
 	p.Warnings = append(p.Warnings, revealed...)
-	return s.core.FindDuplicates(ctx, p)
+	return s.core.Planner.FindDuplicates(ctx, p)
 }
 
 // offer makes p an offer. It asks a node only to explain an obstacle.
-func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o Sending) (err error) {
-	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Line.View)); o.To == (ledger.PartyID{}) {
-		if s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone); p.Obstacle != nil {
+func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan, o Sending) (err error) {
+	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Goods.View)); o.To == (ledger.PartyID{}) {
+		if s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone); p.Obstacle != nil {
 			return p.Obstacle
 		}
 		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
@@ -103,37 +105,37 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 			o.ExpiresAt = o.Until.Add(-min(term/10, time.Minute))
 		}
 	}
-	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Line.View.GetMatter().GetCount()))
+	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Goods.View.GetMatter().GetCount()))
 	if o.Price.Is(money.PerGram) { // earlier releases cannot read it
-		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Line.Row)))
+		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, &p.Goods.Row)))
 	}
-	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Line.View.GetMatter()),
-		words.After("for ", words.OneLine(dealer.Signs(s.core).Price(o.Price))))
+	p.Say("Send", "Sent", "to", n.PartyName(o.To), n.Terms(o.Mode, o.Until, o.Part, p.Goods.View.GetMatter()),
+		words.After("for ", words.OneLine(s.core.Signs().Price(o.Price))))
 	p.Text += " The answer is due by " + n.Deadline(o.ExpiresAt) + "."
 	p.Due = o.ExpiresAt
 	p.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_PRICE, o.Price.String())
 	p.SetBody(offerOf(p.Ref(), o.OfferTerms))
 	if o.Part != nil {
-		p.Change().Label.Price = unitPrice(p.Line)
+		p.Change().Label.Price = unitPrice(p.Goods)
 		if rate := p.Change().Label.Price; rate.Is(money.PerGram) { // rounding shows in cheap metal
-			p.Note("Your asking price becomes " + dealer.Signs(s.core).Price(rate) + ".")
+			p.Note("Your asking price becomes " + s.core.Signs().Price(rate) + ".")
 		}
 	}
 	if wire.MovesTitle(o.Mode) {
-		p.WarnIfRate("price", o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), p.Line.Micrograms)))
+		p.WarnIfRate("price", o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), p.Goods.Micrograms)))
 		p.Change().Trade = &book.Trade{Partner: o.To, Price: o.Price, Invoice: o.Invoice}
 	} else if o.Invoice != "" {
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
-	p.Obstacle = cmp.Or(checkTerm(n, o, p.Line), CheckPart(p.Line, o.Part))
-	s.core.Expect(ctx, p, ledger.NotHolder, dealer.Gone)
+	p.Obstacle = cmp.Or(checkTerm(n, o, p.Goods), CheckPart(p.Goods, o.Part))
+	s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
-		s.core.Expect(ctx, p, ledger.NotOwner, dealer.InRepair)
+		s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.InRepair)
 	}
 	if o.Mode == custodyv1.Mode_MODE_MEMO_TO_SALE {
 		if o.To == s.book.Party {
-			what := p.Line.Title() + " is not out on memo: " + p.Line.Status + "."
-			p.Obstacle = dealer.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, dealer.NotOnMemo, what)
+			what := p.Goods.Title() + " is not out on memo: " + p.Goods.Status + "."
+			p.Obstacle = business.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, business.NotOnMemo, what)
 		}
 		if o.Price.IsZero() {
 			p.Text += " Your book has no price for this sale."
@@ -142,14 +144,14 @@ func (s *Service) offer(ctx context.Context, n dealer.Namer, p *dealer.Plan, o S
 	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}
 	listed.book = s.book
 	p.Attach(listed)
-	_, listed.Total = retail.LinePrice(o.Price, o.Part, &p.Line.Row)
+	_, listed.Total = retail.LinePrice(o.Price, o.Part, &p.Goods.Row)
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
-		s.core.Expect(ctx, p, ledger.OwnGoods, dealer.InStock, dealer.Out)
+		s.core.Planner.Expect(ctx, p, ledger.OwnGoods, stock.InStock, stock.Out)
 	} else {
-		listed.lineGoods, listed.Photo = s.goodsOf(&p.Line.Row), p.Line.HasPicture
+		listed.lineGoods, listed.Photo = s.goodsOf(&p.Goods.Row), p.Goods.HasPicture
 	}
-	listed.Stock = shortText(p.Line.Stock, numberBytesMax)
-	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Line.State == dealer.InStock {
+	listed.Stock = shortText(p.Goods.Stock, numberBytesMax)
+	if o.Mode == custodyv1.Mode_MODE_RETURN && p.Goods.State == stock.InStock {
 		return s.adviseCredit(p)
 	}
 	return nil
@@ -167,24 +169,24 @@ func offerOf(item *custodyv1.ItemRef, terms client.OfferTerms) *custodyv1.Offer 
 }
 
 // checkTerm tells apart what the ledger refuses under one reason.
-func checkTerm(n dealer.Namer, o Sending, l *dealer.Line) error {
+func checkTerm(n business.Namer, o Sending, l *stock.Item) error {
 	refusal := func(what string, field string, code fault.Code) error {
-		return &dealer.Refusal{
+		return &business.Refusal{
 			Refused: &client.Refused{Reason: ledger.MemoTermInvalid, Message: what}, Fault: fault.New(code, field, "%s", what),
 		}
 	}
 	switch ends := "The goods would be due back by " + n.Deadline(o.Until); {
 	case o.MayMemoOn && o.Mode != custodyv1.Mode_MODE_MEMO:
-		return refusal("Only memo goods may be given on.", "may-memo-on", dealer.NotAMemo)
+		return refusal("Only memo goods may be given on.", "may-memo-on", business.NotAMemo)
 	case o.Until.IsZero():
 	case o.Until.Before(n.At):
-		return refusal(ends+", which is in the past.", "until", dealer.DueTooEarly)
+		return refusal(ends+", which is in the past.", "until", business.DueTooEarly)
 	case o.Until.Sub(n.At) > ledger.MemoTermMax:
-		return refusal(ends+", more than five years from now.", "until", dealer.DueTooLate)
+		return refusal(ends+", more than five years from now.", "until", business.DueTooLate)
 	case o.Until.Before(o.ExpiresAt):
-		return refusal(ends+", before the time for an answer is over.", "expires", dealer.AnswerTooLate)
-	case l.State == dealer.Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
-		return refusal(ends+", but you have them "+l.Status+".", "until", dealer.DueTooLate)
+		return refusal(ends+", before the time for an answer is over.", "expires", business.AnswerTooLate)
+	case l.State == stock.Borrowed && !l.Due.IsZero() && o.Until.After(l.Due):
+		return refusal(ends+", but you have them "+l.Status+".", "until", business.DueTooLate)
 	}
 	return nil
 }
@@ -205,7 +207,7 @@ func OtherSide(mode custodyv1.Mode, view *custodyv1.ItemView) ledger.PartyID {
 
 // unitPrice returns a total asking price as one per carat, piece or gram, which stays right when a part leaves.
 // For any other price it returns none.
-func unitPrice(l *dealer.Line) money.Price {
+func unitPrice(l *stock.Item) money.Price {
 	switch m := l.View.GetMatter(); {
 	case l.Micrograms > 0:
 		return l.Price.Rate(money.PerCarat, l.Micrograms)

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -17,11 +19,11 @@ import (
 )
 
 // completePortion gives a number of equal pieces their mass, if that is known.
-func (s *Service) completePortion(ctx context.Context, p *dealer.Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
+func (s *Service) completePortion(ctx context.Context, p *planning.Plan, field string, part *custodyv1.Portion) (*custodyv1.Portion, error) {
 	if part == nil || part.Micrograms != 0 {
 		return part, nil
 	}
-	switch m := p.Line.View.GetMatter(); {
+	switch m := p.Goods.View.GetMatter(); {
 	case m != nil && !isDivisible(m):
 		return nil, fault.New(fault.Invalid, field, "a number alone is for several equal pieces, and this is one thing; leave the part out")
 	case m != nil && m.Form != custodyv1.Form_FORM_PIECE:
@@ -38,7 +40,7 @@ func isDivisible(m *custodyv1.MatterView) bool {
 }
 
 // CheckPart returns the ledger's refusal of an offer of a part, with what to give instead; nil if it sees none.
-func CheckPart(l *dealer.Line, part *custodyv1.Portion) error {
+func CheckPart(l *stock.Item, part *custodyv1.Portion) error {
 	m := l.View.GetMatter()
 	if part == nil || m.GetForm() == 0 {
 		return nil
@@ -48,7 +50,7 @@ func CheckPart(l *dealer.Line, part *custodyv1.Portion) error {
 		return nil
 	}
 	what := l.Title() + " " + problem + "."
-	return &dealer.Refusal{
+	return &business.Refusal{
 		Refused: &client.Refused{Reason: ledger.PortionInvalid, Message: what}, Fault: fault.New(fault.Invalid, "part", "%s", what),
 	}
 }

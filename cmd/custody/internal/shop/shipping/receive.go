@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -22,7 +24,7 @@ import (
 
 // Receipt is what the shop says of goods that it receives.
 type Receipt struct {
-	dealer.Label
+	business.Label
 	restocks   ledger.ItemID      // the product that the goods are a further delivery of
 	Part       *custodyv1.Portion // what arrived, if not all
 	Cost       money.Price        // of a purchase; for the book
@@ -34,7 +36,7 @@ type Receipt struct {
 }
 
 // PlanReceipt plans the acceptance of an offer.
-func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (*dealer.Plan, error) {
+func (s *Service) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) (*planning.Plan, error) {
 	if r.Disclosure != nil {
 		if err := s.keepDescription(t.Item, r.Disclosure); err != nil {
 			return nil, err
@@ -50,7 +52,7 @@ func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (
 	if r.Part, err = s.completePortion(ctx, p, "received", r.Part); err != nil {
 		return nil, err
 	}
-	if err := s.core.CheckTrade(ctx, p); err != nil {
+	if err := s.core.Planner.CheckTrade(ctx, p); err != nil {
 		return nil, err
 	}
 	if err := s.accept(s.core.Namer(), p, offer, cmp.Or(t.From, wire.PartyID(offer.From)), r); err != nil {
@@ -69,36 +71,36 @@ func (s *Service) PlanReceipt(ctx context.Context, t dealer.Target, r Receipt) (
 	if !r.Screened && p.Obstacle == nil {
 		s.screening.ScreenReceipt(ctx, p, r.Screen)
 	}
-	return s.core.FindDuplicates(ctx, p)
+	return s.core.Planner.FindDuplicates(ctx, p)
 }
 
 // accept makes p the acceptance of an offer.
-func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
+func (s *Service) accept(n business.Namer, p *planning.Plan, offer *custodyv1.OpenOffer, from ledger.PartyID, r Receipt) error {
 	part := cmp.Or(r.Part, offer.Part)
 	if offer.Part != nil {
 		p.Separates = "received"
 	} else if part != nil {
 		p.Separates = "missing"
 	}
-	p.Line.Label = cmp.Or(r.Stock, p.Line.Label)
-	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Line.View.GetMatter()))
-	if route := p.Line.ShortRoute(); route != "" {
+	p.Goods.Label = cmp.Or(r.Stock, p.Goods.Label)
+	p.Say("Receive", "Received", "from", n.PartyName(from), n.Terms(offer.Mode, time.UnixMilli(int64(offer.UntilMs)), part, p.Goods.View.GetMatter()))
+	if route := p.Goods.ShortRoute(); route != "" {
 		p.Question = "Route: " + route + ". " + p.Question
 	}
-	if treated := p.Line.Treatments; treated != "" {
+	if treated := p.Goods.Treatments; treated != "" {
 		p.Question = "Treatments: " + treated + ". " + p.Question
 		p.Text += " Treatments: " + treated + "."
 	}
 	p.SetBody(&custodyv1.Accept{Item: p.Ref(), Offer: offer.EventId, From: from[:], Received: part})
-	*p.Change() = dealer.Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part, Restocks: r.restocks}
+	*p.Change() = planning.Change{OfOutput: offer.Part != nil, Label: r.Label, OfferedPart: offer.Part, Restocks: r.restocks}
 	if offer.Part != nil {
 		if err := s.passGrades(p); err != nil {
 			return err
 		}
 	}
 	if wire.MovesTitle(offer.Mode) {
-		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Line.Row))
-		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Line.View.GetMatter().GetCount()), weight)
+		weight := cmp.Or(part.GetMicrograms(), book.PricedWeight(r.Cost, &p.Goods.Row))
+		cost := r.Cost.For(cmp.Or(part.GetCount(), p.Goods.View.GetMatter().GetCount()), weight)
 		p.WarnIfRate("cost", cost)
 		p.Change().Trade = &book.Trade{Purchase: true, Event: ledger.EventID(offer.EventId), Partner: from, Price: cost, Invoice: r.Invoice}
 	} else if !r.Cost.IsZero() || r.Invoice != "" {
@@ -108,7 +110,7 @@ func (s *Service) accept(n dealer.Namer, p *dealer.Plan, offer *custodyv1.OpenOf
 }
 
 // PlanDecline plans the refusal of an offer; without a reason the goods are not wanted.
-func (s *Service) PlanDecline(ctx context.Context, t dealer.Target, reason custodyv1.DeclineReason) (*dealer.Plan, error) {
+func (s *Service) PlanDecline(ctx context.Context, t stock.Target, reason custodyv1.DeclineReason) (*planning.Plan, error) {
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetTo)
 	if err != nil {
 		return nil, err
@@ -120,7 +122,7 @@ func (s *Service) PlanDecline(ctx context.Context, t dealer.Target, reason custo
 }
 
 // PlanWithdrawal plans taking the shop's own offer back.
-func (s *Service) PlanWithdrawal(ctx context.Context, t dealer.Target) (*dealer.Plan, error) {
+func (s *Service) PlanWithdrawal(ctx context.Context, t stock.Target) (*planning.Plan, error) {
 	p, offer, err := s.answer(ctx, t, (*custodyv1.OpenOffer).GetFrom)
 	if err != nil {
 		return nil, err
@@ -133,13 +135,13 @@ func (s *Service) PlanWithdrawal(ctx context.Context, t dealer.Target) (*dealer.
 // answer finds the offer that is meant: the named one, else one with the shop on the right side,
 // else any, for which the ledger then says why not.
 func (s *Service) answer(
-	ctx context.Context, t dealer.Target, side func(*custodyv1.OpenOffer) []byte,
-) (p *dealer.Plan, offer *custodyv1.OpenOffer, err error) {
+	ctx context.Context, t stock.Target, side func(*custodyv1.OpenOffer) []byte,
+) (p *planning.Plan, offer *custodyv1.OpenOffer, err error) {
 	if p, err = s.core.StartPlan(ctx, t); err != nil {
 		return nil, nil, err
 	}
 	named := t.Offer != ledger.EventID{}
-	for _, open := range p.Line.View.GetOpenOffers() {
+	for _, open := range p.Goods.View.GetOpenOffers() {
 		if named && bytes.Equal(open.EventId, t.Offer[:]) || !named && (offer == nil || s.core.IsMe(side(open))) {
 			offer = open
 		}
@@ -148,7 +150,7 @@ func (s *Service) answer(
 		offer = &custodyv1.OpenOffer{EventId: t.Offer[:]}
 	}
 	if offer == nil {
-		return nil, nil, s.core.Explain(ctx, t.Item, &client.Refused{
+		return nil, nil, s.core.Stock.Explain(ctx, t.Item, &client.Refused{
 			Reason: ledger.UnknownOffer, Message: fmt.Sprintf("item %s has no such open offer", t.Item),
 		})
 	}
@@ -156,9 +158,9 @@ func (s *Service) answer(
 }
 
 // passGrades gives a received part the grades of its parcel. Discreet ones stay discreet.
-func (s *Service) passGrades(p *dealer.Plan) error {
-	discreet, err := s.core.IsDiscreet(p.Item)
-	if grades := typedgoods.FormatGoods(p.Line.Goods.GetDescription(), nil); discreet {
+func (s *Service) passGrades(p *planning.Plan) error {
+	discreet, err := s.core.Records.IsDiscreet(p.Item)
+	if grades := typedgoods.FormatGoods(p.Goods.Goods.GetDescription(), nil); discreet {
 		p.Change().Sealed = grades
 	} else {
 		p.Change().Grades = grades

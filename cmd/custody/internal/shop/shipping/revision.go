@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -53,7 +53,7 @@ func (s *Service) queueRevisions() error {
 	if err := cmp.Or(keptErr, err); err != nil || len(kept)+len(revisions) == 0 {
 		return err
 	}
-	corrected, correctedErr := s.core.BookCorrections()
+	corrected, correctedErr := s.core.Unrecorded.BookCorrections()
 	offers, err := s.book.OffersOn(slices.Collect(maps.Keys(corrected))...)
 	if err := cmp.Or(correctedErr, err); err != nil {
 		return err
@@ -85,7 +85,7 @@ func (s *Service) queueRevision(id string) error {
 	told := m.byOffer()
 	changed := map[ledger.EventID]bool{}
 	for _, o := range offers {
-		if l := told[o.Event.ID]; !sameFigures(l.Figures, s.core.Figures(cmp.Or(o.Received, l.Item))) {
+		if l := told[o.Event.ID]; !sameFigures(l.Figures, s.core.Unrecorded.Figures(cmp.Or(o.Received, l.Item))) {
 			changed[o.Event.ID] = true
 		}
 	}
@@ -102,7 +102,7 @@ func (s *Service) queueRevision(id string) error {
 		if !changed[l.Offer] {
 			continue
 		}
-		line, err := s.core.Item(l.now())
+		line, err := s.core.Stock.Item(l.now())
 		if err != nil {
 			return err
 		}
@@ -160,7 +160,7 @@ func (s *Service) takeRevision(from ledger.PartyID, sent *revision) error {
 	}
 	var texts []book.Note
 	for _, o := range changed {
-		if line, err := s.core.Item(cmp.Or(o.Received, wire.ItemID(o.Item.Item))); err == nil && o.Goods != "" { // else fixGoods follows
+		if line, err := s.core.Stock.Item(cmp.Or(o.Received, wire.ItemID(o.Item.Item))); err == nil && o.Goods != "" { // else fixGoods follows
 			texts = append(texts, restatedGoods(o, &line.Row))
 		}
 	}
@@ -184,7 +184,7 @@ func (s *Service) revisionNotices() (notices []string, _ error) {
 			if goods, isRevised := r.Lines[l.Offer.String()]; isRevised {
 				n := news{sh.PartnerName, "the recorded karat and weight are right after all"}
 				if goods.Figures != nil {
-					n.text = telling.Correction(dealer.FigureConcern(goods.Figures))
+					n.text = telling.Correction(unrecorded.FigureConcern(goods.Figures))
 				}
 				labels[n] = append(labels[n], l.Label)
 			}

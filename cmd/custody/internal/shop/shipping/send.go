@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -59,10 +61,10 @@ type ShipmentPlan struct {
 	// Shipment is what will be sent, or what is answered or settled.
 	*Shipment
 	Question, Text string
-	Warnings       []dealer.Warning
-	Concerns       []dealer.ItemConcern // of the goods that are sent, accepted or sold
+	Warnings       []business.Warning
+	Concerns       []stock.ItemConcern // of the goods that are sent, accepted or sold
 
-	plans []*dealer.Plan
+	plans []*planning.Plan
 	notes []book.Note // written with the events, or alone
 	paid  book.Trade  // the payments of a waiting sale, under its memo's offer
 	// newNumber is the number of the shipment that the plan sends, if no other had it then.
@@ -80,9 +82,9 @@ func (p *ShipmentPlan) Codes() (codes []fault.Code) {
 }
 
 // add takes in the plan of one line, unless the ledger would refuse it.
-func (p *ShipmentPlan) add(line *dealer.Plan) error {
+func (p *ShipmentPlan) add(line *planning.Plan) error {
 	p.plans = append(p.plans, line)
-	p.Warnings = dealer.WithWarnings(p.Warnings, line.Warnings)
+	p.Warnings = planning.WithWarnings(p.Warnings, line.Warnings)
 	p.Concerns = append(p.Concerns, line.Concerns...)
 	return line.Obstacle
 }
@@ -92,11 +94,11 @@ func (p *ShipmentPlan) say(verb, past, rest string) {
 }
 
 // OfShipment returns the batch of an action on a shipment, or the planner's error.
-func OfShipment(p *ShipmentPlan, err error) (*dealer.Batch, error) {
+func OfShipment(p *ShipmentPlan, err error) (*planning.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &dealer.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &dealer.Action{
+	return &planning.Batch{Plans: p.plans, Warnings: p.Warnings, Concerns: p.Concerns, Action: &planning.Action{
 		ID: p.ID, Question: p.Question, Text: p.Text, Source: p, Notes: p.notes, Sale: p.paid.Event,
 		Recheck: func() error { return p.service.checkStillUnused(p.newNumber) },
 		Store:   p.storePayments,
@@ -105,7 +107,7 @@ func OfShipment(p *ShipmentPlan, err error) (*dealer.Batch, error) {
 }
 
 // PlanOf returns the plan of a batch that OfShipment made.
-func PlanOf(b *dealer.Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
+func PlanOf(b *planning.Batch) *ShipmentPlan { return b.Action.Source.(*ShipmentPlan) }
 
 func (p *ShipmentPlan) storePayments(t *book.Tx) {
 	for _, payment := range p.paid.Payments {
@@ -115,7 +117,7 @@ func (p *ShipmentPlan) storePayments(t *book.Tx) {
 
 func (p *ShipmentPlan) finish(ctx context.Context) (sold string) {
 	if p.newNumber != "" {
-		p.service.core.BackUp(ctx) // so that the other computers do not choose it
+		p.service.core.Syncer.BackUp(ctx) // so that the other computers do not choose it
 	}
 	if p.completesSale {
 		sold, _ = p.service.releaseWaiting(ctx, false) // the sales stay in the inbox, and Sync retries
@@ -130,8 +132,8 @@ var shipmentModes = map[ShipmentKind]custodyv1.Mode{
 
 // PlanShipment plans sending goods, all or none. It syncs first.
 func (s *Service) PlanShipment(ctx context.Context, r ShipmentRequest) (*ShipmentPlan, error) {
-	if len(r.Lines) == 0 || len(r.Lines) > dealer.PlansMax {
-		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), dealer.PlansMax)
+	if len(r.Lines) == 0 || len(r.Lines) > planning.PlansMax {
+		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected 1 to %d in one shipment", len(r.Lines), planning.PlansMax)
 	}
 	s.refreshNumbers(ctx)
 	if err := s.core.Sync(ctx); err != nil {
@@ -163,7 +165,7 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	for i, l := range r.Lines {
 		items[i] = l.Item
 	}
-	plans, err := s.core.PlansFromCopy(ctx, items)
+	plans, err := s.core.Planner.PlansFromCopy(ctx, items)
 	if err != nil {
 		return nil, err
 	}
@@ -175,11 +177,11 @@ func (s *Service) planShipment(ctx context.Context, r ShipmentRequest, askingPri
 	if p.Warnings = reused; len(reused) == 0 {
 		p.newNumber = number
 	}
-	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Line.View))
+	terms.To = cmp.Or(terms.To, OtherSide(terms.Mode, plans[0].Goods.View))
 	if wire.MovesTitle(terms.Mode) {
 		terms.Invoice = number
 	}
-	if err := s.core.CheckNotSold(items...); err != nil {
+	if err := s.core.Stock.CheckNotSold(items...); err != nil {
 		return nil, err
 	}
 	if err := s.warnIfMixed(plans...); err != nil {
@@ -225,7 +227,7 @@ func numberField(mode custodyv1.Mode) custodyv1.PrivateField {
 
 func (s *Service) linesText(lines []*ShipmentLine) string {
 	return words.Join(", ", telling.Count(len(lines), "line"),
-		dealer.Signs(s.core).Totals(totalOfLines(lines)), money.NotInTotal(sumOfLines(lines)))
+		s.core.Signs().Totals(totalOfLines(lines)), money.NotInTotal(sumOfLines(lines)))
 }
 
 func labelsOf(lines []*ShipmentLine) string {
@@ -243,12 +245,12 @@ func isPriced(mode custodyv1.Mode) bool {
 func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) {
 	unpriced := slices.DeleteFunc(slices.Clone(lines), func(l *ShipmentLine) bool { return !l.Price.IsZero() })
 	if len(unpriced) > 0 && isPriced(mode) {
-		p.Warnings = append(p.Warnings, dealer.Warning{
+		p.Warnings = append(p.Warnings, business.Warning{
 			Code: NoPrice, Routine: true, Message: "There is no price for " + labelsOf(unpriced) + ".",
 		})
 	}
 	if total := totalOfLines(lines); len(total) > 1 {
-		p.Warnings = append(p.Warnings, dealer.Warning{
+		p.Warnings = append(p.Warnings, business.Warning{
 			Code: MixedCurrencies, Routine: true,
 			Message: "The prices are in several currencies, which are totalled apart: " + strings.Join(total, " and ") + ".",
 		})
@@ -256,43 +258,43 @@ func (p *ShipmentPlan) warnOfPrices(lines []*ShipmentLine, mode custodyv1.Mode) 
 }
 
 func (s *Service) planLine(
-	ctx context.Context, n dealer.Namer, p *dealer.Plan, r LineRequest, o Sending, askingPrice bool,
+	ctx context.Context, n business.Namer, p *planning.Plan, r LineRequest, o Sending, askingPrice bool,
 ) (l *ShipmentLine, err error) {
-	if retail.IsWhole(r.Part, p.Line.View.GetMatter()) {
+	if retail.IsWhole(r.Part, p.Goods.View.GetMatter()) {
 		r.Part = nil
 	}
 	if o.Part, err = s.completePortion(ctx, p, "part", r.Part); err != nil {
-		return nil, fmt.Errorf("%s: %w", p.Line.Label, err)
+		return nil, fmt.Errorf("%s: %w", p.Goods.Label, err)
 	}
-	l = &ShipmentLine{Item: p.Item, Label: p.Line.Label, SenderStock: p.Line.Stock, State: LineOpen, HasPhoto: p.Line.HasPicture}
-	l.describe(p.Line, o.Part)
+	l = &ShipmentLine{Item: p.Item, Label: p.Goods.Label, SenderStock: p.Goods.Stock, State: LineOpen, HasPhoto: p.Goods.HasPicture}
+	l.describe(p.Goods, o.Part)
 	if o.Part != nil {
-		l.Part = format.PortionOf(o.Part, p.Line.View.GetMatter())
+		l.Part = format.PortionOf(o.Part, p.Goods.View.GetMatter())
 	}
-	l.Rate, l.Price = retail.LinePrice(r.Price, o.Part, &p.Line.Row)
+	l.Rate, l.Price = retail.LinePrice(r.Price, o.Part, &p.Goods.Row)
 	if !r.Price.IsZero() && l.Price.IsZero() {
 		return nil, fault.New(fault.Invalid, "price",
 			"%s: %.40q does not fit these goods; give the price of the whole line", l.Label, r.Price)
 	}
 	if r.Price.IsZero() && askingPrice && isPriced(o.Mode) {
-		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Line, o.Part), o.Part, &p.Line.Row)
+		l.Rate, l.Price = retail.LinePrice(askingPriceOf(p.Goods, o.Part), o.Part, &p.Goods.Row)
 	}
 	o.Price = l.Price
 	if err := s.offer(ctx, n, p, o); err != nil {
 		return nil, err
 	}
 	listingOf(p).Rate = l.Rate
-	if p.Obstacle == nil && p.Line.State == dealer.Sent {
-		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
+	if p.Obstacle == nil && p.Goods.State == stock.Sent {
+		s.core.Planner.Expect(ctx, p, ledger.OfferOpen, stock.Sent)
 	}
 	if o.Mode == custodyv1.Mode_MODE_RETURN {
 		return l, nil
 	}
-	return l, s.core.WarnFromCopy(ctx, p)
+	return l, s.core.Planner.WarnFromCopy(ctx, p)
 }
 
 // askingPriceOf returns the asking price of goods, unless it does not fit what goes; warnOfPrices then says so.
-func askingPriceOf(l *dealer.Line, part *custodyv1.Portion) money.Price {
+func askingPriceOf(l *stock.Item, part *custodyv1.Portion) money.Price {
 	asking, _ := money.Parse(l.Price.String()) // free text may be readable
 	if rate, total := retail.LinePrice(asking, part, &l.Row); total.IsZero() || rate.IsZero() && part != nil {
 		return money.Price{}
@@ -300,10 +302,10 @@ func askingPriceOf(l *dealer.Line, part *custodyv1.Portion) money.Price {
 	return asking
 }
 
-func (s *Service) warnIfMixed(plans ...*dealer.Plan) error {
+func (s *Service) warnIfMixed(plans ...*planning.Plan) error {
 	deliveries, err := retail.LoadDeliveries(s.core)
 	for i := 0; i < len(plans) && err == nil; i++ {
-		err = deliveries.WarnIfMixed(plans[i], plans[i].Line)
+		err = deliveries.WarnIfMixed(plans[i], plans[i].Goods)
 	}
 	return err
 }

@@ -27,7 +27,7 @@ type Service struct {
 	// TakeOther is offered each letter first. It reports whether the letter was its own.
 	TakeOther func(*mail.Message) (bool, error)
 
-	core      *dealer.Service
+	core      *dealer.Core
 	book      *book.Book
 	workshop  *workshop.Service
 	retail    *retail.Service
@@ -39,6 +39,6 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, workshop *workshop.Service, retail *retail.Service, screening *screening.Service) *Service {
+func New(core *dealer.Core, workshop *workshop.Service, retail *retail.Service, screening *screening.Service) *Service {
 	return &Service{core: core, book: core.Book, workshop: workshop, retail: retail, screening: screening}
 }

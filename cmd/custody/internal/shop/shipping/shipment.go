@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -289,7 +291,7 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) == 0:
-		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", dealer.ErrUnknown, text)
+		return nil, fault.New(UnknownShipment, "", "%w: you have no shipment %.60q", business.ErrUnknown, text)
 	}
 	return nil, fault.New(fault.Invalid, "", "%.60q fits %d shipments; name one of them: %s",
 		text, len(found), words.Some(choices, 5, "or"))
@@ -298,8 +300,8 @@ func (s *Service) FindShipment(text string, prefer func(*Shipment) bool) (*Shipm
 // shipmentReader holds what all shipments need of the book.
 type shipmentReader struct {
 	*Service
-	names          dealer.Namer
-	items          dealer.Builder
+	names          business.Namer
+	items          stock.Builder
 	keeping, kinds map[string]string
 	sales          retail.WaitingSales
 	credits        book.Credits
@@ -307,7 +309,7 @@ type shipmentReader struct {
 }
 
 func (s *Service) shipmentReader() (*shipmentReader, error) {
-	r := &shipmentReader{Service: s, items: s.core.Builder(), files: map[string]bool{}}
+	r := &shipmentReader{Service: s, items: s.core.Stock.Builder(), files: map[string]bool{}}
 	r.names = r.items.Namer
 	var errs [4]error
 	r.keeping, errs[0] = s.book.Notes(book.Keeping)
@@ -365,7 +367,7 @@ func lends(mode custodyv1.Mode) bool {
 }
 
 // head returns a shipment without lines. m may be nil.
-func (s *Service) head(n dealer.Namer, o *book.Offer, m *manifest) *Shipment {
+func (s *Service) head(n business.Namer, o *book.Offer, m *manifest) *Shipment {
 	sh := &Shipment{
 		ID: o.Shipment, Kind: ShipmentKind(words.Of(o.Mode)), Incoming: s.core.IsMe(o.To), Partner: wire.PartyID(o.To),
 		At: o.At, AnswerBy: time.UnixMilli(int64(o.ExpiresAtMs)), HasManifest: m != nil,
@@ -396,7 +398,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	trade := r.credits.Apply(book.Trade{Event: l.Offer, Price: l.Price})
 	l.Credited = retail.CreditText(trade)
 	l.Returned = !trade.TakenBack.IsZero()
-	l.Label = fmt.Sprintf("%.*s", dealer.ShortDigits, l.Item)
+	l.Label = fmt.Sprintf("%.*s", business.ShortDigits, l.Item)
 	if o.Part != nil {
 		l.Part = format.Portion(o.Part)
 	}
@@ -409,27 +411,27 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 		if o.Part != nil {
 			l.Part = format.PortionOf(o.Part, row.View.GetMatter())
 		}
-		line := r.items.Line(row)
-		_ = r.core.Describe(line) // what was sent still has its treatments
+		line := r.items.Item(row)
+		_ = r.core.Stock.Describe(line) // what was sent still has its treatments
 		l.describe(line, o.Part)
 		if line.Figures != nil { // its name may have the recorded karat
-			l.Name = dealer.PaperName(r.core, row)
+			l.Name = stock.PaperName(r.core.Stock, row)
 		}
 		l.Label, l.HasPhoto = r.core.RowLabel(row), offered != nil && offered.HasPicture
 	}
 	if sent := (sentGoods{}); json.Unmarshal([]byte(o.Goods), &sent) == nil {
 		l.Goods = sent.Goods
 		l.Report = sent.Report
-		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.core.IsCurrent(row) {
+		if row == nil || !l.Shown.Has(summary.TreatmentFound) || !r.core.Records.IsCurrent(row) {
 			l.Treatments = sent.Treatments
 		}
 	}
 	if listed.Offer == o.Event.ID && o.Mode != custodyv1.Mode_MODE_RETURN { // a later name is not on the paper
 		l.Name = listed.Name
 	}
-	var cached map[ledger.ItemID]*dealer.ItemSummary
+	var cached map[ledger.ItemID]*records.Summary
 	if len(listed.Files) > 0 {
-		cached, _ = r.core.Summaries(l.now()) // without it, the files are shown as not checked
+		cached, _ = r.core.Records.Summaries(l.now()) // without it, the files are shown as not checked
 	}
 	for _, f := range listed.Files {
 		kind := kindOf(f.SHA256, r.kinds[f.SHA256], l.now(), cached[l.now()])
@@ -438,7 +440,7 @@ func (r *shipmentReader) lineOfOffer(o *book.Offer, listed manifestLine, rows ma
 	return l
 }
 
-func (l *ShipmentLine) describe(line *dealer.Line, part *custodyv1.Portion) {
+func (l *ShipmentLine) describe(line *stock.Item, part *custodyv1.Portion) {
 	row := &line.Row
 	l.Name, l.Goods, l.Report = cmp.Or(l.Name, words.OneLine(row.Name)), retail.GoodsText(row, part), row.Report
 	l.Treatments = line.Treatments
@@ -454,7 +456,7 @@ func (l *ShipmentLine) describe(line *dealer.Line, part *custodyv1.Portion) {
 }
 
 // stateOf returns the state of an offer by itself.
-func (s *Service) stateOf(n dealer.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
+func (s *Service) stateOf(n business.Namer, o *book.Offer, rows map[ledger.ItemID]*book.Row) LineState {
 	switch o.Outcome {
 	case book.Accepted, book.AcceptedShort:
 		return LineAccepted
@@ -557,7 +559,7 @@ func (s *Service) ShipmentItems(id string) (items []ledger.ItemID, leftOut []str
 		}
 	}
 	if len(items) == 0 && err == nil {
-		err = fault.New(dealer.NothingToDeclare, "",
+		err = fault.New(business.NothingToDeclare, "",
 			"%s has no goods that you can prove: only an owner can, and a part of a parcel only its buyer; choose a destination to declare them all",
 			telling.Capital(sh.Title()))
 	}

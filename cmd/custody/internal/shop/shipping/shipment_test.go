@@ -12,7 +12,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -35,14 +38,14 @@ import (
 
 func fileDocument(s *Shop, item ledger.ItemID, kind custodyv1.DocumentKind, claim string, f book.File) {
 	sum := sha256.Sum256(f.Data)
-	s.Do(s.Documents.PlanDocument(context.Background(), dealer.Target{Item: item}, origin.Document{
+	s.Do(s.Documents.PlanDocument(context.Background(), stock.Target{Item: item}, origin.Document{
 		Kind: kind, SHA256: sum[:], File: &f, Claims: []string{claim}, Issuer: "Example Issuer", Number: "1",
 	}))
 }
 
 func tradeTotal(s *Shop, kind book.TradeKind) string {
 	total := money.Sum{}
-	for _, trade := range Must(s.Fresh().Trades(kind)) {
+	for _, trade := range Must(s.Fresh().Lineage.Trades(kind)) {
 		if trade.WithMember() {
 			total.Add(trade.Price)
 		}
@@ -58,13 +61,13 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 	buyer.Stone("D-099")
 	parcel := apitest.Stone()
 	parcel.Form, parcel.Count, parcel.CountBasis = custodyv1.Form_FORM_COUNTED_PARCEL, 20, 1
-	melee := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: parcel, Label: dealer.Label{Stock: "M-1"}}))
+	melee := seller.Do(seller.Registry.PlanRegistration(ctx, registry.Registration{Goods: parcel, Label: business.Label{Stock: "M-1"}}))
 	lines = append(lines, shipping.LineRequest{
 		Item: melee.Item, Part: Must(typedgoods.PortionOrCount("0.35ct/7")), Price: money.Stored("333.30 USD/ct"),
 	})
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
-	Must(0, seller.SetLabel(lines[0].Item, dealer.Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
+	Must(0, seller.SetLabel(lines[0].Item, business.Label{Name: "<script>Star</script>", Picture: photo.Bytes()}))
 	id := seller.Ship(shipping.SaleShipment, buyer, lines...)
 
 	in := Must(buyer.Shipping.Incoming(ctx, id))
@@ -80,11 +83,11 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 		WantEqual(t, "status", s.SyncedShipment(id).Status(), "3 accepted, 1 declined")
 		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "2116.66 USD")
 	}
-	got := Must(buyer.Item(lines[0].Item))
+	got := Must(buyer.Stock.Item(lines[0].Item))
 	if got.Stock != "D-100" || got.Name != "<script>Star</script>" || !got.HasPicture || got.Price.String() != "" {
 		t.Errorf("in the buyer's book: %+v", got.Private)
 	}
-	WantEqual(t, "part", Must(buyer.Item(buyer.SyncedShipment(id).Lines[3].Received)).Stock, "D-102")
+	WantEqual(t, "part", Must(buyer.Stock.Item(buyer.SyncedShipment(id).Lines[3].Received)).Stock, "D-102")
 	WantEqual(t, "seller's number", Must(buyer.Book.Note(book.SupplierStock, got.ID.String())), "N-1")
 	WantEqual(t, "contact", buyer.Contacts()[seller.Book.Party], "North Gems")
 	WantEqual(t, "declined", strings.HasSuffix(seller.Attention(), " declined N-2."), true)
@@ -122,8 +125,8 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	sale := shipping.Sending{
 		OfferTerms: client.OfferTerms{To: third.Book.Party, Mode: custodyv1.Mode_MODE_SALE}, Price: money.Stored("900 EUR"), Invoice: "77",
 	}
-	second.Do(second.Shipping.PlanOffer(ctx, dealer.Target{Item: line.Item}, sale))
-	third.Do(third.Fresh().Shipping.PlanReceipt(ctx, dealer.Target{Item: line.Item}, shipping.Receipt{}))
+	second.Do(second.Shipping.PlanOffer(ctx, stock.Target{Item: line.Item}, sale))
+	third.Do(third.Fresh().Shipping.PlanReceipt(ctx, stock.Target{Item: line.Item}, shipping.Receipt{}))
 	sh := Must(third.Fresh().Shipping.Shipments(0))
 	if want := []shipping.ShipmentFile{{report.SHA256(), "report.pdf", "grading-report", true}}; len(sh) != 1 ||
 		!slices.Equal(sh[0].Lines[0].Files, want) {
@@ -134,7 +137,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 	WantEqual(t, "cost", tradeTotal(third, book.Purchases), "900 EUR")
 
 	// Only a shipment opens the description, also for a business that did not register it.
-	WantEqual(t, "sealed report number", Must(third.Item(line.Item)).Report, "")
+	WantEqual(t, "sealed report number", Must(third.Stock.Item(line.Item)).Report, "")
 	second.AcceptAll(third.Ship(shipping.SaleShipment, second, line))
 	WantEqual(t, "opened report number", third.AcceptAll(second.Ship(shipping.SaleShipment, third, line)).Lines[0].Report, "GIA 2300000017")
 }
@@ -151,7 +154,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 	Must(shop.Shipping.CancelMemoSale(ctx, items[5], ""))
 	_, sellErr := shop.Shipping.PlanMemoSale(ctx, items[4], Order)
 	_, returnErr := shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: items[4:5]})
-	if fault.CodeOf(sellErr) != dealer.SoldAlready || fault.CodeOf(returnErr) != dealer.SoldAlready {
+	if fault.CodeOf(sellErr) != stock.SoldAlready || fault.CodeOf(returnErr) != stock.SoldAlready {
 		t.Errorf("a sold piece is sold again (%v) or returned (%v)", sellErr, returnErr)
 	}
 	WantEqual(t, "waiting sales", len(Must(shop.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales), 1)
@@ -165,7 +168,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 		WantEqual(t, "trades", tradeTotal(s, book.AllTrades), "500.05 USD")
 		WantEqual(t, "notices", s.Attention(), "")
 	}
-	shop.CheckSales(t, dealer.Target{Item: items[4]}, 1)
+	shop.CheckSales(t, stock.Target{Item: items[4]}, 1)
 }
 
 func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
@@ -179,10 +182,10 @@ func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
 	owner.Ship(shipping.MemoSaleShipment, shop, shipping.LineRequest{Item: lines[0].Item, Price: money.Stored("101 USD")})
 	WantEqual(t, "status", shop.SyncedShipment(id).Status(), "1 invoiced")
 	p := Must(shop.Shipping.PlanSettlement(ctx, shop.SyncedShipment(id).Proposed()))
-	_, err := shop.Execute(ctx, dealer.Operation{Plan: Planned(p)})
+	_, err := shop.Outbox.Execute(ctx, outbox.Operation{Plan: Planned(p)})
 	WantEqual(t, "refusal", fault.CodeOf(err), shipping.PriceChanged)
 	shop.CarryOut(p, nil)
-	shop.CheckSales(t, dealer.Target{Item: lines[0].Item}, 1)
+	shop.CheckSales(t, stock.Target{Item: lines[0].Item}, 1)
 }
 
 func TestInterruptedShipmentArrivesOnce(t *testing.T) {
@@ -195,9 +198,9 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 			seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 			request := shipping.ShipmentRequest{Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: m.Stones(seller, 2, "10 USD")}
 			once := func(s *Shop, plan func() (*shipping.ShipmentPlan, error)) string {
-				key := Must(dealer.NewRequestKey("1", "the same request"))
-				return Must(s.Execute(ctx, dealer.Operation{
-					Key: key, Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) { return shipping.OfShipment(plan()) },
+				key := Must(planning.NewRequestKey("1", "the same request"))
+				return Must(s.Outbox.Execute(ctx, outbox.Operation{
+					Key: key, Decide: outbox.AcceptAll, Plan: func() (*planning.Batch, error) { return shipping.OfShipment(plan()) },
 				})).Shipment
 			}
 			send := func() string {
@@ -298,7 +301,7 @@ func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
 	} {
 		WantEqual(t, name, deliver(box, letter(edit)), shipping.ManifestAltered)
 	}
-	WantEqual(t, "large", deliver(box, letter(func(m *shipping.Manifest) { m.Lines = slices.Repeat(m.Lines, dealer.PlansMax) })),
+	WantEqual(t, "large", deliver(box, letter(func(m *shipping.Manifest) { m.Lines = slices.Repeat(m.Lines, planning.PlansMax) })),
 		shipping.ManifestTooLarge)
 	passedOn := letter(func(*shipping.Manifest) {})
 	passedOn.Trade = trade
@@ -328,10 +331,10 @@ func TestReadLineList(t *testing.T) {
 	for list, want := range map[string]string{
 		"Stock No;Carats;Qty;Price/ct;Currency\nM-1;2,5;10;410,50;USD\n": "[{2 M-1 2.5ct/10 410,50 USD/ct}]",
 		"Invoice\n\nSKU,Quantity,Unit price\nC-1,2,120 EUR\n":            "[{4 C-1 2 120 EUR each}]",
-		"Stock number\nA-1\n":                                "[{2 A-1  }]",
-		"Stock,Net price\nA-1,5 EUR\n":                       "",
-		"Stock,Price\nA-1,1,200 EUR\nB,1 EUR":                "",
-		"Stock\n" + strings.Repeat("A\n", dealer.PlansMax+1): "",
+		"Stock number\nA-1\n":                                  "[{2 A-1  }]",
+		"Stock,Net price\nA-1,5 EUR\n":                         "",
+		"Stock,Price\nA-1,1,200 EUR\nB,1 EUR":                  "",
+		"Stock\n" + strings.Repeat("A\n", planning.PlansMax+1): "",
 	} {
 		if got, err := shipping.ReadLineList([]byte(list)); (err == nil) != (want != "") || err == nil && fmt.Sprint(got) != want {
 			t.Errorf("%.60q: %v, %v", list, got, err)
@@ -368,7 +371,7 @@ func TestPendingManifestKeepsItsStoredForm(t *testing.T) {
 	seller := m.Trader("North Gems")
 	buyer := m.Trader("Corner Shop")
 	lines := m.Stones(seller, 1, "1000 USD")
-	Must(0, seller.Fresh().SetLabel(lines[0].Item, dealer.Label{Name: "<A & B>"}))
+	Must(0, seller.Fresh().SetLabel(lines[0].Item, business.Label{Name: "<A & B>"}))
 	seller.KillAfter(t, "stored", func() { seller.Ship(shipping.SaleShipment, buyer, lines...) })
 	pending := Must(seller.Book.Outbox())[0]
 	WantEqual(t, "next number", Must(seller.Shipping.NextShipmentNumber(shipping.SaleShipment)), "INV-0002")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -25,7 +26,7 @@ const seriesSample = 50
 
 // numberer proposes stock numbers for goods from one partner. It reserves nothing.
 type numberer struct {
-	core *dealer.Service
+	core *dealer.Core
 	used []string
 	// stones has the numbers of loose stones, which form series. Those of jewelry and metal stand for products.
 	stones map[custodyv1.Material][]string
@@ -97,9 +98,9 @@ func (n *numberer) next(m custodyv1.Material) string {
 }
 
 // checkNumber refuses a stock number that is in use, unless a purchase can be a further delivery of it.
-func (s *Service) checkNumber(p *dealer.Plan, r *Receipt) (err error) {
+func (s *Service) checkNumber(p *planning.Plan, r *Receipt) (err error) {
 	label := r.Label
-	if p.Line.IsPurchase && format.IsJewelryOrMetal(p.Line.Goods) && p.Line.Stock != r.Stock {
+	if p.Goods.IsPurchase && format.IsJewelryOrMetal(p.Goods.Goods) && p.Goods.Stock != r.Stock {
 		if r.restocks, err = retail.ProductNumbered(s.core, r.Stock); err != nil {
 			return err
 		}

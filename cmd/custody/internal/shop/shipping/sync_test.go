@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -40,12 +41,12 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 		WantEqual(t, "goods", part.Goods, "118 round diamonds 2.37 ct G VS2")
 
 		buyer.AcceptAll(seller.Ship(shipping.SaleShipment, buyer, PartOf(parcel, "1ct/50")))
-		Must(0, seller.SetLabel(lines[1].Item, dealer.Label{Name: "A later name"}))
+		Must(0, seller.SetLabel(lines[1].Item, business.Label{Name: "A later name"}))
 		second := m.OtherComputer(buyer)
 		for _, s := range []*Shop{seller, buyer, second, m.OtherComputer(seller)} {
 			WantEqual(t, "shipment", onPaper(s.SyncedShipment(id)), issued)
 		}
-		WantEqual(t, "part", Must(second.Item(part.Received)).Stone, part.Goods)
+		WantEqual(t, "part", Must(second.Stock.Item(part.Received)).Stone, part.Goods)
 	}
 }
 
@@ -72,19 +73,19 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 		cutter := m.Trader("Example Cutter")
 		parcel := m.Melee(cutter, discreet)
 		owner.AcceptAll(cutter.Ship(shipping.SaleShipment, owner, shipping.LineRequest{Item: parcel, Price: money.Stored("2000 USD")}))
-		Must(0, owner.SetLabel(parcel, dealer.Label{Stock: "MEL", Price: money.Stored("4000 USD")}))
+		Must(0, owner.SetLabel(parcel, business.Label{Stock: "MEL", Price: money.Stored("4000 USD")}))
 		second := m.OtherComputer(owner)
 		for n := 1; n <= 3; n++ { // the order in which parcel and part are read depends on their ids
 			id := owner.Ship(shipping.MemoShipment, shop, PartOf(parcel, "0.5ct/25"))
 			part := shop.AcceptAll(id).Lines[0].Received
 			for _, s := range []*Shop{second, owner} {
-				l := Must(s.Fresh().Item(part))
+				l := Must(s.Fresh().Stock.Item(part))
 				WantEqual(t, "part", fmt.Sprint(l.Stock, ", ", l.Name, ", ", l.Stone),
 					fmt.Sprintf("MEL.%d, Melee, 25 round diamonds 0.50 ct G VS2", n))
 				WantEqual(t, "cost", Must(s.Workshop.CostShare(l)), "100 USD")
 				WantEqual(t, "discreet", Must(s.Book.Note(book.Sealed, part.String())) != "", discreet)
 			}
-			WantEqual(t, "price", Must(owner.Item(part)).Price.String(), "400 USD/ct")
+			WantEqual(t, "price", Must(owner.Stock.Item(part)).Price.String(), "400 USD/ct")
 			shop.CarryOut(shop.Shipping.PlanSettlement(ctx, shipping.Settlement{Shipment: id, Return: []ledger.ItemID{part}}))
 			owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
 			for _, s := range []*Shop{owner, second, shop} {
@@ -112,7 +113,7 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 	WantEqual(t, "withdrawn number", fmt.Sprint(Must(plan(first, 0, "INV-0001")).Codes()), "[number-used]")
 	stale := Must(plan(first, 1, ""))
 	WantEqual(t, "after a withdrawal", first.SyncedShipment(first.CarryOut(plan(first, 0, "")).Shipment).Number, "INV-0002")
-	_, err := first.Execute(ctx, dealer.Operation{Plan: Planned(stale)})
+	_, err := first.Outbox.Execute(ctx, outbox.Operation{Plan: Planned(stale)})
 	WantEqual(t, "taken meanwhile", fault.CodeOf(err), shipping.NumberUsed)
 	WantEqual(t, "other computer", second.SyncedShipment(second.CarryOut(plan(second, 1, "")).Shipment).Number, "INV-0003")
 	_, err = plan(first, 2, "inv-0003")
@@ -176,7 +177,7 @@ func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
 	}
 	pay(shop, "200")
 	owner.CarryOut(owner.Shipping.PlanSettlement(ctx, owner.SyncedShipment(id).Proposed()))
-	WantEqual(t, "recorded sales", len(Must(shop.Fresh().TradesOf(item, book.Sales))), 1)
+	WantEqual(t, "recorded sales", len(Must(shop.Fresh().Lineage.TradesOf(item, book.Sales))), 1)
 	pay(counter, "50") // where the sale still waits
 
 	m.SyncBooks(counter, shop, counter)

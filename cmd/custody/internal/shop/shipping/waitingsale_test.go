@@ -74,14 +74,14 @@ func TestTwoComputersSellOneMemoPiece(t *testing.T) {
 				Must(shop.Shipping.CancelMemoSale(ctx, item, ""))
 				want("map[A:[700 USD],,false]")
 			case "record missing":
-				WantEqual(t, "marked as sold", Must(shop.Inbox())[0].SaleWaits, true)
+				WantEqual(t, "marked as sold", Must(shop.Stock.Inbox())[0].SaleWaits, true)
 				m.SyncBooks(shop, counter)
-				Must(0, counter.BookSyncer().SetOff(true))
+				Must(0, counter.Syncer.BookSyncer().SetOff(true))
 				invoice()
 				shop.Fresh()
 				Must(0, counter.Sync(ctx))
 				WantEqual(t, "without the record", salesByCustomer(counter), "map[A:[700 USD],sold-on-ledger,true]")
-				Must(0, counter.BookSyncer().SetOff(false))
+				Must(0, counter.Syncer.BookSyncer().SetOff(false))
 				want("map[A:[700 USD],,false]")
 			case "canceled and recorded":
 				m.SyncBooks(shop, counter)

@@ -23,7 +23,7 @@ func (s *Service) PlanShipmentWithdrawal(ctx context.Context, id string) (*Shipm
 		return nil, fault.New(fault.Invalid, "", "%s has no line that you can withdraw: %s", sh.Title(), sh.Status())
 	}
 	open := sh.In(LineOpen)
-	plans, err := s.core.PlansFromCopy(ctx, itemsOf(open))
+	plans, err := s.core.Planner.PlansFromCopy(ctx, itemsOf(open))
 	for i, line := range plans {
 		line.Say("Withdraw the offer of", "Withdrew the offer of", "to", sh.PartnerName)
 		line.SetBody(&custodyv1.Withdraw{Item: line.Ref(), Offer: open[i].Offer[:]})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -110,7 +110,7 @@ func newClaim(id *custodyv1.OutsideId, line int) format.Claim {
 func contested(ctx context.Context, c *client.Client, party ledger.PartyID, lines map[ledger.ItemID]int) (found []*custodyv1.ItemView) {
 	if len(lines) <= 1 {
 		for item := range lines {
-			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && dealer.IsContested(response.Item) {
+			if response, err := c.GetItem(ctx, item, client.Linearizable); err == nil && records.IsContested(response.Item) {
 				found = append(found, response.Item)
 			}
 		}
@@ -120,7 +120,7 @@ func contested(ctx context.Context, c *client.Client, party ledger.PartyID, line
 		if err != nil {
 			break
 		}
-		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && dealer.IsContested(view) {
+		if _, isNew := lines[ledger.ItemID(view.Item)]; isNew && records.IsContested(view) {
 			found = append(found, view)
 		}
 	}

@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -56,16 +58,16 @@ func (i *Import) Close() {
 	}
 }
 
-func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (dealer.Signer, error) {
+func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (business.Signer, error) {
 	if err := cmp.Or(s.core.CheckNotCarried(ledger.ItemID{}), i.Refusal()); err != nil {
-		return dealer.Signer{}, err
+		return business.Signer{}, err
 	}
 	signer, err := s.core.Signer() // before the lock: it may wait for a person
 	switch {
 	case err != nil || i.unlock != nil:
 		return signer, err
 	case signer.Secret == nil:
-		return signer, fault.New(dealer.NoSecret, "", "your key has no secret to hide stock numbers with")
+		return signer, fault.New(planning.NoSecret, "", "your key has no secret to hide stock numbers with")
 	case s.book.Absent():
 		return signer, s.book.Update(func(*book.Tx) error { return nil }) // says why
 	}
@@ -80,9 +82,9 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (d
 	return signer, err
 }
 
-func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Signer) error {
+func (s *Service) compareImport(ctx context.Context, i *Import, signer business.Signer) error {
 	// Refresh would take lost goods for goods that have left.
-	if err := s.core.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
+	if err := s.core.Syncer.LossCheck.CheckLedger(ctx); err != nil && !wire.RefusedFor(err, client.ReasonReadsClosed) {
 		return err
 	}
 	fresh, err := Refresh(ctx, s.core.Client, s.book, i.List)
@@ -100,17 +102,17 @@ func (s *Service) compareImport(ctx context.Context, i *Import, signer dealer.Si
 	if err := s.warnOfVoided(i); err != nil {
 		return err
 	}
-	return warnOfListed(i, s.core.WatchOnline(ctx))
+	return warnOfListed(i, s.core.Stock.WatchOnline(ctx))
 }
 
 // WarnOfListed gives the preview of a compared list the warnings that PlanImport would. It asks no node.
-func (s *Service) WarnOfListed(i *Import) error { return warnOfListed(i, s.core.Watch()) }
+func (s *Service) WarnOfListed(i *Import) error { return warnOfListed(i, s.core.Stock.Watch()) }
 
 // warnOfListed puts the new rows that have a listed country or name first among the preview's warnings.
-func warnOfListed(i *Import, watch dealer.Watch) error {
+func warnOfListed(i *Import, watch stock.Watch) error {
 	const examplesMax = 5
 	p := i.List.Preview
-	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Code == dealer.GoodsListed })
+	p.Warnings = slices.DeleteFunc(p.Warnings, func(w *stocklist.Warning) bool { return w.Code == stock.GoodsListed })
 	if !watch.Mentions(i.List.Stated) {
 		return nil // the list need not be read again
 	}
@@ -125,7 +127,7 @@ func warnOfListed(i *Import, watch dealer.Watch) error {
 		}
 		at := slices.IndexFunc(listed, func(w *stocklist.Warning) bool { return w.Text == text })
 		if at < 0 {
-			at, listed = len(listed), append(listed, &stocklist.Warning{Code: dealer.GoodsListed, Text: text})
+			at, listed = len(listed), append(listed, &stocklist.Warning{Code: stock.GoodsListed, Text: text})
 		}
 		if listed[at].Count++; listed[at].Count <= examplesMax {
 			listed[at].Examples = append(listed[at].Examples, stocklist.Example{Place: row.Place, Found: row.Stock})
@@ -157,7 +159,7 @@ func (s *Service) warnOfVoided(i *Import) error {
 }
 
 // checkImportPlan fails if the plan that a person has read no longer holds.
-func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer dealer.Signer) error {
+func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer business.Signer) error {
 	if version, err := s.book.Version(); err != nil || version == i.bookVersion || !i.Attended {
 		return err
 	}
@@ -166,7 +168,7 @@ func (s *Service) checkImportPlan(ctx context.Context, i *Import, signer dealer.
 		return err
 	}
 	if !i.Plan.Adopt(shown) {
-		return fault.New(dealer.StockChanged, "", "your stock has changed since this list was compared with it, so nothing was signed")
+		return fault.New(business.StockChanged, "", "your stock has changed since this list was compared with it, so nothing was signed")
 	}
 	return nil
 }
@@ -191,7 +193,7 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	numbered := map[ledger.ItemID]int{}
 	run := Importer{Client: s.core.Client, Author: signer.Author, Book: s.book, OpeningsFile: o.OpeningsFile}
-	_, run.Action = s.core.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
+	_, run.Action = s.core.Planner.BeginAction(ctx, book.ImportAction, filepath.Base(i.List.File.Name))
 	step := meter.Begin(ctx, "Recording the lines of the list", i.List.Preview.Lines-i.List.Preview.BadCount)
 	defer step.End()
 	run.Done = func(row *stocklist.Row, item ledger.ItemID, isNew bool) {

@@ -6,7 +6,11 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -18,15 +22,15 @@ import (
 
 // Corrections is what the rows that were chosen for a correction would sign.
 type Corrections struct {
-	Questions  []string         // one for each row
-	Warnings   []dealer.Warning // each names all goods that it is about
+	Questions  []string           // one for each row
+	Warnings   []business.Warning // each names all goods that it is about
 	Impossible []Uncorrected
 
 	planned map[stocklist.Place]correction
 }
 
 type correction struct {
-	batch  *dealer.Batch // nil if only the book changes
+	batch  *planning.Batch // nil if only the book changes
 	before typedgoods.Values
 }
 
@@ -52,8 +56,8 @@ func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections,
 		}
 		all.Questions = append(all.Questions, one.batch.Action.Question)
 		for _, w := range one.batch.Warnings {
-			if w.Code != dealer.Irreversible {
-				warnings.add(w, one.batch.Plans[0].Line.Label)
+			if w.Code != planning.Irreversible {
+				warnings.add(w, one.batch.Plans[0].Goods.Label)
 			}
 		}
 	}
@@ -66,7 +70,7 @@ const labelsShown = 5
 
 // itemWarnings makes one warning of those that differ only in the goods that they begin with.
 type itemWarnings struct {
-	joined []dealer.Warning
+	joined []business.Warning
 	labels map[itemWarning][]string
 	at     map[itemWarning]int
 }
@@ -76,7 +80,7 @@ type itemWarning struct {
 	clause string
 }
 
-func (all *itemWarnings) add(w dealer.Warning, label string) {
+func (all *itemWarnings) add(w business.Warning, label string) {
 	clause, isOfItem := strings.CutPrefix(w.Message, label+": ")
 	key := itemWarning{w.Code, clause}
 	if all.labels[key] == nil {
@@ -93,18 +97,18 @@ func (s *Service) planCorrection(ctx context.Context, c *Change) (one correction
 	if len(values) == 0 {
 		return one, nil
 	}
-	if one.before, err = s.registry.Values(ctx, dealer.Target{Item: item}); err != nil {
+	if one.before, err = s.registry.Values(ctx, stock.Target{Item: item}); err != nil {
 		return one, err
 	}
-	if one.batch, err = s.registry.PlanFix(ctx, dealer.Target{Item: item}, registry.Fix{Values: values, Lot: true, RecordOnly: true}); err != nil {
+	if one.batch, err = s.registry.PlanFix(ctx, stock.Target{Item: item}, registry.Fix{Values: values, Lot: true, RecordOnly: true}); err != nil {
 		return one, err
 	}
-	return one, dealer.Operation{Decide: dealer.AcceptAll}.Approve(s.core, one.batch)
+	return one, outbox.Operation{Decide: outbox.AcceptAll}.Approve(s.core.Outbox, one.batch)
 }
 
 // refuse notes an error that concerns one row, and returns any other.
 func (all *Corrections) refuse(c *Change, err error) error {
-	general := dealer.IsUnavailable(err) || errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrTampered)
+	general := records.IsUnavailable(err) || errors.Is(err, client.ErrOutcomeUnknown) || errors.Is(err, client.ErrTampered)
 	if general || fault.CodeOf(err) == "" && !errors.Is(err, client.ErrRefused) {
 		return err
 	}
@@ -154,13 +158,13 @@ func (s *Service) signCorrection(ctx context.Context, c *Change, one correction)
 	if one.batch == nil {
 		return steps, nil
 	}
-	done, err := s.core.Execute(ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return one.batch, nil }, Decide: dealer.AcceptAll})
+	done, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: func() (*planning.Batch, error) { return one.batch, nil }, Decide: outbox.AcceptAll})
 	if err != nil {
 		return nil, err
 	}
 	item, _ := c.Fix()
 	steps[0] = book.Step{Verb: book.Corrected, Item: item}
-	if f, err := s.core.Fetch(ctx, item, nil, 0); err == nil { // else undo says to correct it by hand
+	if f, err := s.core.Records.Fetch(ctx, item, nil, 0); err == nil { // else undo says to correct it by hand
 		steps[0].Entry = f.Entry
 		steps[0].Before = one.before
 	}

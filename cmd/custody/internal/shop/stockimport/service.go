@@ -10,12 +10,12 @@ import (
 
 // Service imports stock lists.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	registry *registry.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, fixes *registry.Service) *Service {
+func New(core *dealer.Core, fixes *registry.Service) *Service {
 	return &Service{core: core, book: core.Book, registry: fixes}
 }

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -66,7 +67,7 @@ func (s *Service) Result() (*StockTake, error) {
 	}
 	none := []CountedLine{}
 	t := &StockTake{began, none, none, none, none, none, none, none}
-	add := func(list *[]CountedLine, l *dealer.Line, remark string) {
+	add := func(list *[]CountedLine, l *stock.Item, remark string) {
 		*list = append(*list, CountedLine{
 			l.ID.String(), s.core.RowLabel(&l.Row), words.Join(", ", words.OneLine(l.Name), l.Stone, l.Report), l.Price.String(), remark, l.IsReported(),
 		})
@@ -86,7 +87,7 @@ func (s *Service) Result() (*StockTake, error) {
 			scanned[l.ID] = one
 		}
 	}
-	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return dealer.ByNumber(a.Line, b.Line) }) {
+	for _, one := range slices.SortedFunc(maps.Values(scanned), func(a, b Sighting) int { return stock.ByNumber(a.Line, b.Line) }) {
 		remark := words.Join("; ", remarkOn(one.Line), one.Tally())
 		if one.Shelf != nil {
 			remark += " (all deliveries together)"
@@ -119,15 +120,15 @@ func (s *Service) Result() (*StockTake, error) {
 }
 
 // remarkOn returns how goods stand, unless they are simply in stock.
-func remarkOn(l *dealer.Line) string {
-	if l.State == dealer.InStock && len(l.Problems()) == 0 {
+func remarkOn(l *stock.Item) string {
+	if l.State == stock.InStock && len(l.Problems()) == 0 {
 		return ""
 	}
 	return l.Standing()
 }
 
 // sinceStart returns today's ids of what was expected when the stock-take began, and those of them that have left.
-func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]bool, left []*dealer.Line, err error) {
+func (s *Service) sinceStart(here []*stock.Item) (atStart map[ledger.ItemID]bool, left []*stock.Item, err error) {
 	ids, err := s.book.ExpectedAtStart()
 	if err != nil {
 		return nil, nil, err
@@ -142,19 +143,19 @@ func (s *Service) sinceStart(here []*dealer.Line) (atStart map[ledger.ItemID]boo
 	}
 	rows, err := s.book.Rows(book.WithID(slices.Collect(maps.Keys(changed))...))
 	if err == nil {
-		rows, err = s.core.CurrentRows(rows)
+		rows, err = s.core.Stock.CurrentRows(rows)
 	}
-	for _, l := range s.core.LinesOf(rows) {
+	for _, l := range s.core.Stock.ItemsOf(rows) {
 		if atStart[l.ID] = true; !s.belongsHere(l) {
 			left = append(left, l)
 		}
 	}
-	slices.SortFunc(left, dealer.ByNumber)
-	return atStart, slices.CompactFunc(left, func(a, b *dealer.Line) bool { return a.ID == b.ID }), err
+	slices.SortFunc(left, stock.ByNumber)
+	return atStart, slices.CompactFunc(left, func(a, b *stock.Item) bool { return a.ID == b.ID }), err
 }
 
 // Table returns all lists as a workbook, or else as CSV in the format of the shop's spreadsheet.
-func (t *StockTake) Table(settings dealer.Settings, workbook bool) ([]byte, error) {
+func (t *StockTake) Table(settings business.Settings, workbook bool) ([]byte, error) {
 	var rows [][]string
 	for _, list := range t.Lists() {
 		for _, l := range list.Lines {

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -22,15 +23,15 @@ import (
 // Sighting is a scan of the stock-take, with the goods that it stands for now.
 type Sighting struct {
 	book.Scan
-	Line    *dealer.Line // nil if the code names no item, or several
-	Unknown string       // why Line is nil
-	IsHere  bool         // the goods belong on the shelves now
+	Line    *stock.Item // nil if the code names no item, or several
+	Unknown string      // why Line is nil
+	IsHere  bool        // the goods belong on the shelves now
 	// Shelf has all deliveries of a stock number, which are counted together. Line is then the first.
-	Shelf []*dealer.Line
+	Shelf []*stock.Item
 }
 
 // shelfOf returns the deliveries of a stock number, or nil unless several items are in stock.
-func (s *Service) shelfOf(code string) ([]*dealer.Line, error) {
+func (s *Service) shelfOf(code string) ([]*stock.Item, error) {
 	if _, isTag := parse.Tag(code); isTag {
 		return nil, nil
 	}
@@ -42,7 +43,7 @@ func (s *Service) shelfOf(code string) ([]*dealer.Line, error) {
 }
 
 // unsoldWeight leaves out the pieces whose sale waits for a node.
-func unsoldWeight(l *dealer.Line) uint64 {
+func unsoldWeight(l *stock.Item) uint64 {
 	m := l.View.GetMatter()
 	return money.Prorate(m.GetMicrograms(), uint64(retail.Pieces(l)), uint64(max(m.GetCount(), 1)))
 }
@@ -125,30 +126,30 @@ func (s Sighting) Tally() string {
 }
 
 // whyAway says where goods are that do not belong on the shelves.
-func whyAway(l *dealer.Line) string {
-	if l.State == dealer.Borrowed {
+func whyAway(l *stock.Item) string {
+	if l.State == stock.Borrowed {
 		return "sold to a customer; " + l.Status
 	}
 	return l.Status
 }
 
 // belongsHere reports whether the shop should have the goods on its shelves, whoever owns them.
-func (s *Service) belongsHere(l *dealer.Line) bool {
+func (s *Service) belongsHere(l *stock.Item) bool {
 	switch l.State {
-	case dealer.InStock, dealer.InRepair:
+	case stock.InStock, stock.InRepair:
 		return true
-	case dealer.Borrowed, dealer.Waiting:
-		return s.core.Holds(l.View) && fault.CodeOf(s.core.CheckNotSold(l.ID)) != dealer.SoldAlready
+	case stock.Borrowed, stock.Waiting:
+		return s.core.Holds(l.View) && fault.CodeOf(s.core.Stock.CheckNotSold(l.ID)) != stock.SoldAlready
 	}
 	return false
 }
 
 // linesHere returns what should be on the shelves. The lines may be brief.
-func (s *Service) linesHere() ([]*dealer.Line, error) {
-	busy, busyErr := s.core.Lines(book.In(book.Busy))
-	shelf, err := s.core.Matching(dealer.Query{State: dealer.InStock, Brief: true})
-	shelf = slices.DeleteFunc(shelf, func(l *dealer.Line) bool { return l.Place != book.Shelf })
-	lines := slices.DeleteFunc(busy, func(l *dealer.Line) bool { return !s.belongsHere(l) })
+func (s *Service) linesHere() ([]*stock.Item, error) {
+	busy, busyErr := s.core.Stock.Items(book.In(book.Busy))
+	shelf, err := s.core.Stock.Matching(stock.Query{State: stock.InStock, Brief: true})
+	shelf = slices.DeleteFunc(shelf, func(l *stock.Item) bool { return l.Place != book.Shelf })
+	lines := slices.DeleteFunc(busy, func(l *stock.Item) bool { return !s.belongsHere(l) })
 	return append(lines, shelf...), cmp.Or(busyErr, err)
 }
 
@@ -166,7 +167,7 @@ func (s *Service) AddScans(codes ...string) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		switch l, err := s.core.Scanned(code); {
+		switch l, err := s.core.Stock.Scanned(code); {
 		case shelf != nil:
 			scans = append(scans, book.Scan{Code: code, Expected: true})
 		case err == nil:
@@ -191,11 +192,11 @@ func (s *Service) CountLot(code, quantity string) error {
 	if err != nil {
 		return err
 	}
-	var l *dealer.Line
+	var l *stock.Item
 	if shelf != nil {
 		l = shelf[0]
 	} else {
-		if l, err = s.core.Scanned(code); err != nil {
+		if l, err = s.core.Stock.Scanned(code); err != nil {
 			return err
 		}
 		code = l.ID.String()
@@ -257,7 +258,7 @@ func (s *Service) UndoScan(code string) error {
 	if err != nil {
 		return err
 	}
-	meant, _ := s.core.Scanned(code) // else only the same text is removed
+	meant, _ := s.core.Stock.Scanned(code) // else only the same text is removed
 	seen = slices.DeleteFunc(seen, func(one Sighting) bool {
 		return one.Code != words.OneLine(code) && (meant == nil || one.Line == nil || one.Line.ID != meant.ID)
 	})
@@ -292,11 +293,11 @@ func (s *Service) Sightings(limit int) ([]Sighting, error) {
 			ids = append(ids, id)
 		}
 	}
-	lines, err := s.core.Lines(book.WithID(ids...))
+	lines, err := s.core.Stock.Items(book.WithID(ids...))
 	if err != nil {
 		return nil, err
 	}
-	byCode := make(map[string]*dealer.Line, len(lines))
+	byCode := make(map[string]*stock.Item, len(lines))
 	for _, l := range lines {
 		byCode[l.ID.String()] = l
 	}
@@ -310,23 +311,23 @@ func (s *Service) Sightings(limit int) ([]Sighting, error) {
 }
 
 // sighting follows a scanned item to its successor. Without an item it tries the code again: it may be registered by now.
-func (s *Service) sighting(scan book.Scan, l *dealer.Line) (_ Sighting, err error) {
+func (s *Service) sighting(scan book.Scan, l *stock.Item) (_ Sighting, err error) {
 	if l == nil {
 		if shelf, err := s.shelfOf(scan.Code); shelf != nil {
 			return Sighting{Scan: scan, Line: shelf[0], Shelf: shelf, IsHere: true}, err
 		}
-		switch l, err = s.core.Scanned(scan.Code); {
-		case fault.CodeOf(err) == dealer.UnknownItem:
-			return Sighting{Scan: scan, Unknown: "unknown code" + dealer.TypoHint(scan.Code)}, nil
+		switch l, err = s.core.Stock.Scanned(scan.Code); {
+		case fault.CodeOf(err) == business.UnknownItem:
+			return Sighting{Scan: scan, Unknown: "unknown code" + stock.TypoHint(scan.Code)}, nil
 		case fault.CodeOf(err) != "":
 			return Sighting{Scan: scan, Unknown: err.Error()}, nil
 		case err != nil:
 			return Sighting{}, err
 		}
 	}
-	now, err := s.core.CurrentRows([]*book.Row{&l.Row})
+	now, err := s.core.Stock.CurrentRows([]*book.Row{&l.Row})
 	if len(now) == 1 && now[0].ID != l.ID {
-		l = s.core.LinesOf(now)[0]
+		l = s.core.Stock.ItemsOf(now)[0]
 	}
 	return Sighting{Scan: scan, Line: l, IsHere: s.belongsHere(l)}, err
 }

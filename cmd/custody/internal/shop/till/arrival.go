@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -39,7 +39,7 @@ func (s *Service) loadArrivals() (*arrivals, error) {
 	for _, t := range trades {
 		a.purchases[t.Item] = t
 	}
-	inherited, err := s.core.InheritedPurchases(a.purchases)
+	inherited, err := s.core.Lineage.InheritedPurchases(a.purchases)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (s *Service) loadArrivals() (*arrivals, error) {
 	return a, err
 }
 
-func (a *arrivals) of(l *dealer.Line) (arrival, error) {
+func (a *arrivals) of(l *stock.Item) (arrival, error) {
 	if at := a.purchases[l.ID].At; !at.IsZero() {
 		return arrival{bought: format.ISODay(at)}, nil
 	}

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -204,7 +205,7 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 		if err != nil {
 			return nil, err
 		}
-		var results []*dealer.Result
+		var results []*outbox.Result
 		if json.Unmarshal(encoded, &results) == nil && len(results) > 0 { // a reversal has none
 			st.records[i].item = results[0].Item
 			sold = append(sold, results[0].Item)
@@ -214,9 +215,9 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 	if len(sold) > 0 {
 		selection = selection.Or(book.WithID(sold...))
 	}
-	lines, err := m.core.Lines(selection)
-	slices.SortFunc(lines, dealer.ByNumber)
-	if slices.ContainsFunc(lines, func(l *dealer.Line) bool { return m.deliveries.IsRestocked(l.ID) }) {
+	lines, err := m.core.Stock.Items(selection)
+	slices.SortFunc(lines, stock.ByNumber)
+	if slices.ContainsFunc(lines, func(l *stock.Item) bool { return m.deliveries.IsRestocked(l.ID) }) {
 		slices.SortFunc(lines, m.deliveries.SaleOrder)
 	}
 	for _, l := range lines {
@@ -239,7 +240,7 @@ func (m *orderMatcher) state(sku string) (*skuState, error) {
 }
 
 // add takes in an item that has the SKU as its number, or was sold under it.
-func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade, since arrival) {
+func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since arrival) {
 	matter := l.View.GetMatter()
 	count, pieces := uint32(1), matter.GetForm() == custodyv1.Form_FORM_PIECE
 	if pieces {
@@ -264,8 +265,8 @@ func (st *skuState) add(sku string, l *dealer.Line, trades []book.Trade, since a
 	}
 	switch {
 	case l.Stock != sku && (!pieces || partSuffix.ReplaceAllString(l.Stock, "") != sku): // it has a new number
-	case l.State == dealer.Gone:
-	case l.State != dealer.InStock:
+	case l.State == stock.Gone:
+	case l.State != stock.InStock:
 		st.absent = "it is " + l.Status
 	case !pieces && (matter.GetCount() > 1 || matter.GetForm() == custodyv1.Form_FORM_BULK):
 		st.absent = "it is a parcel, and the file does not say what was taken out"

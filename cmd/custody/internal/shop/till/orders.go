@@ -8,7 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -56,20 +60,20 @@ type Orders struct {
 
 // OrderLine is one SKU of one order.
 type OrderLine struct {
-	Row        int                  `json:"row"`
-	Order      string               `json:"order"`
-	Day        string               `json:"day"`
-	SKU        string               `json:"sku"`
-	Quantity   uint32               `json:"quantity"`
-	Price      string               `json:"price,omitempty"` // of the whole quantity
-	FileStatus string               `json:"status,omitempty"`
-	Country    string               `json:"country,omitempty"` // of delivery
-	Outcome    OrderOutcome         `json:"outcome"`
-	Reason     string               `json:"reason,omitempty"`
-	Check      string               `json:"check,omitempty"`   // for a person, though the line is recorded
-	Items      []string             `json:"items,omitempty"`   // that this import sold or took back
-	Concerns   []dealer.ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
-	Code       fault.Code           `json:"code,omitempty"`    // why it is not recorded
+	Row        int                 `json:"row"`
+	Order      string              `json:"order"`
+	Day        string              `json:"day"`
+	SKU        string              `json:"sku"`
+	Quantity   uint32              `json:"quantity"`
+	Price      string              `json:"price,omitempty"` // of the whole quantity
+	FileStatus string              `json:"status,omitempty"`
+	Country    string              `json:"country,omitempty"` // of delivery
+	Outcome    OrderOutcome        `json:"outcome"`
+	Reason     string              `json:"reason,omitempty"`
+	Check      string              `json:"check,omitempty"`   // for a person, though the line is recorded
+	Items      []string            `json:"items,omitempty"`   // that this import sold or took back
+	Concerns   []stock.ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
+	Code       fault.Code          `json:"code,omitempty"`    // why it is not recorded
 
 	strict   bool
 	told     summary.Concerns // in Check
@@ -117,7 +121,7 @@ func (o *Orders) Strict(s *Service) {
 	refused := map[string]bool{}
 	for _, l := range o.Lines {
 		l.strict = true
-		switch err := s.core.Strict(l.Concerns); {
+		switch err := s.core.Planner.Strict(l.Concerns); {
 		case len(l.steps) == 0:
 		case err != nil:
 			refused[l.SKU] = true
@@ -210,11 +214,11 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 	if s.core.DryRun {
 		return nil
 	}
-	ctx, action := s.core.BeginAction(ctx, book.OrdersAction, o.Source)
+	ctx, action := s.core.Planner.BeginAction(ctx, book.OrdersAction, o.Source)
 	if err := s.logNotes(action, o.notes); err != nil {
 		return err
 	}
-	defer s.core.BackUp(ctx)
+	defer s.core.Syncer.BackUp(ctx)
 	if o.ToSign() > 0 {
 		if _, err := s.core.Signer(); err != nil {
 			return err
@@ -271,11 +275,11 @@ type orderStep struct {
 	sale   *orderSale
 }
 
-func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (_ *dealer.Result, err error) {
+func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderStep) (_ *outbox.Result, err error) {
 	if step.record, err = s.nextRound(step.record); err != nil {
 		return nil, err
 	}
-	done, err := s.core.Execute(ctx, l.operation(ctx, s, step))
+	done, err := s.core.Outbox.Execute(ctx, l.operation(ctx, s, step))
 	if err == nil {
 		err = s.core.SyncLedger(ctx) // the next part's number depends on it
 	}
@@ -290,7 +294,7 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	step.sale.item = item
 	if item != step.lot.item { // the rest is a new item
 		lot, lotErr := s.book.Rows(book.WithID(step.lot.item))
-		rest, err := s.core.CurrentRows(lot)
+		rest, err := s.core.Stock.CurrentRows(lot)
 		step.lot.item = ledger.ItemID{}
 		if len(rest) == 1 {
 			step.lot.item = rest[0].ID
@@ -302,28 +306,28 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 }
 
 // operation returns that of one step. It has a request id, because another import may have run since the preview.
-func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) dealer.Operation {
+func (l *OrderLine) operation(ctx context.Context, s *Service, step orderStep) outbox.Operation {
 	id := step.record.id()
-	return dealer.Operation{
-		Key: dealer.RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
-		Plan:   func() (*dealer.Batch, error) { return dealer.One(l.plan(ctx, s, step)) },
+	return outbox.Operation{
+		Key: planning.RequestKey{ID: id, Digest: id}, Strict: l.strict, TakesPart: step.lot != nil && step.lot.several,
+		Plan:   func() (*planning.Batch, error) { return planning.One(l.plan(ctx, s, step)) },
 		Decide: l.decide,
 	}
 }
 
 // preview returns the plan of a step, or the reason for which Execute would not sign it.
-func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*dealer.Plan, error) {
+func (l *OrderLine) preview(ctx context.Context, s *Service, step orderStep) (*planning.Plan, error) {
 	op := l.operation(ctx, s, step)
 	b, err := op.Plan()
 	if err != nil {
 		return nil, err
 	}
-	return b.Plans[0], op.Approve(s.core, b)
+	return b.Plans[0], op.Approve(s.core.Outbox, b)
 }
 
-func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *dealer.Plan, err error) {
+func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *planning.Plan, err error) {
 	if step.record.Kind == orderfile.Return {
-		p, err = s.retail.PlanTakeBack(ctx, dealer.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
+		p, err = s.retail.PlanTakeBack(ctx, stock.Target{Item: step.sale.item}, retail.TakingIn{Exactly: true})
 		if err == nil {
 			p.Concerns = nil // Strict refuses only sales; the warnings stay
 		}
@@ -334,17 +338,17 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *de
 		return nil, err
 	}
 	if p.Concerns != nil {
-		l.Concerns = append(p.Line.ItemConcerns(),
-			slices.DeleteFunc(l.Concerns, func(c dealer.ItemConcern) bool { return c.Item == p.Item.String() })...)
+		l.Concerns = append(p.Goods.ItemConcerns(),
+			slices.DeleteFunc(l.Concerns, func(c stock.ItemConcern) bool { return c.Item == p.Item.String() })...)
 	}
 	p.NoteUntilUndone(step.record.note(), undoneRecord)
 	return p, nil
 }
 
 // decide fails where a sale at the counter would ask a question.
-func (l *OrderLine) decide(b *dealer.Batch) error {
+func (l *OrderLine) decide(b *planning.Batch) error {
 	for _, w := range b.Warnings {
-		if !w.Routine && w.Code != dealer.PaymentMismatch { // payments include tax
+		if !w.Routine && w.Code != planning.PaymentMismatch { // payments include tax
 			return w.Err()
 		}
 	}
@@ -370,20 +374,20 @@ var causes = map[ledger.Reason]summary.Code{
 }
 
 // blocked returns the refusal to expect for a sale or return.
-func blocked(p *dealer.Plan) error {
-	reason := dealer.Blocked(p.Line.View, p.Use())
+func blocked(p *planning.Plan) error {
+	reason := records.Blocked(p.Goods.View, p.Use())
 	cause, ok := causes[reason]
 	if !ok {
 		return nil
 	}
 	text := telling.Clause(summary.Concern{Code: cause})
-	if p.Line.IsReported() {
+	if p.Goods.IsReported() {
 		text += "; if it has turned up, report it found and import the file again"
 	}
-	return dealer.NewRefusal(&client.Refused{Reason: reason, Message: text}, dealer.ItemBlocked, p.Line.Title()+" is "+text)
+	return business.NewRefusal(&client.Refused{Reason: reason, Message: text}, business.ItemBlocked, p.Goods.Title()+" is "+text)
 }
 
-func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*dealer.Plan, error) {
+func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step orderStep) (*planning.Plan, error) {
 	sale := retail.Sale{Customer: from.Customer, Address: from.Address, Invoice: from.Order, Country: from.Country, Number: from.SKU}
 	var err error
 	if sale.Day, err = retail.ParseDay(from.Day); err != nil {
@@ -406,13 +410,13 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 			sale.Payments = append(sale.Payments, book.Payment{At: at, Means: p.Means, Amount: money.New(part(p.Cents), from.Currency)})
 		}
 	}
-	p, err := s.retail.PlanSale(ctx, dealer.Target{Item: step.lot.item}, sale)
-	if err != nil || p.Fetched() == nil {
+	p, err := s.retail.PlanSale(ctx, stock.Target{Item: step.lot.item}, sale)
+	if err != nil || p.Record() == nil {
 		return p, err
 	}
 	// The piece may have been sold for this very order, by hand or on a computer whose book has not arrived.
 	sales, err := s.book.TradesOf(p.Item, book.CustomerSales)
-	for _, e := range p.Fetched().History {
+	for _, e := range p.Record().History {
 		release, _ := e.Event.Body.(*custodyv1.Release)
 		explained := slices.ContainsFunc(sales, func(t book.Trade) bool {
 			return t.Event == e.Event.ID && (t.Invoice != "" || format.ISODay(t.At) < from.Day && !t.Price.IsZero())
@@ -422,8 +426,8 @@ func (s *Service) planOrderSale(ctx context.Context, from orderfile.Line, step o
 			if _, voided, _ := s.book.Sale(e.Event.ID); voided {
 				continue
 			}
-			return nil, fault.New(dealer.SoldBefore, "",
-				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Line.Label, on)
+			return nil, fault.New(business.SoldBefore, "",
+				"a sale of %s without an invoice number was recorded on %s, and may be this one", p.Goods.Label, on)
 		}
 	}
 	return p, err

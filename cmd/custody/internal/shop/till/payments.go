@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -259,9 +260,9 @@ func (m *orderMatcher) planPayments(l *OrderLine, missing tenders, sales []*orde
 			left -= cents
 			pieces -= uint64(sale.count)
 			requests = append(requests, retail.PaymentRequest{
-				Item: sale.item, Sale: sale.event.String(), Key: dealer.RequestKey{ID: id, Digest: id},
+				Item: sale.item, Sale: sale.event.String(), Key: planning.RequestKey{ID: id, Digest: id},
 				Payment:  book.Payment{At: at, Means: t.Means, Amount: money.New(cents, l.from.Currency)},
-				Accepted: []fault.Code{dealer.PaymentMismatch}, // payments include tax
+				Accepted: []fault.Code{planning.PaymentMismatch}, // payments include tax
 			})
 		}
 	}
@@ -274,7 +275,7 @@ func (l *OrderLine) commitPayments(ctx context.Context, s *Service, action *book
 	reminders := map[string]string{} // the last of each day has its whole amount
 	for _, r := range l.payments {
 		r.Action = action
-		_, err := s.retail.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*dealer.Result, error) {
+		_, err := s.retail.ChangePayments(ctx, r, func(r retail.PaymentRequest, sales []book.Trade) (*outbox.Result, error) {
 			paid := sales[0]
 			paid.Payments = append(slices.Clip(paid.Payments), r.Payment)
 			reminders[format.ISODay(r.At)] = cmp.Or(s.retail.CashReminder(paid), reminders[format.ISODay(r.At)])

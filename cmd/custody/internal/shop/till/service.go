@@ -9,12 +9,12 @@ import (
 
 // Service imports orders.
 type Service struct {
-	core   *dealer.Service
+	core   *dealer.Core
 	book   *book.Book
 	retail *retail.Service
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, retail *retail.Service) *Service {
+func New(core *dealer.Core, retail *retail.Service) *Service {
 	return &Service{core: core, book: core.Book, retail: retail}
 }

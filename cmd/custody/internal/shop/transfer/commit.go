@@ -8,7 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -22,7 +24,7 @@ const (
 	eventOverheadBytes = 500
 )
 
-func sizeOf(plans []*dealer.Plan) (total int) {
+func sizeOf(plans []*planning.Plan) (total int) {
 	for _, p := range plans {
 		total += proto.Size(p.Body()) + eventOverheadBytes
 	}
@@ -32,7 +34,7 @@ func sizeOf(plans []*dealer.Plan) (total int) {
 // update is the events of a registration, or of news on matched goods.
 type update struct {
 	*match
-	plans []*dealer.Plan
+	plans []*planning.Plan
 	bytes int
 	alone bool // another update may be about the same piece
 	// retry plans the news for the item as a whole, after a later owner has changed its lines. refused is then noted.
@@ -60,13 +62,13 @@ func (s *Service) Commit(ctx context.Context, p *Purchase, skipRefused bool) err
 	registering, filing := ctx, ctx
 	if p.Count(ToRegister) > 0 { // news is undone as an answer is
 		var registration *book.Action
-		registering, registration = s.core.BeginAction(ctx, book.ImportAction, "a supplier's declaration")
+		registering, registration = s.core.Planner.BeginAction(ctx, book.ImportAction, "a supplier's declaration")
 		if slices.ContainsFunc(p.updates, func(u *update) bool { return u.own != nil }) {
 			registration.Incomplete = true
 		}
-		filing, _ = dealer.NewAction(ctx)
+		filing, _ = planning.NewAction(ctx)
 	}
-	filing, action := s.core.BeginAction(filing, book.AnswerAction, words.Join(", ", p.Supplier, words.After("invoice ", p.Invoice), "declared on "+p.declaration.ProofDay))
+	filing, action := s.core.Planner.BeginAction(filing, book.AnswerAction, words.Join(", ", p.Supplier, words.After("invoice ", p.Invoice), "declared on "+p.declaration.ProofDay))
 	err := s.book.Update(func(tx *book.Tx) error { // first, so that no hash is on the ledger without its file
 		for _, d := range p.declaration.all() {
 			for _, f := range append([]book.File{d.file()}, p.files...) {
@@ -110,7 +112,7 @@ func (s *Service) prepare(ctx context.Context, p *Purchase) (unlock func() error
 		return nil, err
 	}
 	if signer.Secret == nil {
-		return nil, fault.New(dealer.NoSecret, "", "your key has no secret to recognize imported goods with")
+		return nil, fault.New(planning.NoSecret, "", "your key has no secret to recognize imported goods with")
 	}
 	if unlock, err = s.book.LockImports(ctx, func() {}); err != nil {
 		return nil, err
@@ -133,7 +135,7 @@ func (s *Service) replan(ctx context.Context, p *Purchase, secret []byte) error 
 	}
 	for i, l := range again.Lines {
 		if was := p.Lines[i]; l.Outcome != was.Outcome && (l.Outcome == ToRegister || l.Outcome == Refused) {
-			return fault.New(dealer.StockChanged, "", "your stock has changed since the declaration was compared with it, so nothing was signed")
+			return fault.New(business.StockChanged, "", "your stock has changed since the declaration was compared with it, so nothing was signed")
 		} else if l.Outcome == ToRegister {
 			l.Remarks = was.Remarks
 		}
@@ -161,16 +163,16 @@ func (p *Purchase) groups() (all [][]*update) {
 
 // record records a group. A filing that the ledger refuses keeps no other from being recorded.
 func (s *Service) record(ctx context.Context, group []*update, kept map[*Declaration][]string) error {
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	for _, u := range group {
 		for _, p := range u.plans {
 			p.Change().Kept, plans = kept[u.lines[0].from], append(plans, p)
 		}
 	}
-	var done dealer.Outcome
+	var done outbox.Outcome
 	var err error
 	if len(plans) > 0 {
-		done, err = s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...)})
+		done, err = s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(plans...)})
 	}
 	if refusal, _ := errors.AsType[*client.Refused](err); refusal != nil && strings.HasPrefix(refusal.Field, "attest.") {
 		return s.recordApart(ctx, group, kept, err)

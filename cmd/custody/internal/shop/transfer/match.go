@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -194,11 +194,11 @@ func (r *planner) noteUnplaced() error {
 }
 
 // Warnings returns one for each invoice with such news.
-func (s *Service) Warnings() (warnings []dealer.Warning, _ error) {
+func (s *Service) Warnings() (warnings []business.Warning, _ error) {
 	all, err := book.JSONNotes[unplaced](s.book, unplacedNote)
 	for _, subject := range slices.Sorted(maps.Keys(all)) {
-		from, fromErr := dealer.SupplierOf(s.core, all[subject].Item)
-		warnings = append(warnings, dealer.Warning{Code: UnplacedNews, Message: fmt.Sprintf(
+		from, fromErr := s.core.Lineage.SupplierOf(all[subject].Item)
+		warnings = append(warnings, business.Warning{Code: UnplacedNews, Message: fmt.Sprintf(
 			"A reply (%s) has a stop or warning on the supplier's %s, which may be your %s or other goods of that invoice. Import it again, and say which.",
 			from, words.Some(all[subject].Numbers, 5, "and"), s.core.ItemName(all[subject].Item))})
 		err = cmp.Or(err, fromErr)

@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -37,7 +39,7 @@ const expiryMargin = 24 * time.Hour
 
 // Move is the plan of carrying stock over, and after Commit its result.
 type Move struct {
-	from, to *dealer.Service
+	from, to *dealer.Core
 	profile  string // of to
 
 	size     uint64 // of the old ledger
@@ -58,7 +60,7 @@ type Move struct {
 // unit is a replayed family or a restated item.
 type unit struct {
 	*family
-	steps    []*dealer.Plan
+	steps    []*planning.Plan
 	restated bool
 	reshaped bool // it is restated, and its lines may have moved
 	left     bool
@@ -66,7 +68,7 @@ type unit struct {
 }
 
 // PlanMove compares two profiles of a business, and signs nothing. profile is the name of the new one.
-func PlanMove(ctx context.Context, from, to *dealer.Service, profile string) (*Move, error) {
+func PlanMove(ctx context.Context, from, to *dealer.Core, profile string) (*Move, error) {
 	m := &Move{from: from, to: to, profile: profile, rows: map[ledger.ItemID]*book.Row{}, numbered: map[string]bool{"": true}}
 	if err := m.load(ctx); err != nil {
 		return nil, err
@@ -130,10 +132,10 @@ func (m *Move) checkTarget() error {
 	return err
 }
 
-func checkSettled(s *dealer.Service) error {
-	pending, err := s.PendingRequests()
+func checkSettled(s *dealer.Core) error {
+	pending, err := s.Outbox.PendingRequests()
 	if len(pending) > 0 {
-		return fault.New(dealer.ItemPending, "", "an earlier request is not confirmed yet: %s", pending[0].Title)
+		return fault.New(planning.ItemPending, "", "an earlier request is not confirmed yet: %s", pending[0].Title)
 	}
 	if err != nil || !s.IsSelfKept() {
 		return err
@@ -155,7 +157,7 @@ func (m *Move) isBegun(u *unit) bool {
 }
 
 // remaining returns the steps that are still to be recorded.
-func (m *Move) remaining(units ...*unit) (steps []*dealer.Plan) {
+func (m *Move) remaining(units ...*unit) (steps []*planning.Plan) {
 	for _, u := range units {
 		for _, step := range u.steps {
 			if !u.left && !m.isReplayed(step.Change().Repeats) {
@@ -231,7 +233,7 @@ func (m *Move) obstacle(e *ledger.Event) string {
 }
 
 // repeat returns the step that says what an old event said.
-func (m *Move) repeat(e *ledger.Event) *dealer.Plan {
+func (m *Move) repeat(e *ledger.Event) *planning.Plan {
 	p := newStep(proto.Clone(e.Body.(proto.Message)), e.ID, e.Touches()[0])
 	for _, c := range e.Commitments {
 		switch c.Field { // the rules demand these, even after the book has forgotten a name
@@ -263,8 +265,8 @@ func reference(event ledger.EventID) []byte {
 	return r[:]
 }
 
-func newStep(body proto.Message, repeats ledger.EventID, item ledger.ItemID) *dealer.Plan {
-	p := dealer.NewPlan(body)
+func newStep(body proto.Message, repeats ledger.EventID, item ledger.ItemID) *planning.Plan {
+	p := planning.NewPlan(body)
 	p.SayOf("Carry over", "Carried over", "your stock")
 	p.Item = item
 	p.Change().Repeats = repeats
@@ -286,9 +288,9 @@ func (m *Move) checkNumbers(ctx context.Context) error {
 			}
 		}
 	}
-	found := make([][]dealer.Duplicate, len(rows))
+	found := make([][]records.Duplicate, len(rows))
 	err = meter.Each(ctx, "Checking the report numbers", len(rows), func(ctx context.Context, i int) (err error) {
-		found[i], err = m.to.Duplicates(ctx, ledger.ItemID{}, rows[i].Goods.OutsideIds)
+		found[i], err = m.to.Records.Duplicates(ctx, ledger.ItemID{}, rows[i].Goods.OutsideIds)
 		return err
 	})
 	for i, row := range rows {

@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -37,7 +40,7 @@ func (m *Move) Commit(ctx context.Context) error {
 	if _, err := m.to.Signer(); err != nil { // before the locks: it may wait for a person
 		return err
 	}
-	for _, s := range []*dealer.Service{m.from, m.to} {
+	for _, s := range []*dealer.Core{m.from, m.to} {
 		unlock, err := s.Book.LockImports(ctx, func() {})
 		if err != nil {
 			return err
@@ -85,7 +88,7 @@ func (m *Move) begin(ctx context.Context) error {
 		return err
 	}
 	if head.Size != m.size || len(replays) != len(m.replays) {
-		return fault.New(dealer.StockChanged, "", "your stock has changed since the preview, so nothing was signed")
+		return fault.New(business.StockChanged, "", "your stock has changed since the preview, so nothing was signed")
 	}
 	return m.freeze(m.units...)
 }
@@ -166,7 +169,7 @@ func (m *Move) record(ctx context.Context, units []*unit) error {
 	if len(steps) == 0 {
 		return nil
 	}
-	_, failure := m.to.Execute(ctx, dealer.Operation{Plan: dealer.Planned(dealer.NewReplay(steps, m.newIDs(units)))})
+	_, failure := m.to.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(planning.NewReplay(steps, m.newIDs(units)))})
 	refused, isRefused := errors.AsType[*client.Refused](failure)
 	if failure != nil && (!isRefused || !slices.Contains(ledger.Reasons, refused.Reason) || slices.Contains(ofTheBusiness, refused.Reason)) {
 		return failure
@@ -236,7 +239,7 @@ func (m *Move) keepTags(t book.Translation) error {
 	for id, row := range m.rows {
 		item, found := t.Items[id]
 		if !found && len(t.Restated) > 0 {
-			current, err := m.from.CurrentRows([]*book.Row{row})
+			current, err := m.from.Stock.CurrentRows([]*book.Row{row})
 			if err != nil {
 				return err
 			}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
@@ -27,7 +28,7 @@ func TestMoveKeepsNoteIfOldBookCannotBeRead(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	m := &Move{from: &dealer.Service{Book: from}, to: &dealer.Service{Book: to}}
+	m := &Move{from: &dealer.Core{Business: &business.Business{Book: from}}, to: &dealer.Core{Business: &business.Business{Book: to}}}
 	if err := m.move(t.Context()); err == nil {
 		t.Fatal("the move read a closed book")
 	}

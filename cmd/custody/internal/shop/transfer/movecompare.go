@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -38,9 +39,9 @@ func factsOf(s *summary.Summary) carriedFacts {
 	return f
 }
 
-func readFacts(ctx context.Context, s *dealer.Service, goods []book.Copy) (map[ledger.ItemID]carriedFacts, error) {
+func readFacts(ctx context.Context, s *dealer.Core, goods []book.Copy) (map[ledger.ItemID]carriedFacts, error) {
 	all := map[ledger.ItemID]carriedFacts{}
-	_, err := s.ReadSummaries(ctx, dealer.SummaryQuery{Goods: goods, Found: func(r *proof.Summarized) error {
+	_, err := s.Records.ReadSummaries(ctx, records.SummaryQuery{Goods: goods, Found: func(r *proof.Summarized) error {
 		all[r.Item] = factsOf(r.Summary)
 		return nil
 	}})

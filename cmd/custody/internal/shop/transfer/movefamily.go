@@ -25,7 +25,7 @@ type family struct {
 }
 
 // readFamilies returns the families of the goods that a business owns, oldest first.
-func readFamilies(ctx context.Context, s *dealer.Service, rows map[ledger.ItemID]*book.Row) (all []*family, _ error) {
+func readFamilies(ctx context.Context, s *dealer.Core, rows map[ledger.ItemID]*book.Row) (all []*family, _ error) {
 	deliveries, err := s.Book.Deliveries()
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func readFamilies(ctx context.Context, s *dealer.Service, rows map[ledger.ItemID
 	return all, nil
 }
 
-func isOwned(s *dealer.Service, row *book.Row) bool {
+func isOwned(s *dealer.Core, row *book.Row) bool {
 	return row != nil && row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && s.Owns(row.View)
 }
 

@@ -62,7 +62,7 @@ func accountOf(a *account.Account, p *account.Profile) *account.Account {
 }
 
 // Waiting returns the names of the self-kept profiles whose stock a member has yet to carry over. It starts no node.
-func Waiting(a *account.Account, to *dealer.Service) (names []string) {
+func Waiting(a *account.Account, to *dealer.Core) (names []string) {
 	if a.Profile == nil || a.Discreet || to.IsSelfKept() {
 		return nil
 	}
@@ -86,7 +86,7 @@ func Waiting(a *account.Account, to *dealer.Service) (names []string) {
 
 // Run plans the move from a source's service, has it approved, and commits it. Commands then act for the new profile.
 // The report is valid if the error is nil or has the code Differs.
-func Run(ctx context.Context, a *account.Account, from, to *dealer.Service, approve func(Report) error) (Report, error) {
+func Run(ctx context.Context, a *account.Account, from, to *dealer.Core, approve func(Report) error) (Report, error) {
 	if a.Profile == nil {
 		return Report{}, fault.New(CannotCarry, "", "stock moves only to a business that has joined on this computer")
 	}
@@ -102,7 +102,7 @@ func Run(ctx context.Context, a *account.Account, from, to *dealer.Service, appr
 		return Report{}, err
 	}
 	err = m.Commit(ctx)
-	from.BackUp(ctx) // a restored archive must know that its goods have moved
+	from.Syncer.BackUp(ctx) // a restored archive must know that its goods have moved
 	if home, homeErr := a.Home(); m.done && homeErr == nil {
 		// The goods have moved, even if the comparison afterward failed.
 		useErr := account.UseProfile(home, a.Profile.Name)

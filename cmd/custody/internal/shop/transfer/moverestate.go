@@ -7,7 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -41,7 +42,7 @@ func (m *Move) restate(ctx context.Context, f *family, row *book.Row, reason str
 	var err error
 	switch {
 	case m.isReplayed(first):
-		u.steps = []*dealer.Plan{newStep(&custodyv1.ItemRegister{}, first, item)}
+		u.steps = []*planning.Plan{newStep(&custodyv1.ItemRegister{}, first, item)}
 	case row.View.Lost || row.View.Stolen:
 		err = fault.New(CannotRestate, "", "it is reported missing")
 	case m.version < ledger.RulesVersion4:
@@ -75,8 +76,8 @@ func (m *Move) withParts(item ledger.ItemID) []ledger.ItemID {
 }
 
 // registerAnew returns a registration and the declarations of its past. Their file is the old summary.
-func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*dealer.Plan, error) {
-	old, err := m.from.FreshSummary(ctx, nil, row.ID)
+func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*planning.Plan, error) {
+	old, err := m.from.Records.FreshSummary(ctx, nil, row.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +91,7 @@ func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*dealer.Plan,
 	if len(goods.Omitted) > 0 {
 		m.remarks = append(m.remarks, m.remark(row, "Only your old records keep "+telling.List(goods.Omitted, "and")+"."))
 	}
-	if corrected := dealer.FigureConcern(m.from.Figures(row.ID)); corrected.Changes != nil { // the new record numbers its lines anew
+	if corrected := unrecorded.FigureConcern(m.from.Unrecorded.Figures(row.ID)); corrected.Changes != nil { // the new record numbers its lines anew
 		m.remarks = append(m.remarks, m.remark(row, "It moves as recorded, and your correction may not follow: "+telling.Correction(corrected)+
 			". Look at it after the move, and fix it again if needed."))
 	}
@@ -106,7 +107,7 @@ func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*dealer.Plan,
 		p.Change().Kept = append(p.Change().Kept, f.SHA256)
 	}
 	p.Change().Trade, err = m.purchaseOf(row.ID)
-	steps := []*dealer.Plan{p}
+	steps := []*planning.Plan{p}
 	for i, d := range goods.Documents {
 		d.Item = item[:]
 		d.DocumentSha256 = sum[:]
@@ -128,7 +129,7 @@ func (m *Move) purchaseOf(item ledger.ItemID) (*book.Trade, error) {
 		own[0].At = cmp.Or(own[0].At, time.UnixMilli(0))
 		return &own[0], nil
 	}
-	lot, err := m.from.InheritedPurchase(item)
+	lot, err := m.from.Lineage.InheritedPurchase(item)
 	if lot == nil {
 		return nil, err
 	}

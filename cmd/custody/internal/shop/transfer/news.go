@@ -9,7 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -67,7 +70,7 @@ type newsPlanner struct {
 	newest   map[string]newest
 	filed    map[ledger.ItemID][]book.FiledAnswer
 	archives map[string]bool // the hashes of the declarations that were imported
-	reach    map[ledger.ItemID]*dealer.Reach
+	reach    map[ledger.ItemID]*lineage.Reach
 	amended  map[ledger.ItemID]bool
 	numbers  book.LineNumbers
 	lateNews bool // the nodes pass it on
@@ -90,7 +93,7 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	}
 	var errs [4]error
 	n.newest, errs[0] = book.JSONNotes[newest](r.book, newestNote)
-	n.reach, errs[1] = r.core.ReachOf(items...)
+	n.reach, errs[1] = r.core.Lineage.ReachOf(items...)
 	n.amended, errs[2] = r.book.FixedItems()
 	n.numbers, errs[3] = r.book.LineNumbers()
 	filings, filingsErr := r.book.FiledAnswers()
@@ -104,7 +107,7 @@ func (r *planner) planNews(ctx context.Context, matches []*match) error {
 	for _, f := range files {
 		n.archives[f.SHA256] = strings.HasPrefix(f.Name, keptPrefix)
 	}
-	n.lateNews = r.core.PassesLateNews(ctx, items[0])
+	n.lateNews = r.core.Records.PassesLateNews(ctx, items[0])
 	step := meter.Begin(ctx, "Comparing the declaration with your goods", len(matches))
 	defer step.End()
 	for _, m := range matches {
@@ -173,7 +176,7 @@ func (n *newsPlanner) countSold(ctx context.Context, m *match) {
 		return
 	}
 	if len(sold) > 0 && n.filed[m.own.ID] != nil && !n.core.IsSelfKept() {
-		if w, silenced := n.core.SilencedOn(ctx, m.own.ID); silenced {
+		if w, silenced := n.core.Records.SilencedOn(ctx, m.own.ID); silenced {
 			m.lines[0].remark(w.Message)
 			return
 		}
@@ -187,7 +190,7 @@ func (n *newsPlanner) countSold(ctx context.Context, m *match) {
 func (n *newsPlanner) targets(u *update) ([]*book.Row, error) {
 	others := slices.DeleteFunc(slices.Clone(n.reach[u.own.ID].Lot), func(item ledger.ItemID) bool { return !n.amended[item] })
 	if !n.lateNews {
-		heirs, err := n.core.HeirsOf([]ledger.ItemID{u.own.ID})
+		heirs, err := n.core.Lineage.HeirsOf([]ledger.ItemID{u.own.ID})
 		if others = heirs[u.own.ID]; err != nil {
 			return nil, err
 		}
@@ -214,10 +217,10 @@ func (n *newsPlanner) planOn(ctx context.Context, u *update, row *book.Row, byLi
 		return err
 	}
 	wanted := n.wanted(u.match, row, own)
-	about := dealer.NewPlan(nil)
-	about.Line = &dealer.Line{Label: n.core.RowLabel(row), Row: *row}
+	about := planning.NewPlan(nil)
+	about.Goods = &stock.Item{Label: n.core.RowLabel(row), Row: *row}
 	about.Say("File the supplier declaration about", "Filed the supplier declaration about")
-	var steps []*dealer.Plan
+	var steps []*planning.Plan
 	standing := map[uint32][]*custodyv1.Attest{}
 	for _, f := range filed {
 		switch {
@@ -274,7 +277,7 @@ func (n *newsPlanner) filedOn(ctx context.Context, row *book.Row, wasImported bo
 
 // ownParts leaves out what was added to an item since its delivery.
 func (n *newsPlanner) ownParts(row *book.Row) (own []ownPart, _ error) {
-	summaries, err := n.core.SummariesOf([]*book.Row{row})
+	summaries, err := n.core.Records.SummariesOf([]*book.Row{row})
 	if err != nil {
 		return nil, err
 	}
@@ -363,7 +366,7 @@ func (n *newsPlanner) noteIfGrown(l *Line, row *book.Row, p ownPart, declared, f
 	if len(found) > 0 || !slices.ContainsFunc(declared, func(d *declaredPart) bool { return d.name == inquiry.LabGrown+p.name }) {
 		return
 	}
-	place := dealer.PartPlace{Item: row.ID, Line: n.numbers.Removed(row.ID).Stable(p.line)}
+	place := records.PartPlace{Item: row.ID, Line: n.numbers.Removed(row.ID).Stable(p.line)}
 	n.notes = append(n.notes, book.Note{Kind: book.SupplierSaid, Subject: place.String(), Value: book.SaidGrown})
 	l.remark("The supplier declares the " + p.name + " laboratory-grown, and your record of " + n.core.RowLabel(row) + " does not. Correct it, or have it tested.")
 }

@@ -8,7 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -55,7 +59,7 @@ func (s *Service) Plan(ctx context.Context, d *Declaration, bought origin.Bought
 	p := &Purchase{
 		Supplier: words.OneLine(cmp.Or(bought.Supplier, replied.Supplier, d.Declarant.Name)), Invoice: words.OneLine(bought.Invoice), Day: bought.Day,
 		LedgerName: d.LedgerName, Fingerprint: d.Fingerprint, Signed: d.Signed, IsReply: d.isReply,
-		declaration: d, signs: dealer.Signs(s.core), files: bought.Files, replied: replied, unsynced: syncErr != nil,
+		declaration: d, signs: s.core.Signs(), files: bought.Files, replied: replied, unsynced: syncErr != nil,
 	}
 	if bought.Supplier = p.Supplier; p.Supplier == "" {
 		return nil, fault.New(fault.Missing, "supplier", "the declaration names nobody: expected the supplier's name")
@@ -81,7 +85,7 @@ type planner struct {
 	*Purchase
 	filer       Filer
 	screener    *screen.Screener
-	watch       dealer.Watch
+	watch       stock.Watch
 	name        string                   // the business's own
 	secret      []byte                   // nil while the key is locked
 	numbers     map[string]bool          // the stock numbers that earlier lines got
@@ -101,7 +105,7 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	d := p.declaration
 	r := &planner{Service: s, Purchase: p, name: own.Name, secret: secret, numbers: map[string]bool{}, unmatchedOn: map[string]ledger.ItemID{}}
 	r.screener = screen.NewScreener(policy)
-	r.watch = s.core.WatchOnline(ctx)
+	r.watch = s.core.Stock.WatchOnline(ctx)
 	r.filer = Filer{
 		Acquisition: custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER,
 		Country:     own.Country, Rules: policy, Now: uint64(s.core.Now().UnixMilli()),
@@ -255,7 +259,7 @@ func declaredGoods(item *declaration.Item) *summary.Summary {
 	_, recorded := item.Goods()
 	goods := *item.WithPlaces(recorded).WithAnswers(item.Answers())
 	goods.Concerns = asFindings(goods.Concerns)
-	dealer.ApplyCorrections(&goods, item.Corrections())
+	unrecorded.ApplyCorrections(&goods, item.Corrections())
 	for i, p := range goods.Parts {
 		for n, o := range p.Origins {
 			if disowned := declaration.Disowned(recorded.Parts[i].Origins[n].Countries, o.Countries); len(disowned) > 0 {
@@ -293,7 +297,7 @@ func asFindings(concerns summary.Concerns) summary.Concerns {
 // toldGoods is declaredGoods with the karats and weights that the declarant corrects. It reports whether those are clear.
 func toldGoods(item *declaration.Item) (*summary.Summary, bool) {
 	goods := declaredGoods(item)
-	return goods, dealer.ApplyFigures(goods, item.Figures())
+	return goods, unrecorded.ApplyFigures(goods, item.Figures())
 }
 
 func (r *planner) reference(identity string) []byte {
@@ -374,11 +378,11 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 		return err
 	}
 	body.Reference = r.reference(l.identity) // Commit plans again with the secret
-	p := dealer.NewPlan(body)
-	p.Line = &dealer.Line{Label: l.Stock, Row: book.Row{Copy: dealer.Unregistered(body)}}
+	p := planning.NewPlan(body)
+	p.Goods = &stock.Item{Label: l.Stock, Row: book.Row{Copy: records.Unregistered(body)}}
 	p.Say("Register", "Registered")
 	at, _ := r.supplier.PastDay(r.Day) // Plan has checked it
-	*p.Change() = dealer.Change{
+	*p.Change() = planning.Change{
 		Trade:   &book.Trade{Purchase: true, Name: r.Supplier, Invoice: r.Invoice, At: at},
 		NotedAt: book.Slot{Kind: book.ReceivedItem, Subject: l.identity},
 	}
@@ -387,10 +391,10 @@ func (r *planner) planRegistration(ctx context.Context, l *Line) error {
 		return err
 	}
 	// On the registration itself, the stock number would become the reference.
-	steps[0].Change().Label = dealer.Label{Stock: l.Stock, Name: words.OneLine(item.PlainName())}
+	steps[0].Change().Label = business.Label{Stock: l.Stock, Name: words.OneLine(item.PlainName())}
 	steps[0].Change().NotedAt = slot
 	p.Then(steps...)
-	r.updates = append(r.updates, &update{match: &match{lines: []*Line{l}}, plans: []*dealer.Plan{p}, bytes: sizeOf(append(steps, p))})
+	r.updates = append(r.updates, &update{match: &match{lines: []*Line{l}}, plans: []*planning.Plan{p}, bytes: sizeOf(append(steps, p))})
 	return nil
 }
 
@@ -411,7 +415,7 @@ func (r *planner) checkNumbers(ctx context.Context, l *Line, goods *custodyv1.It
 	if r.shown { // a node answers only so many look-ups a day
 		return nil
 	}
-	duplicates, err := r.core.Duplicates(ctx, ledger.ItemID{}, goods.OutsideIds)
+	duplicates, err := r.core.Records.Duplicates(ctx, ledger.ItemID{}, goods.OutsideIds)
 	for _, d := range duplicates {
 		l.Remarks = append(l.Remarks, d.Text)
 	}
@@ -434,7 +438,7 @@ func (r *planner) chooseStock(l *Line) error {
 }
 
 // filings returns the steps that file documents on an item. The ledger gets the supplier only as a salted hash.
-func (r *planner) filings(p *dealer.Plan, item ledger.ItemID, documents []*custodyv1.Attest, from *Declaration) (steps []*dealer.Plan, _ error) {
+func (r *planner) filings(p *planning.Plan, item ledger.ItemID, documents []*custodyv1.Attest, from *Declaration) (steps []*planning.Plan, _ error) {
 	for _, d := range documents {
 		d.Item = item[:]
 		d.DocumentSha256 = from.sum[:]

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -124,7 +124,7 @@ func (d *Declaration) notices(signs format.Locale, isBuyer bool) []string {
 			"that shows that it is whole, not who made it or that it is true.",
 		"Goods, origins and earlier owners are recorded as the supplier's word. " +
 			"Stops, warnings and sanctioned countries stay with the goods, and such a line cannot be undone.",
-		"News after " + dealer.DayIn(signs, d.ProofDay) + ", such as a theft or a recall, will not reach you. Import a newer declaration to add it.",
+		"News after " + business.DayIn(signs, d.ProofDay) + ", such as a theft or a recall, will not reach you. Import a newer declaration to add it.",
 	}
 	if !d.Signed {
 		all = append(all, "It is unsigned, so anybody could have changed its names and its choice of goods.")
@@ -141,7 +141,7 @@ func (d *Declaration) notices(signs format.Locale, isBuyer bool) []string {
 
 // Title names the supplier and the invoice.
 func (p *Purchase) Title() string {
-	return words.Join(", ", map[bool]string{false: "Declaration of ", true: "Reply of "}[p.IsReply]+p.Supplier, words.After("invoice ", p.Invoice), dealer.DayIn(p.signs, p.Day))
+	return words.Join(", ", map[bool]string{false: "Declaration of ", true: "Reply of "}[p.IsReply]+p.Supplier, words.After("invoice ", p.Invoice), business.DayIn(p.signs, p.Day))
 }
 
 // Count returns the number of lines with an outcome.

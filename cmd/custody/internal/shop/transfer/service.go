@@ -31,12 +31,12 @@ const (
 
 // Service imports declarations.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	supplier *origin.Suppliers
 }
 
 // New returns the feature for a core.
-func New(core *dealer.Service, suppliers *origin.Suppliers) *Service {
+func New(core *dealer.Core, suppliers *origin.Suppliers) *Service {
 	return &Service{core, core.Book, suppliers}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -108,7 +107,7 @@ func (s *Service) describe(a *Action) error {
 		if err != nil {
 			return err
 		}
-		title = words.OneLine(words.Join(", ", sale.Name, dealer.Signs(s.core).Price(sale.Price)))
+		title = words.OneLine(words.Join(", ", sale.Name, s.core.Signs().Price(sale.Price)))
 		a.Undone = voided
 	}
 	if a.Kind == book.ReleaseAction || a.Kind == book.SaleAction && len(a.steps) > 1 { // it can be undone as a shipment too

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -167,18 +168,18 @@ func (r *planner) addRefiled() error {
 }
 
 // withdrawAnswer plans the withdrawal of a supplier's declaration.
-func (r *planner) withdrawAnswer(l *Line, p *dealer.Plan) error {
-	if r.withdrawn[l.step.Event] || slices.ContainsFunc(p.Fetched().History, func(e client.Entry) bool {
+func (r *planner) withdrawAnswer(l *Line, p *planning.Plan) error {
+	if r.withdrawn[l.step.Event] || slices.ContainsFunc(p.Record().History, func(e client.Entry) bool {
 		withdrawal, _ := e.Event.Body.(*custodyv1.AttestWithdraw)
 		return bytes.Equal(withdrawal.GetAttestation(), l.step.Event[:])
 	}) {
 		return nil
 	}
 	withMember := fault.New(WithMember, "", "another member owns some of these goods; tell them before you withdraw the answer")
-	if owner := p.Line.View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !r.soldBefore(l) {
+	if owner := p.Goods.View.GetTitle().GetManagingOwner().GetParty(); len(owner) > 0 && !r.core.IsMe(owner) && !r.soldBefore(l) {
 		return withMember
 	}
-	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
+	if p.Goods.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED {
 		l.Caveat = "The goods were split or worked on. Buyers get a note that the answer was withdrawn, and readers of a proof file a warning."
 	}
 	if r.soldBefore(l) {
@@ -220,7 +221,7 @@ func (r *planner) soldBefore(l *Line) bool {
 
 // loadAnswers reads what withdrawAnswer needs of the book.
 func (r *planner) loadAnswers(items []ledger.ItemID) (err error) {
-	if r.heirs, err = r.core.HeirsOf(items); err != nil {
+	if r.heirs, err = r.core.Lineage.HeirsOf(items); err != nil {
 		return err
 	}
 	filings, err := r.book.FiledAnswers()
@@ -230,12 +231,12 @@ func (r *planner) loadAnswers(items []ledger.ItemID) (err error) {
 		newest[f.Supplier] = f.SHA256
 	}
 	r.withdrawn, r.others = map[ledger.EventID]bool{}, map[ledger.EventID]string{}
-	replaced := map[dealer.PartPlace]bool{}
+	replaced := map[records.PartPlace]bool{}
 	for _, f := range filings {
 		if r.withdrawn[f.Event] = f.Withdrawn; f.Attest.OriginKind == 0 {
 			continue
 		}
-		place := dealer.PartPlace{Item: cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item)), Line: f.Attest.BillLine}
+		place := records.PartPlace{Item: cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item)), Line: f.Attest.BillLine}
 		if replaced[place] {
 			r.others[f.Event] = "The answer that it replaced does not come back. If that one is right, enter or import it again."
 		}

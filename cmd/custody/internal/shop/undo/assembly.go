@@ -7,7 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -18,22 +19,22 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func (r *planner) takeApart(ctx context.Context, l *Line, p *dealer.Plan) error {
-	v := p.Line.View
+func (r *planner) takeApart(ctx context.Context, l *Line, p *planning.Plan) error {
+	v := p.Goods.View
 	if v.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED || len(v.Matter.GetChildren()) == 0 {
 		return nil
 	}
-	reworked := slices.ContainsFunc(p.Fetched().History, func(e client.Entry) bool {
+	reworked := slices.ContainsFunc(p.Record().History, func(e client.Entry) bool {
 		body, _ := e.Event.Body.(*custodyv1.Transform)
 		return body.GetProcess() == custodyv1.Process_PROCESS_REWORK
 	})
 	switch {
-	case p.Line.State != dealer.InStock:
-		return fault.New(UsedSince, "", "it is %s; undo this once it is in your own stock", p.Line.Status)
+	case p.Goods.State != stock.InStock:
+		return fault.New(UsedSince, "", "it is %s; undo this once it is in your own stock", p.Goods.Status)
 	case reworked:
 		return fault.New(UsedSince, "", "it was worked on since; take it apart instead")
 	}
-	if err := r.checkEnd(p.Line); err != nil {
+	if err := r.checkEnd(p.Goods); err != nil {
 		return err
 	}
 	work := workshop.Transformation{Process: custodyv1.Process_PROCESS_DISASSEMBLE, Items: []ledger.ItemID{l.Item}}
@@ -143,7 +144,7 @@ func (r *planner) putBack(ctx context.Context, l *Line, parts []ledger.ItemID, p
 	if len(free) == 0 {
 		return nil
 	}
-	var p *dealer.Plan
+	var p *planning.Plan
 	if l.waits = l.waits || lot.Place != book.Shelf; !l.waits {
 		p, err = r.workshop.PlanPutBack(ctx, l.Item, free[:min(len(free), ledger.ChangeItemsMax-1)])
 	}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -36,7 +38,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 		return err
 	}
 	defer unlock()
-	defer s.core.BackUp(ctx)
+	defer s.core.Syncer.BackUp(ctx)
 	for again := true; again; {
 		open, err := s.replan(ctx, r)
 		if err != nil {
@@ -69,7 +71,7 @@ func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error
 	return s.core.Sync(ctx)
 }
 
-var errChanged = fault.New(dealer.StockChanged, "", "it has changed since this was shown; undo it again")
+var errChanged = fault.New(business.StockChanged, "", "it has changed since this was shown; undo it again")
 
 // replan checks the lines again, since the person may have taken long, and returns those that are left to do.
 func (s *Service) replan(ctx context.Context, r *Reversal) (open []*Line, err error) {
@@ -126,11 +128,11 @@ func (s *Service) record(ctx context.Context, lines []*Line) error {
 
 // recordGroup records lines together. After a refusal it halves them, so that only the line at fault stays.
 func (s *Service) recordGroup(ctx context.Context, lines []*Line) error {
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	for _, l := range lines {
 		plans = append(plans, l.plan)
 	}
-	_, err := s.core.Execute(ctx, dealer.Operation{Plan: dealer.Planned(plans...), Decide: dealer.AcceptAll})
+	_, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(plans...), Decide: outbox.AcceptAll})
 	switch {
 	case err == nil:
 		for _, l := range lines {

@@ -5,7 +5,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
@@ -15,7 +16,7 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 	if l.step.Before == nil {
 		return fault.New(NoReversal, "", "the list changed its description or weight on the ledger; import the right list, or correct the item")
 	}
-	item := dealer.Target{Item: l.Item}
+	item := stock.Target{Item: l.Item}
 	now, err := r.registry.Values(ctx, item)
 	if err != nil {
 		return err
@@ -32,7 +33,7 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 		return nil
 	case err != nil:
 		return err
-	case b.Plans[0].Line.Entry != l.step.Entry:
+	case b.Plans[0].Goods.Entry != l.step.Entry:
 		return fault.New(UsedSince, "", "its record has changed since; correct the item instead")
 	}
 	p := b.Plans[0]
@@ -40,7 +41,7 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 	l.will("correct the record back", p)
 	l.Caveat = "Its history keeps both corrections."
 	for _, w := range b.Warnings {
-		if w.Code != dealer.Irreversible {
+		if w.Code != planning.Irreversible {
 			l.Caveat += " " + w.Message
 		}
 	}

@@ -7,7 +7,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -24,7 +28,7 @@ type planner struct {
 	action    *Action
 	steps     []book.Step // the action's, then those of addRefiled
 	refiled   map[ledger.EventID]bool
-	copies    map[ledger.ItemID]*dealer.Line // with the concerns of the last sync
+	copies    map[ledger.ItemID]*stock.Item // with the concerns of the last sync
 	marks     map[string]string
 	heirs     map[ledger.ItemID][]ledger.ItemID
 	withdrawn map[ledger.EventID]bool
@@ -75,7 +79,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 	for _, l := range lines {
 		registered[l.Item] = registered[l.Item] || l.Was == book.Registered
 	}
-	var plans []*dealer.Plan
+	var plans []*planning.Plan
 	for _, l := range lines {
 		switch {
 		case l.Was == book.Edited && registered[l.Item]: // the purchase goes or stays with the goods
@@ -89,7 +93,7 @@ func (s *Service) plan(ctx context.Context, a *Action) (*Reversal, error) {
 		}
 		reversal.VoidsSales = reversal.VoidsSales || isRelease(l.step) && l.Outcome == ToUndo && l.Text != restoreBook
 	}
-	return reversal, dealer.Operation{}.Approve(s.core, &dealer.Batch{Plans: plans})
+	return reversal, outbox.Operation{}.Approve(s.core.Outbox, &planning.Batch{Plans: plans})
 }
 
 func (r *planner) loadBook(ctx context.Context) (err error) {
@@ -105,10 +109,10 @@ func (r *planner) loadBook(ctx context.Context) (err error) {
 		return r.loadAnswers(items)
 	case book.ImportAction, book.AssemblyAction:
 		rows, rowsErr := r.book.RowsByID(items)
-		plans, err := r.core.PlansFromCopy(ctx, slices.Collect(maps.Keys(rows)))
-		r.copies = map[ledger.ItemID]*dealer.Line{}
+		plans, err := r.core.Planner.PlansFromCopy(ctx, slices.Collect(maps.Keys(rows)))
+		r.copies = map[ledger.ItemID]*stock.Item{}
 		for _, p := range plans {
-			r.copies[p.Item] = p.Line
+			r.copies[p.Item] = p.Goods
 		}
 		return cmp.Or(rowsErr, err)
 	}
@@ -149,7 +153,7 @@ func (r *planner) planLine(ctx context.Context, l *Line, changed bool) (err erro
 
 // planEvent plans the reversal of a step that the ledger has.
 func (r *planner) planEvent(ctx context.Context, l *Line) error {
-	p, err := r.core.StartPlan(ctx, dealer.Target{Item: l.Item})
+	p, err := r.core.StartPlan(ctx, stock.Target{Item: l.Item})
 	switch {
 	case l.Was == book.Registered && r.copies[l.Item] == nil && wire.RefusedFor(err, client.ReasonNotFound):
 		return nil // an import logs a row before it sends it
@@ -167,23 +171,23 @@ func (r *planner) planEvent(ctx context.Context, l *Line) error {
 	if err != nil || l.plan == nil {
 		return err
 	}
-	if reason := dealer.Blocked(p.Line.View, l.plan.Use()); reason != "" {
-		return r.core.Explain(ctx, l.Item, &client.Refused{Reason: reason})
+	if reason := records.Blocked(p.Goods.View, l.plan.Use()); reason != "" {
+		return r.core.Stock.Explain(ctx, l.Item, &client.Refused{Reason: reason})
 	}
 	return l.plan.Obstacle
 }
 
 // checkEnd returns an error unless the record of goods may end: they are the business's alone, and have no concern.
-func (r *planner) checkEnd(l *dealer.Line) error {
+func (r *planner) checkEnd(l *stock.Item) error {
 	copied := r.copies[l.ID]
 	switch {
 	case len(l.View.GetTitle().GetShares()) > 1:
 		return fault.New(WithMember, "", "another member owns a share of it; agree on the correction with them")
 	case copied == nil || copied.Entry != l.Entry:
-		return fault.New(dealer.GoodsNotChecked, "", "the goods have just changed; try again")
+		return fault.New(planning.GoodsNotChecked, "", "the goods have just changed; try again")
 	}
 	err := r.registry.CheckVoid(copied)
-	if fault.CodeOf(err) == dealer.GoodsInDoubt {
+	if fault.CodeOf(err) == planning.GoodsInDoubt {
 		if len(l.View.GetMatter().GetChildren()) > 0 {
 			return fmt.Errorf("%w. Take the piece apart instead, which keeps its history", err)
 		}
@@ -192,15 +196,15 @@ func (r *planner) checkEnd(l *dealer.Line) error {
 	return err
 }
 
-func (r *planner) voidRegistration(l *Line, p *dealer.Plan) error {
-	if p.Line.View.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID {
+func (r *planner) voidRegistration(l *Line, p *planning.Plan) error {
+	if p.Goods.View.Status == custodyv1.ItemStatus_ITEM_STATUS_VOID {
 		return nil
 	}
-	if p.Line.State != dealer.InStock || slices.ContainsFunc(p.Fetched().History, dealer.EndsVoiding) {
+	if p.Goods.State != stock.InStock || slices.ContainsFunc(p.Record().History, records.EndsVoiding) {
 		return fault.New(UsedSince, "", "it was sent, sold, weighed or worked on since, so its record stays; correct the item instead")
 	}
 	purchases, err := r.book.TradesOf(l.Item, book.Purchases)
-	if err := cmp.Or(err, r.checkEnd(p.Line)); err != nil {
+	if err := cmp.Or(err, r.checkEnd(p.Goods)); err != nil {
 		return err
 	}
 	for _, purchase := range purchases {
@@ -226,7 +230,7 @@ func (r *planner) restoreValues(l *Line, changed bool) error {
 	}
 	for _, e := range l.step.Edits {
 		if e.Slot == book.StockSlot(l.Item) {
-			if err := r.core.CheckLabel(l.Item, dealer.Label{Stock: e.Was}); err != nil {
+			if err := r.core.CheckLabel(l.Item, business.Label{Stock: e.Was}); err != nil {
 				return err
 			}
 		}

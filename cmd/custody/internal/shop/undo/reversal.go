@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -53,13 +53,13 @@ type Line struct {
 	Caveat  string         `json:"caveat,omitzero"` // what will not be as before
 
 	step  book.Step
-	mark  string       // the subject of the note that its edits are restored
-	plan  *dealer.Plan // nil if only the book changes, or the line waits
-	notes []book.Note  // to write if there is no plan
-	waits bool         // for other lines
+	mark  string         // the subject of the note that its edits are restored
+	plan  *planning.Plan // nil if only the book changes, or the line waits
+	notes []book.Note    // to write if there is no plan
+	waits bool           // for other lines
 }
 
-func (l *Line) will(text string, p *dealer.Plan) {
+func (l *Line) will(text string, p *planning.Plan) {
 	l.Outcome = ToUndo
 	l.Text = text
 	l.plan = p

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -22,13 +23,13 @@ const looksReturned = "Its history shows a sale and a return, so it looks pre-ow
 func isRelease(step book.Step) bool { return step.Verb == book.Sold || step.Verb == book.Released }
 
 // voidSale reverses a sale, or a memo or return to a non-member.
-func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
+func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error {
 	sale, voided, err := r.book.Sale(l.Event)
 	if err != nil {
 		return err
 	}
 	sale.Event = l.Event // its row may not have arrived from another computer yet
-	text := words.Join(": ", "void the sale", retail.DescribeSale(dealer.Signs(r.core), sale))
+	text := words.Join(": ", "void the sale", retail.DescribeSale(r.core.Signs(), sale))
 	what := "sale"
 	trace := looksReturned
 	if l.Was == book.Released {
@@ -36,7 +37,7 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
 		text = "void the sending"
 		trace = "Its history shows that it left and came back."
 	}
-	history := p.Fetched().History
+	history := p.Record().History
 	at := slices.IndexFunc(history, func(e client.Entry) bool { return e.Event.ID == l.Event })
 	if at < 0 {
 		return fault.New(NoReversal, "", "the ledger does not show this sale; if it was lost and recorded again, void it from your sales")
@@ -60,11 +61,11 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
 		_, ok := e.Event.Body.(*custodyv1.Share)
 		return ok
 	}
-	if p.Line.View.NeverLeftUntilMs == 0 && r.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil ||
+	if p.Goods.View.NeverLeftUntilMs == 0 && r.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil ||
 		slices.ContainsFunc(history, isShare) { // a return would give the business the partners' shares
 		return fault.New(NoReversal, "", "it had left the shop before the sale, or had co-owners; once it is yours, buy it back")
 	}
-	err = r.retail.CheckNeverLeft(ctx, p.Line.View)
+	err = r.retail.CheckNeverLeft(ctx, p.Goods.View)
 	if code := fault.CodeOf(err); code == account.OldRules || code == retail.VoidTooLate {
 		l.Caveat = "The ledger records a return. " + trace + " " + telling.Capital(err.Error()) + "."
 	} else if err != nil {
@@ -78,15 +79,15 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *dealer.Plan) error {
 }
 
 // numberReturned says under which stock number goods come back, unless that is the one that they were sold under.
-func (r *planner) numberReturned(l *Line, p *dealer.Plan) error {
-	if v := p.Line.View; v.Output != nil && v.RegisteredIndex+1 == l.step.Entry && len(v.Matter.GetChildren()) == 0 {
+func (r *planner) numberReturned(l *Line, p *planning.Plan) error {
+	if v := p.Goods.View; v.Output != nil && v.RegisteredIndex+1 == l.step.Entry && len(v.Matter.GetChildren()) == 0 {
 		l.Caveat = words.Join(" ", l.Caveat, "It is back in stock under this number, beside the rest of its lot.")
 	}
-	err := r.core.CheckLabel(l.Item, dealer.Label{Stock: p.Line.Stock})
+	err := r.core.CheckLabel(l.Item, business.Label{Stock: p.Goods.Stock})
 	if fault.CodeOf(err) != fault.Invalid {
 		return err
 	}
-	p.Change().Label.Stock = p.Line.Stock + "-" + r.core.ShortID(l.Item)
+	p.Change().Label.Stock = p.Goods.Stock + "-" + r.core.ShortID(l.Item)
 	l.Caveat = words.Join(" ", l.Caveat, "Other goods have its number, so it becomes "+p.Change().Label.Stock+".")
 	return nil
 }
@@ -106,7 +107,7 @@ func (r *planner) removePayment(l *Line) error {
 	sale, _, err := r.book.Sale(l.Event)
 	for _, p := range sale.Payments {
 		if p.ID == l.step.Payment {
-			l.will(fmt.Sprintf("remove the payment of %s (%s)", dealer.Signs(r.core).Price(p.Amount), p.Means), nil)
+			l.will(fmt.Sprintf("remove the payment of %s (%s)", r.core.Signs().Price(p.Amount), p.Means), nil)
 			l.notes = []book.Note{p.RemovalNote()}
 		}
 	}

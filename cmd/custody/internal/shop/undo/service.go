@@ -12,7 +12,7 @@ import (
 
 // Service lists recent actions, and plans and records their reversal.
 type Service struct {
-	core     *dealer.Service
+	core     *dealer.Core
 	book     *book.Book
 	registry *registry.Service
 	retail   *retail.Service
@@ -20,7 +20,7 @@ type Service struct {
 }
 
 // New returns the service of a business.
-func New(core *dealer.Service, registry *registry.Service, retail *retail.Service, workshop *workshop.Service) *Service {
+func New(core *dealer.Core, registry *registry.Service, retail *retail.Service, workshop *workshop.Service) *Service {
 	return &Service{core, core.Book, registry, retail, workshop}
 }
 

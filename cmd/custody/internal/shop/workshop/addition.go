@@ -6,7 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -14,7 +15,7 @@ import (
 )
 
 // PlanAddition plans adding metal, findings or further stones to a piece.
-func (s *Service) PlanAddition(ctx context.Context, t dealer.Target, with Supplies) (*dealer.Plan, error) {
+func (s *Service) PlanAddition(ctx context.Context, t stock.Target, with Supplies) (*planning.Plan, error) {
 	if len(with.Picks)+len(with.Add) == 0 {
 		return nil, fault.New(fault.Missing, "add", "say what was added")
 	}
@@ -54,7 +55,7 @@ func (j *job) gather(ctx context.Context, with Supplies, basis custodyv1.MassBas
 		if pick.Take == nil && (g.Count > 1 || g.Form == custodyv1.Form_FORM_BULK) {
 			return in, fault.New(fault.Missing, "take", "say how much of %s goes in, such as 1 or 0.3g", g.line.Title())
 		}
-		if g.line.State != j.plan.Line.State {
+		if g.line.State != j.plan.Goods.State {
 			j.resold = append(j.resold, g.line)
 		}
 		if g, err = j.take(g, pick.Take, basis); err != nil {
@@ -84,7 +85,7 @@ func (j *job) setIn(piece *goods, in gathered) error {
 			body.Inputs = append(body.Inputs, g.ref)
 			j.work.In = append(j.work.In, wire.ItemID(g.ref.Item))
 			continue
-		case piece.line.State != dealer.InRepair || g.line.State != dealer.InStock:
+		case piece.line.State != stock.InRepair || g.line.State != stock.InStock:
 			return errOwnersDiffer(piece, g)
 		}
 		lines, err := asLines(g)
@@ -94,7 +95,7 @@ func (j *job) setIn(piece *goods, in gathered) error {
 		firstLine := removed.Stable(uint32(len(piece.Bill) + len(body.Additions) + 1))
 		body.Additions = append(body.Additions, lines...)
 		j.work.Final = book.GivenAway
-		country := j.plan.Line.View.GetTitle().GetManagingOwner().GetOutside().GetCountry()
+		country := j.plan.Goods.View.GetTitle().GetManagingOwner().GetOutside().GetCountry()
 		release := j.record(&custodyv1.Release{Item: g.ref, Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: country})
 		if repair == "" {
 			repair = book.NewRepairWork()

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -25,7 +25,7 @@ type Component struct {
 func IsMetal(m custodyv1.Material) bool { return m == metal }
 
 // Components lists those of one of the pieces of an item whose material fits.
-func (s *Service) Components(piece *dealer.Fetched, fits func(custodyv1.Material) bool) (all []Component) {
+func (s *Service) Components(piece *records.Record, fits func(custodyv1.Material) bool) (all []Component) {
 	for i, line := range BillOfOne(piece.View.GetMatter()) {
 		if fits(line.Material) {
 			all = append(all, Component{Key: fmt.Sprint(i + 1), Name: format.Name(line), line: uint32(i + 1), mass: line.Mass.GetMicrograms()})
@@ -50,9 +50,9 @@ func BillOfOne(m *custodyv1.MatterView) []*custodyv1.BillLine {
 
 // component returns the one that has a key or stock number. An empty key stands for the only one that fits.
 func (j *job) component(field, key string, fits func(custodyv1.Material) bool) (Component, error) {
-	all := j.Components(j.plan.Fetched(), fits)
+	all := j.Components(j.plan.Record(), fits)
 	if len(all) == 0 {
-		return Component{}, fault.New(fault.Invalid, "", "the record of %s lists no %s", j.plan.Line.Title(), field)
+		return Component{}, fault.New(fault.Invalid, "", "the record of %s lists no %s", j.plan.Goods.Title(), field)
 	}
 	var found []Component
 	var choices []string

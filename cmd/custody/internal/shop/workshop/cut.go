@@ -8,7 +8,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -29,7 +31,7 @@ func MayCut(m *custodyv1.MatterView) bool {
 }
 
 // PlanCut plans cutting a length off a spool, which keeps its stock number. The label is for the length.
-func (s *Service) PlanCut(ctx context.Context, t dealer.Target, c Cut, label dealer.Label) (*dealer.Plan, error) {
+func (s *Service) PlanCut(ctx context.Context, t stock.Target, c Cut, label business.Label) (*planning.Plan, error) {
 	j, spool, err := s.startJob(ctx, t)
 	if err := cmp.Or(err, s.core.CheckLabel(ledger.ItemID{}, label)); err != nil {
 		return nil, err
@@ -43,12 +45,12 @@ func (s *Service) PlanCut(ctx context.Context, t dealer.Target, c Cut, label dea
 }
 
 // CutFirst turns the release of a spool into that of a length of it. It returns the length, and a note for the plan.
-func (s *Service) CutFirst(ctx context.Context, release *dealer.Plan, c Cut) (*dealer.Line, string, error) {
+func (s *Service) CutFirst(ctx context.Context, release *planning.Plan, c Cut) (*stock.Item, string, error) {
 	j, spool, err := s.jobOf(ctx, release)
 	if err != nil {
 		return nil, "", err
 	}
-	length, err := j.cut(ctx, spool, c, dealer.Label{})
+	length, err := j.cut(ctx, spool, c, business.Label{})
 	if err != nil {
 		return nil, "", err
 	}
@@ -59,7 +61,7 @@ func (s *Service) CutFirst(ctx context.Context, release *dealer.Plan, c Cut) (*d
 	return length.line, strings.Join(j.notes, " "), nil
 }
 
-func (j *job) cut(ctx context.Context, spool *goods, c Cut, label dealer.Label) (*goods, error) {
+func (j *job) cut(ctx context.Context, spool *goods, c Cut, label business.Label) (*goods, error) {
 	spool, chain, err := j.openSpool(ctx, spool, c.Found)
 	if err != nil {
 		return nil, err
@@ -88,8 +90,8 @@ func (j *job) cut(ctx context.Context, spool *goods, c Cut, label dealer.Label) 
 	if err != nil {
 		return nil, err
 	}
-	kept := outputs[dealer.KeptOutput]
-	taken := outputs[dealer.TakenOutput]
+	kept := outputs[planning.KeptOutput]
+	taken := outputs[planning.TakenOutput]
 	taken.Mass.Basis = basis
 	j.notes = append(j.notes, "Left: "+telling.TagWeight(kept.Mass.Micrograms, metal)+".")
 	rest := labelOfLength(spool, kept, rate, Length{unit: cmp.Or(c.Spool.unit, c.Length.unit)})
@@ -109,12 +111,12 @@ func (j *job) cut(ctx context.Context, spool *goods, c Cut, label dealer.Label) 
 		step := j.rework(spool, &custodyv1.Transform{
 			Filings: []*custodyv1.Filing{{Item: chain.ref, Micrograms: mass}}, Outputs: []*custodyv1.Output{taken},
 		})
-		*step.Change() = dealer.Change{Label: rest, CutOff: mass}
+		*step.Change() = planning.Change{Label: rest, CutOff: mass}
 		return made(step, 0, chain, own), nil
 	}
 	step := j.record(&custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{spool.ref}, Outputs: outputs})
-	*step.Change() = dealer.Change{OfOutput: true, IsRest: true, Label: rest}
-	return made(step, dealer.TakenOutput, spool, own), nil
+	*step.Change() = planning.Change{OfOutput: true, IsRest: true, Label: rest}
+	return made(step, planning.TakenOutput, spool, own), nil
 }
 
 // openSpool returns a spool from which the rules let metal go, and the chain on it. Loose metal is both, and is split.
@@ -138,10 +140,10 @@ func (j *job) openSpool(ctx context.Context, g *goods, found []string) (spool, c
 		if err != nil {
 			return nil, nil, err
 		}
-		*step.Change() = dealer.Change{OfOutput: true, IsRest: true, Continues: j.plan.Item}
+		*step.Change() = planning.Change{OfOutput: true, IsRest: true, Continues: j.plan.Item}
 		chain = made(step, 0, g, g.label)
 		if chain.Form == custodyv1.Form_FORM_PART {
-			*step.Change() = dealer.Change{}
+			*step.Change() = planning.Change{}
 		}
 	}
 	if chain.Form != custodyv1.Form_FORM_PART {
@@ -151,7 +153,7 @@ func (j *job) openSpool(ctx context.Context, g *goods, found []string) (spool, c
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Inputs: []*custodyv1.ItemRef{chain.ref},
 		Outputs: []*custodyv1.Output{{Form: finished, Mass: &custodyv1.Mass{Micrograms: chain.Micrograms, Basis: calculated}}},
 	})
-	*step.Change() = dealer.Change{OfOutput: true, IsRest: true, Continues: j.plan.Item}
+	*step.Change() = planning.Change{OfOutput: true, IsRest: true, Continues: j.plan.Item}
 	return made(step, 0, chain, g.label), chain, nil
 }
 
@@ -173,7 +175,7 @@ func (c Cut) weightPerMeter(spool *goods) uint64 {
 }
 
 // labelOfLength returns the label of a part of a spool, with its own length in place of the spool's.
-func labelOfLength(g *goods, part *custodyv1.Output, rate uint64, length Length) dealer.Label {
+func labelOfLength(g *goods, part *custodyv1.Output, rate uint64, length Length) business.Label {
 	label := g.label
 	label.Price = priceOfPart(label.Price, part, g.MatterView)
 	key := detailKey(label, "length")

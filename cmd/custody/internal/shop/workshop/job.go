@@ -9,7 +9,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -42,11 +45,11 @@ type Supplies struct {
 // job collects the events of one task at the bench, which are recorded together.
 type job struct {
 	*Service
-	plan    *dealer.Plan
-	steps   []*dealer.Plan
-	sources []*dealer.Line // from stock, besides the plan's own item
-	resold  []*dealer.Line // those that enter a customer's piece without their record
-	loose   []*goods       // what the job leaves besides its product
+	plan    *planning.Plan
+	steps   []*planning.Plan
+	sources []*stock.Item // from stock, besides the plan's own item
+	resold  []*stock.Item // those that enter a customer's piece without their record
+	loose   []*goods      // what the job leaves besides its product
 	notes   []string
 	numbers map[string]int // the last part number given, by stock number
 	work    book.Work      // see finishTask
@@ -57,13 +60,13 @@ type job struct {
 type goods struct {
 	*custodyv1.MatterView
 	ref    *custodyv1.ItemRef
-	line   *dealer.Line
-	label  dealer.Label
+	line   *stock.Item
+	label  business.Label
 	sealed string
 }
 
 // startJob starts a job on an item.
-func (s *Service) startJob(ctx context.Context, t dealer.Target) (*job, *goods, error) {
+func (s *Service) startJob(ctx context.Context, t stock.Target) (*job, *goods, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, nil, err
@@ -71,18 +74,18 @@ func (s *Service) startJob(ctx context.Context, t dealer.Target) (*job, *goods, 
 	return s.jobOf(ctx, p)
 }
 
-func (s *Service) jobOf(ctx context.Context, p *dealer.Plan) (*job, *goods, error) {
+func (s *Service) jobOf(ctx context.Context, p *planning.Plan) (*job, *goods, error) {
 	j := &job{Service: s, plan: p, numbers: map[string]int{}}
-	if err := j.checkAtBench(ctx, p.Line); err != nil {
+	if err := j.checkAtBench(ctx, p.Goods); err != nil {
 		return nil, nil, err
 	}
-	g, err := j.goodsOf(p.Line)
+	g, err := j.goodsOf(p.Goods)
 	g.ref = p.Ref()
 	return j, g, err
 }
 
 // startOnPiece starts a job on a piece. Of several equal ones it takes one.
-func (s *Service) startOnPiece(ctx context.Context, t dealer.Target) (*job, *goods, error) {
+func (s *Service) startOnPiece(ctx context.Context, t stock.Target) (*job, *goods, error) {
 	j, piece, err := s.startJob(ctx, t)
 	switch {
 	case err != nil:
@@ -97,17 +100,17 @@ func (s *Service) startOnPiece(ctx context.Context, t dealer.Target) (*job, *goo
 	return j, piece, err
 }
 
-func (j *job) checkAtBench(ctx context.Context, l *dealer.Line) error {
-	if reason := dealer.Blocked(l.View, dealer.Altering); reason != "" {
-		return j.core.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
+func (j *job) checkAtBench(ctx context.Context, l *stock.Item) error {
+	if reason := records.Blocked(l.View, records.Altering); reason != "" {
+		return j.core.Stock.Explain(ctx, l.ID, &client.Refused{Reason: reason, Message: l.Status})
 	}
-	if !l.MayWork() && l.State != dealer.InRepair {
+	if !l.MayWork() && l.State != stock.InRepair {
 		return fault.New(fault.Invalid, "", "%s is neither in your stock nor with you for work: %s", l.Title(), l.Status)
 	}
 	return nil
 }
 
-func (j *job) goodsOf(l *dealer.Line) (*goods, error) {
+func (j *job) goodsOf(l *stock.Item) (*goods, error) {
 	label, labelErr := j.labelOf(l.ID)
 	sealed, err := j.book.Note(book.Sealed, l.ID.String())
 	ref := &custodyv1.ItemRef{Item: l.ID[:], Prev: l.View.Prev}
@@ -116,31 +119,31 @@ func (j *job) goodsOf(l *dealer.Line) (*goods, error) {
 
 // child returns an item that is set in the job's piece.
 func (j *job) child(ctx context.Context, item ledger.ItemID) (*goods, error) {
-	p, err := j.core.StartPlan(ctx, dealer.Target{Item: item})
+	p, err := j.core.StartPlan(ctx, stock.Target{Item: item})
 	if err != nil {
 		return nil, err
 	}
-	p.Line.View.Within = nil
-	if reason := dealer.Blocked(p.Line.View, dealer.Altering); reason != "" {
-		return nil, j.core.Explain(ctx, item, &client.Refused{Reason: reason, Message: p.Line.Status})
+	p.Goods.View.Within = nil
+	if reason := records.Blocked(p.Goods.View, records.Altering); reason != "" {
+		return nil, j.core.Stock.Explain(ctx, item, &client.Refused{Reason: reason, Message: p.Goods.Status})
 	}
-	return j.goodsOf(p.Line)
+	return j.goodsOf(p.Goods)
 }
 
 // source reads further goods from stock.
 func (j *job) source(ctx context.Context, item ledger.ItemID) (*goods, error) {
-	p, err := j.core.StartPlan(ctx, dealer.Target{Item: item})
+	p, err := j.core.StartPlan(ctx, stock.Target{Item: item})
 	if err != nil {
 		return nil, err
 	}
-	if item == j.plan.Item || slices.ContainsFunc(j.sources, func(l *dealer.Line) bool { return l.ID == item }) {
-		return nil, fault.New(dealer.NamedTwice, "", "%s is named twice; name it once, with all that goes in", p.Line.Title())
+	if item == j.plan.Item || slices.ContainsFunc(j.sources, func(l *stock.Item) bool { return l.ID == item }) {
+		return nil, fault.New(business.NamedTwice, "", "%s is named twice; name it once, with all that goes in", p.Goods.Title())
 	}
-	if err := j.checkAtBench(ctx, p.Line); err != nil {
+	if err := j.checkAtBench(ctx, p.Goods); err != nil {
 		return nil, err
 	}
-	j.sources = append(j.sources, p.Line)
-	return j.goodsOf(p.Line)
+	j.sources = append(j.sources, p.Goods)
+	return j.goodsOf(p.Goods)
 }
 
 // startOnPicks starts a job that joins goods of one owner, and returns them whole.
@@ -148,7 +151,7 @@ func (s *Service) startOnPicks(ctx context.Context, picks []Pick) (*job, []*good
 	if len(picks) == 0 {
 		return nil, nil, fault.New(fault.Missing, "", "no item is named; say which goods went in")
 	}
-	j, first, err := s.startJob(ctx, dealer.Target{Item: picks[0].Item})
+	j, first, err := s.startJob(ctx, stock.Target{Item: picks[0].Item})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -171,25 +174,25 @@ func errOwnersDiffer(a, b *goods) error {
 		"sell the one to the other's owner first, or describe it as not from stock", a.line.Label, b.line.Label)
 }
 
-func (j *job) record(body proto.Message) *dealer.Plan {
-	step := dealer.NewPlan(body)
+func (j *job) record(body proto.Message) *planning.Plan {
+	step := planning.NewPlan(body)
 	j.steps = append(j.steps, step)
 	return step
 }
 
 // rework records work on a piece.
-func (j *job) rework(piece *goods, body *custodyv1.Transform) *dealer.Plan {
+func (j *job) rework(piece *goods, body *custodyv1.Transform) *planning.Plan {
 	body.Process = custodyv1.Process_PROCESS_REWORK
 	body.Inputs = slices.Insert(body.Inputs, 0, piece.ref)
 	return j.record(body)
 }
 
 // made returns an output of a step that works on from, and has the book label it.
-func made(step *dealer.Plan, index int, from *goods, label dealer.Label) *goods {
+func made(step *planning.Plan, index int, from *goods, label business.Label) *goods {
 	outputs := step.Body().(*custodyv1.Transform).Outputs
 	o := outputs[index]
 	if step.Change().Labels == nil {
-		step.Change().Labels = make([]dealer.Label, len(outputs))
+		step.Change().Labels = make([]business.Label, len(outputs))
 	}
 	step.Change().Labels[index] = label
 	m := &custodyv1.MatterView{
@@ -201,9 +204,9 @@ func made(step *dealer.Plan, index int, from *goods, label dealer.Label) *goods 
 		m.Bill = billOfSome(from.MatterView, max(o.Count, 1))
 		m.BillIncomplete = from.BillIncomplete
 	}
-	l := &dealer.Line{Label: label.Stock, State: from.line.State}
+	l := &stock.Item{Label: label.Stock, State: from.line.State}
 	view := &custodyv1.ItemView{Matter: m, Output: o}
-	l.Copy = dealer.Unregistered(book.GoodsOf(view))
+	l.Copy = records.Unregistered(book.GoodsOf(view))
 	l.View = view
 	l.Name = label.Name
 	return &goods{MatterView: m, ref: step.Output(index), line: l, label: label, sealed: from.sealed}
@@ -216,12 +219,12 @@ func (j *job) nextNumber(stock string) (number string, err error) {
 }
 
 // finish words the plan, and adds the concerns of the goods.
-func (j *job) finish(ctx context.Context, verb, past, what string, products ...*goods) (*dealer.Plan, error) {
+func (j *job) finish(ctx context.Context, verb, past, what string, products ...*goods) (*planning.Plan, error) {
 	p := j.plan
 	p.SayOf(verb, past, what)
 	if len(j.loose) > 0 {
 		lead := "Into your stock: "
-		if p.Line.State != dealer.InStock {
+		if p.Goods.State != stock.InStock {
 			lead = "Still the owner's, to be handed back: "
 		}
 		j.notes = append(j.notes, lead+titles(j.loose)+".")
@@ -233,17 +236,17 @@ func (j *job) finish(ctx context.Context, verb, past, what string, products ...*
 		p.Products = append(p.Products, wire.ItemID(g.ref.Item))
 	}
 	p.SetSteps(j.steps...)
-	p.SetInputs(p.Line.View)
+	p.SetInputs(p.Goods.View)
 	for _, l := range j.sources {
 		p.SetInputs(append(p.Inputs(), l.View)...)
 	}
-	p.Warn(dealer.ForGood)
-	if err := j.core.CheckGoods(ctx, p, j.sources...); err != nil {
+	p.Warn(planning.ForGood)
+	if err := j.core.Planner.CheckGoods(ctx, p, j.sources...); err != nil {
 		return nil, err
 	}
 	for _, l := range j.resold {
 		if l.IsStopped() {
-			return nil, fault.New(dealer.GoodsStopped, "", "%s has a stop, which a customer's piece would not show; use other goods", l.Title())
+			return nil, fault.New(planning.GoodsStopped, "", "%s has a stop, which a customer's piece would not show; use other goods", l.Title())
 		}
 	}
 	return p, nil
@@ -268,7 +271,7 @@ func (j *job) parseAdditions(ctx context.Context, texts []string) ([]*custodyv1.
 			return nil, fault.New(fault.Invalid, "add", "what is not from stock has no origin; add it to your stock first, with its origin")
 		}
 		if IsOpen(line) {
-			err = j.core.NeedRules(ctx, ledger.RulesVersion3, dealer.UnknownValuesText)
+			err = j.core.NeedRules(ctx, ledger.RulesVersion3, business.UnknownValuesText)
 		}
 		if err != nil {
 			return nil, fault.At("add", err)

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -34,19 +34,19 @@ func (j *job) split(g *goods, part *custodyv1.Portion, basis custodyv1.MassBasis
 		return nil, nil, err
 	}
 	if part.Micrograms != 0 {
-		outputs[dealer.TakenOutput].Mass.Basis = basis
+		outputs[planning.TakenOutput].Mass.Basis = basis
 	}
 	parts, err := j.divide(g, outputs, true)
 	if err != nil {
 		return nil, nil, err
 	}
-	return parts[dealer.KeptOutput], parts[dealer.TakenOutput], nil
+	return parts[planning.KeptOutput], parts[planning.TakenOutput], nil
 }
 
 // divide records a split. With hasRest, the first output keeps the stock number and the tag.
 func (j *job) divide(g *goods, outputs []*custodyv1.Output, hasRest bool) (parts []*goods, err error) {
 	step := j.record(&custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{g.ref}, Outputs: outputs})
-	*step.Change() = dealer.Change{OfOutput: true, IsRest: hasRest, Sealed: g.sealed}
+	*step.Change() = planning.Change{OfOutput: true, IsRest: hasRest, Sealed: g.sealed}
 	for i, o := range outputs {
 		if g.sealed != "" { // discreet grades stay in the book
 			o.Description = wire.SpeciesOnly(o.Description)

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -25,7 +26,7 @@ type Melting struct {
 	Supplies
 	Mass  *custodyv1.Mass // afterwards
 	Found []string        // as for PlanTakingApart, of the first pick
-	Label dealer.Label
+	Label business.Label
 }
 
 // The most that the rules let a melt and, before version 4, a refining lose of a metal.
@@ -35,7 +36,7 @@ const (
 )
 
 // PlanMelting plans a melt, whose alloy and origin follow from what goes in.
-func (s *Service) PlanMelting(ctx context.Context, r Melting) (*dealer.Plan, error) {
+func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, error) {
 	if r.Mass == nil {
 		return nil, fault.New(fault.Missing, "mass", "weigh what came out of the melt")
 	}
@@ -73,7 +74,7 @@ func (s *Service) PlanMelting(ctx context.Context, r Melting) (*dealer.Plan, err
 		j.notes = append(j.notes, "Lost: "+strings.Join(b.lostShown, "; ")+".")
 	}
 	if r.Label.Stock == "" {
-		if r.Label.Stock, err = j.nextNumber(j.plan.Line.Stock); err != nil {
+		if r.Label.Stock, err = j.nextNumber(j.plan.Goods.Stock); err != nil {
 			return nil, err
 		}
 	}
@@ -132,7 +133,7 @@ func (b *transformBuilder) pour(mass *custodyv1.Mass) error {
 }
 
 // checkRefining sets the obstacle if a refining loses more base metal than the rules in force allow.
-func (s *Service) checkRefining(ctx context.Context, p *dealer.Plan, b *transformBuilder) error {
+func (s *Service) checkRefining(ctx context.Context, p *planning.Plan, b *transformBuilder) error {
 	needsVersion4 := func(balance *custodyv1.Balance) bool {
 		in := b.in[slices.IndexFunc(b.in, substance{material: balance.Material, metal: balance.Metal}.same)]
 		return balance.Metal > custodyv1.Metal_METAL_RUTHENIUM && balance.LossMicrograms > in.micrograms*refineLossPercentMax/100
@@ -150,13 +151,13 @@ func (s *Service) checkRefining(ctx context.Context, p *dealer.Plan, b *transfor
 
 // noteSuppliers adds the suppliers of a melt to the notes of its product, which inherits a purchase only from a single
 // input. It returns a sentence that says so, or "".
-func (s *Service) noteSuppliers(label *dealer.Label, inputs []ledger.ItemID, additions int) (string, error) {
+func (s *Service) noteSuppliers(label *business.Label, inputs []ledger.ItemID, additions int) (string, error) {
 	const key = "melted from"
 	inherits := len(inputs)+additions == 1
 	var suppliers []string
 	for _, item := range inputs {
 		own, ownErr := s.labelOf(item)
-		supplier, err := dealer.SupplierOf(s.core, item)
+		supplier, err := s.core.Lineage.SupplierOf(item)
 		if err := cmp.Or(ownErr, err); err != nil {
 			return "", err
 		}

@@ -11,7 +11,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -38,24 +40,24 @@ func ParseTake(text string) (*custodyv1.Portion, error) {
 // PlanTake plans taking a part out of a parcel, some metal or several equal pieces. The ledger makes two new items.
 // In the book the rest keeps the stock number, and both keep grades, name, photo and their share of the price.
 // The label is for the part; by default its number is the parcel's with .1, .2 and so on.
-func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
+func (s *Service) PlanTake(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label business.Label) (*planning.Plan, error) {
 	p, err := s.PlanSplit(ctx, item, part, label)
 	if err != nil {
 		return nil, err
 	}
-	return p, s.core.CheckGoods(ctx, p)
+	return p, s.core.Planner.CheckGoods(ctx, p)
 }
 
 // PlanSplit is PlanTake without the check of the goods, for a split that precedes another event.
-func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label dealer.Label) (*dealer.Plan, error) {
+func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custodyv1.Portion, label business.Label) (*planning.Plan, error) {
 	if err := s.core.CheckLabel(ledger.ItemID{}, label); err != nil {
 		return nil, err
 	}
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
 	if err != nil {
 		return nil, err
 	}
-	outputs, err := parted(p.Line, part)
+	outputs, err := parted(p.Goods, part)
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +72,8 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		}
 	}
 	kept, taken := whole, whole
-	kept.Price = priceOfPart(whole.Price, outputs[dealer.KeptOutput], p.Line.View.Matter)
-	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[dealer.TakenOutput], p.Line.View.Matter))
+	kept.Price = priceOfPart(whole.Price, outputs[planning.KeptOutput], p.Goods.View.Matter)
+	taken.Price = cmp.Or(label.Price, priceOfPart(whole.Price, outputs[planning.TakenOutput], p.Goods.View.Matter))
 	taken.Name = cmp.Or(label.Name, whole.Name)
 	if len(label.Details) > 0 {
 		taken.Details = label.Details
@@ -86,15 +88,15 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 	}
 	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_SPLIT, Inputs: []*custodyv1.ItemRef{p.Ref()}, Outputs: outputs}
 	p.SetBody(body)
-	p.SetInputs(p.Line.View)
+	p.SetInputs(p.Goods.View)
 	p.Outputs = len(outputs)
-	*p.Change() = dealer.Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
-	p.Say("Take "+describePart(outputs[dealer.TakenOutput])+" out of", "Took "+describePart(outputs[dealer.TakenOutput])+" out of")
+	*p.Change() = planning.Change{OfOutput: true, IsRest: true, Label: kept, Taken: taken, Sealed: sealed}
+	p.Say("Take "+describePart(outputs[planning.TakenOutput])+" out of", "Took "+describePart(outputs[planning.TakenOutput])+" out of")
 	if taken.Stock != "" {
 		p.Text += " The part has the number " + taken.Stock + "."
 	}
-	p.Text += " Left: " + describePart(outputs[dealer.KeptOutput]) + "."
-	if m := p.Line.View.Matter; outputs[dealer.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
+	p.Text += " Left: " + describePart(outputs[planning.KeptOutput]) + "."
+	if m := p.Goods.View.Matter; outputs[planning.TakenOutput].Mass.GetBasis() == custodyv1.MassBasis_MASS_BASIS_CALCULATED &&
 		!wire.IsAlike(m) {
 		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
@@ -116,7 +118,7 @@ func describePart(o *custodyv1.Output) string {
 }
 
 // parted returns the rest of goods and the part that is taken out.
-func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
+func parted(l *stock.Item, part *custodyv1.Portion) ([]*custodyv1.Output, error) {
 	m := l.View.Matter
 	invalid := func(problem string, args ...any) ([]*custodyv1.Output, error) {
 		return nil, fault.New(fault.Invalid, "take", "%s "+problem, append([]any{l.Title()}, args...)...)
@@ -143,11 +145,11 @@ func parted(l *dealer.Line, part *custodyv1.Portion) ([]*custodyv1.Output, error
 	kept := outputLike(l, m.Micrograms-mass, custodyv1.MassBasis_MASS_BASIS_CALCULATED, m.Count-count)
 	taken := outputLike(l, mass, basis, cmp.Or(count, m.Count))
 	taken.Composition, kept.Composition = drawMetal(m.Composition, mass)
-	return []*custodyv1.Output{dealer.KeptOutput: kept, dealer.TakenOutput: taken}, nil
+	return []*custodyv1.Output{planning.KeptOutput: kept, planning.TakenOutput: taken}, nil
 }
 
 // outputLike returns goods like those of a line, in another quantity.
-func outputLike(l *dealer.Line, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
+func outputLike(l *stock.Item, micrograms uint64, basis custodyv1.MassBasis, count uint32) *custodyv1.Output {
 	m := l.View.Matter
 	o := &custodyv1.Output{Form: m.Form}
 	if micrograms > 0 {
@@ -180,15 +182,15 @@ func priceOfPart(price money.Price, part *custodyv1.Output, whole *custodyv1.Mat
 	return price.Share(part.Mass.GetMicrograms(), whole.Micrograms)
 }
 
-func (s *Service) labelOf(item ledger.ItemID) (dealer.Label, error) {
+func (s *Service) labelOf(item ledger.ItemID) (business.Label, error) {
 	private, err := s.book.PrivateOf(item)
 	if err != nil {
-		return dealer.Label{}, err
+		return business.Label{}, err
 	}
-	l := dealer.Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
+	l := business.Label{Stock: private.Stock, Name: private.Name, Price: private.Price}
 	if private.Details != "" {
 		if err := json.Unmarshal([]byte(private.Details), &l.Details); err != nil {
-			return dealer.Label{}, err
+			return business.Label{}, err
 		}
 	}
 	l.Picture, _, err = s.book.Picture(item)
@@ -224,9 +226,9 @@ func (s *Service) partNumberAfter(stock string, last int) (number string, n int,
 
 // CostShare returns an item's share, by weight, of what was paid for the goods that it is a part or the rest of.
 // It is "" if the item is all that was bought, or the book cannot tell.
-func (s *Service) CostShare(l *dealer.Line) (string, error) {
-	purchases, purchasesErr := s.core.TradesOf(l.ID, book.Purchases)
-	purchase, inheritedErr := s.core.InheritedPurchase(l.ID)
+func (s *Service) CostShare(l *stock.Item) (string, error) {
+	purchases, purchasesErr := s.core.Lineage.TradesOf(l.ID, book.Purchases)
+	purchase, inheritedErr := s.core.Lineage.InheritedPurchase(l.ID)
 	splits, err := s.book.Splits()
 	if err := cmp.Or(purchasesErr, inheritedErr, err); err != nil {
 		return "", err
@@ -240,7 +242,7 @@ func (s *Service) CostShare(l *dealer.Line) (string, error) {
 	if !slices.Contains(splits.From(purchase.Item), l.ID) { // weight does not divide a cost between stones and metal
 		return "", nil
 	}
-	bought, err := s.core.Item(purchase.Item)
+	bought, err := s.core.Stock.Item(purchase.Item)
 	if err != nil {
 		return "", nil // the book has no copy of it
 	}

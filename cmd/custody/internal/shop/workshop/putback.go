@@ -6,7 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -16,8 +17,8 @@ import (
 
 // PlanPutBack plans returning parts to the rest of the parcel or metal that they were taken out of. The new item keeps
 // the lot's stock number, tag and purchase.
-func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*book.Row) (*dealer.Plan, error) {
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: lot})
+func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*book.Row) (*planning.Plan, error) {
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: lot})
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +28,7 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 		return nil, err
 	}
 	body := &custodyv1.Transform{Process: custodyv1.Process_PROCESS_MERGE, Inputs: []*custodyv1.ItemRef{p.Ref()}}
-	views := []*custodyv1.ItemView{p.Line.View}
+	views := []*custodyv1.ItemView{p.Goods.View}
 	for _, part := range parts {
 		body.Inputs = append(body.Inputs, &custodyv1.ItemRef{Item: part.ID[:], Prev: part.View.Prev})
 		views = append(views, part.View)
@@ -36,7 +37,7 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 			label.Price = money.New(money.AddCents(total, share), label.Price.Currency())
 		}
 	}
-	out := joined(p.Line, views)
+	out := joined(p.Goods, views)
 	if sealed != "" {
 		out.Description = wire.SpeciesOnly(out.Description)
 	}
@@ -44,13 +45,13 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 	p.SetBody(body)
 	p.SetInputs(views...)
 	p.Outputs = 1
-	*p.Change() = dealer.Change{OfOutput: true, IsRest: true, Continues: lot, Label: label, Sealed: sealed}
+	*p.Change() = planning.Change{OfOutput: true, IsRest: true, Continues: lot, Label: label, Sealed: sealed}
 	p.Say("Put parts back into", "Put parts back into")
 	return p, s.core.FitRules(ctx, body)
 }
 
 // joined returns goods like those of a line, in the quantity of all the views.
-func joined(l *dealer.Line, views []*custodyv1.ItemView) *custodyv1.Output {
+func joined(l *stock.Item, views []*custodyv1.ItemView) *custodyv1.Output {
 	var micrograms uint64
 	var count uint32
 	var basis custodyv1.CountBasis

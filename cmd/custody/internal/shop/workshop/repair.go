@@ -3,7 +3,8 @@ package workshop
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -14,11 +15,11 @@ import (
 type Repair struct{ HandBack bool }
 
 // PlanRepair plans the start or end of a repair. A set stone stands for its piece.
-func (s *Service) PlanRepair(ctx context.Context, t dealer.Target, r Repair) (*dealer.Plan, error) {
+func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*planning.Plan, error) {
 	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a repair"); err != nil {
 		return nil, err
 	}
-	if line, _ := s.core.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 {
+	if line, _ := s.core.Stock.Item(t.Item); line != nil && len(line.View.GetWithin()) > 0 {
 		t.Item = wire.ItemID(line.View.Within)
 	}
 	p, err := s.core.StartPlan(ctx, t)
@@ -31,22 +32,22 @@ func (s *Service) PlanRepair(ctx context.Context, t dealer.Target, r Repair) (*d
 	} else {
 		p.Say("Take in", "Took in", "for repair from", s.core.CustomerOf(t.Item))
 	}
-	switch l := p.Line; {
-	case p.Fetched() == nil:
+	switch l := p.Goods; {
+	case p.Record() == nil:
 	case !s.core.SoldToCustomer(l.View), r.HandBack && !l.Repair:
 		p.Refuse(ledger.NotInRepair,
 			fault.New(fault.Invalid, "", "%s is not a customer's piece that you sold and have in for repair: %s.", l.Title(), l.Status))
 	case r.HandBack:
-		s.core.Expect(ctx, p, ledger.NotHolder, dealer.Out, dealer.Waiting)
-		s.core.Expect(ctx, p, ledger.OfferOpen, dealer.Sent)
+		s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Out, stock.Waiting)
+		s.core.Planner.Expect(ctx, p, ledger.OfferOpen, stock.Sent)
 	case l.Repair:
-		s.core.Expect(ctx, p, ledger.ItemNotOutside, dealer.States...)
+		s.core.Planner.Expect(ctx, p, ledger.ItemNotOutside, stock.States...)
 	}
-	if err := s.core.CheckGoods(ctx, p); err != nil {
+	if err := s.core.Planner.CheckGoods(ctx, p); err != nil {
 		return nil, err
 	}
-	if len(p.Line.View.GetStolenNumbers()) > 0 && !r.HandBack {
-		return s.core.FindDuplicates(ctx, p)
+	if len(p.Goods.View.GetStolenNumbers()) > 0 && !r.HandBack {
+		return s.core.Planner.FindDuplicates(ctx, p)
 	}
 	return p, nil
 }

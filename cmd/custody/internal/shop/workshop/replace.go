@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -47,7 +49,7 @@ type Replacement struct {
 }
 
 // PlanReplacement plans replacing stones.
-func (s *Service) PlanReplacement(ctx context.Context, t dealer.Target, r Replacement) (*dealer.Plan, error) {
+func (s *Service) PlanReplacement(ctx context.Context, t stock.Target, r Replacement) (*planning.Plan, error) {
 	if !slices.Contains([]Fate{Kept, Broken, Lost}, r.Old) {
 		return nil, fault.New(fault.Missing, "old", "say what became of the old stone: kept, broken or lost")
 	}
@@ -61,7 +63,7 @@ func (s *Service) PlanReplacement(ctx context.Context, t dealer.Target, r Replac
 		return nil, err
 	}
 	if len(r.Picks) == 1 && r.Picks[0].Take == nil && r.Count != AllStones { // as many go in as come out
-		if lot, _ := s.core.Item(r.Picks[0].Item); lot != nil && lot.Goods.GetCount() > 1 {
+		if lot, _ := s.core.Stock.Item(r.Picks[0].Item); lot != nil && lot.Goods.GetCount() > 1 {
 			r.Picks = []Pick{{lot.ID, &custodyv1.Portion{Count: r.Count}}}
 		}
 	}
@@ -155,7 +157,7 @@ func (j *job) removeFromLine(ctx context.Context, piece *goods, old Component, r
 	switch {
 	case r.Old != Kept:
 		return all, nil
-	case IsOpen(line) && piece.line.State != dealer.InStock:
+	case IsOpen(line) && piece.line.State != stock.InStock:
 		j.notes = append(j.notes, "The old stone is the owner's, and gets no record.")
 		return all, nil
 	case line.Mass == nil && all:
@@ -170,7 +172,7 @@ func (j *job) removeFromLine(ctx context.Context, piece *goods, old Component, r
 	}
 	body.Outputs = []*custodyv1.Output{out}
 	number, err := j.nextNumber(piece.label.Stock)
-	j.loose = append(j.loose, made(step, 0, piece, dealer.Label{Stock: number}))
+	j.loose = append(j.loose, made(step, 0, piece, business.Label{Stock: number}))
 	return all, err
 }
 
@@ -210,7 +212,7 @@ func (j *job) removeSet(ctx context.Context, piece *goods, old Component, r Repl
 		j.rework(piece, &custodyv1.Transform{Inputs: []*custodyv1.ItemRef{rest.ref}})
 	}
 	switch {
-	case r.Old == Kept, r.Old == Broken && piece.line.State != dealer.InStock: // only the owner writes goods off
+	case r.Old == Kept, r.Old == Broken && piece.line.State != stock.InStock: // only the owner writes goods off
 		j.loose = append(j.loose, stones)
 	case r.Old == Broken:
 		j.record(&custodyv1.Incident{Item: stones.ref, Kind: custodyv1.IncidentKind_INCIDENT_KIND_DESTROYED})

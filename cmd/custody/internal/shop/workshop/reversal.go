@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -20,7 +21,7 @@ import (
 var ErrWorkedSince = fault.New(fault.Invalid, "", "the piece or its parts were sold, sent or worked on since; undo that first")
 
 // finishTask is like finish for a task on one item, which goes into the list of actions.
-func (j *job) finishTask(ctx context.Context, verb, past, what string, on *goods, products ...*goods) (*dealer.Plan, error) {
+func (j *job) finishTask(ctx context.Context, verb, past, what string, on *goods, products ...*goods) (*planning.Plan, error) {
 	j.work.Task = verb
 	for _, g := range j.loose {
 		j.work.Out = append(j.work.Out, wire.ItemID(g.ref.Item))
@@ -36,9 +37,9 @@ func (s *Service) removedLines(piece *goods) (book.RemovedLines, error) {
 }
 
 // PlanReversal returns the events and the corrections in the book that undo a task. The plan is nil if there are no events.
-func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.Work) (*dealer.Plan, []book.Note, error) {
+func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.Work) (*planning.Plan, []book.Note, error) {
 	for _, id := range w.Out {
-		if l, err := s.core.Item(id); err != nil || !l.MayWork() && l.State != dealer.InRepair {
+		if l, err := s.core.Stock.Item(id); err != nil || !l.MayWork() && l.State != stock.InRepair {
 			return nil, nil, ErrWorkedSince
 		}
 	}
@@ -46,19 +47,19 @@ func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.W
 		p, err := s.planRejoining(ctx, item, w.Out)
 		return p, nil, err
 	}
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: item})
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: item})
 	if err != nil {
 		return nil, nil, err
 	}
 	j := &job{Service: s, plan: p}
-	piece, err := j.goodsOf(p.Line)
+	piece, err := j.goodsOf(p.Goods)
 	if err != nil {
 		return nil, nil, err
 	}
 	isSet := func(id ledger.ItemID) bool {
 		return slices.ContainsFunc(piece.Children, func(child []byte) bool { return wire.ItemID(child) == id })
 	}
-	if p.Line.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || slices.ContainsFunc(w.In, func(id ledger.ItemID) bool { return !isSet(id) }) {
+	if p.Goods.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || slices.ContainsFunc(w.In, func(id ledger.ItemID) bool { return !isSet(id) }) {
 		return nil, nil, ErrWorkedSince
 	}
 	notes, stones, err := j.takeBackLines(piece, w.Lines)
@@ -68,7 +69,7 @@ func (s *Service) PlanReversal(ctx context.Context, item ledger.ItemID, w book.W
 	if err != nil || len(w.In)+len(w.Out)+len(stones) == 0 {
 		return nil, notes, err
 	}
-	if j.checkAtBench(ctx, p.Line) != nil {
+	if j.checkAtBench(ctx, p.Goods) != nil {
 		return nil, nil, ErrWorkedSince
 	}
 	if err := j.swapBack(ctx, piece, w, stones); err != nil {
@@ -128,7 +129,7 @@ func (j *job) swapBack(ctx context.Context, piece *goods, w book.Work, stones []
 }
 
 // planRejoining makes a piece of its parts again. The new item keeps the stock number, tag and purchase.
-func (s *Service) planRejoining(ctx context.Context, piece ledger.ItemID, parts []ledger.ItemID) (*dealer.Plan, error) {
+func (s *Service) planRejoining(ctx context.Context, piece ledger.ItemID, parts []ledger.ItemID) (*planning.Plan, error) {
 	picks := make([]Pick, len(parts))
 	for i, id := range parts {
 		picks[i].Item = id
@@ -151,6 +152,6 @@ func (s *Service) planRejoining(ctx context.Context, piece ledger.ItemID, parts 
 		out.Mass = nil
 	}
 	step := j.record(body)
-	*step.Change() = dealer.Change{OfOutput: true, IsRest: true, Continues: piece, Label: label}
+	*step.Change() = planning.Change{OfOutput: true, IsRest: true, Continues: piece, Label: label}
 	return j.finish(ctx, "Put together", "Put together", cmp.Or(label.Stock, "the piece"), &goods{ref: step.Output(0)})
 }

@@ -3,7 +3,9 @@ package workshop
 import (
 	"context"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -19,17 +21,17 @@ type Weighing struct {
 }
 
 // PlanReweigh plans a new weight for an item.
-func (s *Service) PlanReweigh(ctx context.Context, t dealer.Target, w Weighing) (*dealer.Plan, error) {
+func (s *Service) PlanReweigh(ctx context.Context, t stock.Target, w Weighing) (*planning.Plan, error) {
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	p.Say("Record a new weight for", "Recorded a new weight for")
 	p.SetBody(&custodyv1.Reweigh{Item: p.Ref(), Mass: w.Mass, Count: w.Count})
-	m := p.Line.View.GetMatter()
+	m := p.Goods.View.GetMatter()
 	if hint := UnitHint(w.Mass, m.GetMicrograms()); hint != "" {
-		what := p.Line.Title() + " is recorded with another weight. " + hint
-		p.Obstacle = &dealer.Refusal{
+		what := p.Goods.Title() + " is recorded with another weight. " + hint
+		p.Obstacle = &business.Refusal{
 			Refused: &client.Refused{Reason: ledger.DifferenceTooLarge, Message: what}, Fault: fault.New(fault.Invalid, "mass", "%s", what),
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -34,12 +35,12 @@ type Run struct {
 	Supplies
 	Country string
 	// Label is that of each piece. Its stock number is the first: R-001 is followed by R-002, and R stands for R-1.
-	Label dealer.Label
+	Label business.Label
 }
 
 // PlanRun plans a production run. Result.Made returns the pieces. A single piece needs no stock number, takes all of a
 // pick without an amount, and has its weights as they are given.
-func (s *Service) PlanRun(ctx context.Context, r Run) (*dealer.Plan, error) {
+func (s *Service) PlanRun(ctx context.Context, r Run) (*planning.Plan, error) {
 	numbers, err := s.runNumbers(r)
 	if err != nil {
 		return nil, err
@@ -86,7 +87,7 @@ func (s *Service) PlanRun(ctx context.Context, r Run) (*dealer.Plan, error) {
 		}
 		step := j.record(body)
 		r.Label.Stock = numbers[n]
-		*step.Change() = dealer.Change{OfOutput: true, Label: r.Label}
+		*step.Change() = planning.Change{OfOutput: true, Label: r.Label}
 		pieces[n] = &goods{ref: step.Output(0)}
 	}
 	parts := telling.List(append(recipe, r.Add...), "and")
@@ -120,12 +121,12 @@ func (s *Service) runNumbers(r Run) (numbers []string, err error) {
 	start, _ := strconv.ParseUint(digits, 10, 64) // 15 digits fit
 	for n := range uint64(r.Count) {
 		number := fmt.Sprintf("%s%0*d", strings.TrimSuffix(first, digits), len(digits), start+n)
-		if err := s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Stock: number}); err != nil {
+		if err := s.core.CheckLabel(ledger.ItemID{}, business.Label{Stock: number}); err != nil {
 			return nil, err
 		}
 		numbers = append(numbers, number)
 	}
-	return numbers, s.core.CheckLabel(ledger.ItemID{}, dealer.Label{Picture: r.Label.Picture})
+	return numbers, s.core.CheckLabel(ledger.ItemID{}, business.Label{Picture: r.Label.Picture})
 }
 
 // portions takes the share of each of so many pieces out of a lot.
@@ -169,7 +170,7 @@ func portionOf(lot *goods, take *custodyv1.Portion, pieces uint32) (*custodyv1.P
 	if err != nil {
 		return nil, err
 	}
-	one := outputs[dealer.TakenOutput]
+	one := outputs[planning.TakenOutput]
 	each := &custodyv1.Portion{Micrograms: one.Mass.GetMicrograms()}
 	if lot.Count > 1 {
 		each.Count = max(one.Count, 1)
@@ -206,7 +207,7 @@ func (j *job) deal(lot *goods, each *custodyv1.Portion, multiples []uint32) ([]*
 	if hasRest {
 		rest := outputLike(lot.line, mass, calculated, count)
 		rest.Composition = alloy
-		outputs = slices.Insert(outputs, dealer.KeptOutput, rest)
+		outputs = slices.Insert(outputs, planning.KeptOutput, rest)
 	}
 	if len(outputs) == 1 {
 		return []*goods{lot}, nil

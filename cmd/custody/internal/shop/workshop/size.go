@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -35,7 +38,7 @@ type Sizing struct {
 const sizingLossPercentMax = 40
 
 // PlanSizing plans sizing a piece up or down.
-func (s *Service) PlanSizing(ctx context.Context, t dealer.Target, r Sizing) (*dealer.Plan, error) {
+func (s *Service) PlanSizing(ctx context.Context, t stock.Target, r Sizing) (*planning.Plan, error) {
 	if r.Mass != nil && r.Less != nil {
 		return nil, fault.New(fault.Invalid, "less", "give the weight now or the metal taken off, not both")
 	}
@@ -46,8 +49,8 @@ func (s *Service) PlanSizing(ctx context.Context, t dealer.Target, r Sizing) (*d
 	before := len(j.steps)
 	was := j.accountedWeight(piece)
 	var kept int64 // by the book, after an undone sizing
-	for _, f := range j.plan.Line.Figures {
-		kept += dealer.Gain(f.Change)
+	for _, f := range j.plan.Goods.Figures {
+		kept += unrecorded.Gain(f.Change)
 	}
 	if was > 0 {
 		was = uint64(int64(was) + kept)
@@ -99,7 +102,7 @@ func (s *Service) PlanSizing(ctx context.Context, t dealer.Target, r Sizing) (*d
 }
 
 // detailKey returns the name under which a label has a detail, such as an imported list's "Ring Size".
-func detailKey(l dealer.Label, name string) string {
+func detailKey(l business.Label, name string) string {
 	for _, key := range slices.Sorted(maps.Keys(l.Details)) {
 		if slices.Contains([]string{name, "ring " + name, "finger " + name, "chain " + name}, strings.ToLower(key)) {
 			return key
@@ -114,7 +117,7 @@ func (r Sizing) weight(micrograms uint64) string {
 
 // accountedWeight returns the weight from which the rules calculate that of the reworked piece, or 0.
 func (j *job) accountedWeight(piece *goods) (sum uint64) {
-	for _, c := range j.Components(j.plan.Fetched(), func(custodyv1.Material) bool { return true }) {
+	for _, c := range j.Components(j.plan.Record(), func(custodyv1.Material) bool { return true }) {
 		if c.mass == 0 || piece.BillIncomplete {
 			return piece.Micrograms
 		}
@@ -146,10 +149,10 @@ func (r Sizing) loss(was uint64, in gathered) (uint64, error) {
 
 // weighFirstTime gives a piece of unknown weight its gross weight, unless that would hide a loss from a weighed metal.
 func (j *job) weighFirstTime(piece *goods, mass *custodyv1.Mass, hasGrown bool) error {
-	if !hasGrown && slices.ContainsFunc(j.Components(j.plan.Fetched(), IsMetal), func(c Component) bool { return c.mass != 0 }) {
+	if !hasGrown && slices.ContainsFunc(j.Components(j.plan.Record(), IsMetal), func(c Component) bool { return c.mass != 0 }) {
 		return fault.New(fault.Missing, "less", "the record has no earlier weight of the whole piece; give the metal taken off instead")
 	}
-	if piece.line.State != dealer.InStock {
+	if piece.line.State != stock.InStock {
 		return fault.New(fault.Invalid, "mass", "the record has no weight to change, and only the owner can fill one in")
 	}
 	j.record(&custodyv1.Specify{Item: piece.ref, Mass: mass})

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -46,7 +48,7 @@ func lacksFineness(line *custodyv1.BillLine) bool {
 }
 
 // PlanTakingApart plans breaking a piece up into loose goods. found has what its open lines lack, such as "1 3.9g".
-func (s *Service) PlanTakingApart(ctx context.Context, t dealer.Target, found []string) (*dealer.Plan, error) {
+func (s *Service) PlanTakingApart(ctx context.Context, t stock.Target, found []string) (*planning.Plan, error) {
 	j, piece, err := s.startOnPiece(ctx, t)
 	if err != nil {
 		return nil, err
@@ -66,13 +68,13 @@ func (j *job) takeApart(ctx context.Context, piece *goods, found []string) (part
 	for i := 0; i < len(piece.Bill) && err == nil; i++ {
 		var number string
 		number, err = j.nextNumber(piece.label.Stock)
-		parts = append(parts, made(step, i, piece, dealer.Label{Stock: number}))
+		parts = append(parts, made(step, i, piece, business.Label{Stock: number}))
 	}
 	return parts, err
 }
 
 // disassemble records the end of a piece, with an output for each line. It returns the items that were set in it.
-func (j *job) disassemble(ctx context.Context, piece *goods, found []string) (_ *dealer.Plan, children []*goods, _ error) {
+func (j *job) disassemble(ctx context.Context, piece *goods, found []string) (_ *planning.Plan, children []*goods, _ error) {
 	if err := j.completeBill(piece, found); err != nil {
 		return nil, nil, err
 	}
@@ -127,7 +129,7 @@ func (j *job) completeBill(piece *goods, found []string) error {
 func (j *job) fillIn(piece *goods, d *custodyv1.LineDetails) error {
 	line := piece.Bill[d.Line-1]
 	switch {
-	case piece.line.State != dealer.InStock:
+	case piece.line.State != stock.InStock:
 		return errors.New("only the owner can fill in what the record lacks, and the piece is not yours")
 	case d.Count != 0, d.Mass != nil && line.Mass != nil:
 		return errors.New("give only a weight, fineness or nature that the record lacks")

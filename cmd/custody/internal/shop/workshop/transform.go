@@ -9,7 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -35,7 +37,7 @@ type Transformation struct {
 	Country    string // by name or code
 	// Scales says that what does not add up is a difference between scales, not a loss.
 	Scales bool
-	Label  dealer.Label // of the only output
+	Label  business.Label // of the only output
 }
 
 // Filing is metal taken off a part of a piece.
@@ -70,7 +72,7 @@ func (t Transformation) Check() error {
 }
 
 // PlanTransform plans a transformation. The plan's Item is the first input; Result.Made returns the outputs.
-func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.Plan, error) {
+func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*planning.Plan, error) {
 	if len(t.Items) == 0 {
 		return nil, fault.New(fault.Missing, "", "no item is named; say which goods went in")
 	}
@@ -80,7 +82,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 	if part, ok := t.onlyTakes(); ok {
 		return s.PlanTake(ctx, t.Items[0], part, t.Label)
 	}
-	p, err := s.core.StartPlan(ctx, dealer.Target{Item: t.Items[0]})
+	p, err := s.core.StartPlan(ctx, stock.Target{Item: t.Items[0]})
 	if err != nil {
 		return nil, err
 	}
@@ -97,12 +99,12 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 	p.SetBody(b.body)
 	p.SetInputs(b.inputs...)
 	p.SplitFirst(splits...)
-	*p.Change() = dealer.Change{OfOutput: true, Label: t.Label}
+	*p.Change() = planning.Change{OfOutput: true, Label: t.Label}
 	p.Outputs = len(b.body.Outputs)
 	p.Lost = b.lost
 	process := words.Of(t.Process)
 	counts := fmt.Sprintf("%d in, %d out", len(t.Items), p.Outputs)
-	p.Title = "Record work (" + process + ") on " + p.Line.Title()
+	p.Title = "Record work (" + process + ") on " + p.Goods.Title()
 	p.Question = p.Title + ": " + counts + words.After("; lost: ", strings.Join(b.lostShown, "; ")) + "?"
 	p.Text = process + ": " + counts + "."
 	for _, split := range splits {
@@ -122,14 +124,14 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 	if err := s.core.FitRules(ctx, b.body); err != nil {
 		return nil, err
 	}
-	err = s.core.NeedRulesOf(ctx, b.body, dealer.UnknownValuesText)
+	err = s.core.NeedRulesOf(ctx, b.body, business.UnknownValuesText)
 	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
 		err = fault.At("add", err)
 	}
 	if err != nil {
 		return p, err
 	}
-	err = s.core.CheckInputs(ctx, p, t.Items[1:])
+	err = s.core.Planner.CheckInputs(ctx, p, t.Items[1:])
 	warnOfSorting(p, b.body)
 	return p, err
 }
@@ -137,14 +139,14 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*dealer.
 // AnswerLost is the code of the warning that sorted goods keep only the origin that was registered.
 const AnswerLost fault.Code = "answer-lost"
 
-func warnOfSorting(p *dealer.Plan, body *custodyv1.Transform) {
+func warnOfSorting(p *planning.Plan, body *custodyv1.Transform) {
 	sorts := slices.ContainsFunc(body.Outputs, func(o *custodyv1.Output) bool { return len(o.Allocation) > 0 })
-	if !sorts || p.Line.Summary == nil || len(p.Line.Summary.Parts) != 1 {
+	if !sorts || p.Goods.Summary == nil || len(p.Goods.Summary.Parts) != 1 {
 		return
 	}
-	origins := p.Line.Summary.Parts[0].Origins
+	origins := p.Goods.Summary.Parts[0].Origins
 	if len(origins) > 1 && slices.ContainsFunc(origins, func(o summary.Origin) bool { return o.Recorded != nil }) {
-		p.Warn(dealer.Warning{Code: AnswerLost, Routine: true, Message: "Sorted goods lose an origin that came from a supplier's answer " +
+		p.Warn(business.Warning{Code: AnswerLost, Routine: true, Message: "Sorted goods lose an origin that came from a supplier's answer " +
 			"or another document. Afterward, note their supplier and record the answer again."})
 	}
 }
@@ -167,19 +169,19 @@ func (t Transformation) onlyTakes() (*custodyv1.Portion, bool) {
 var onlyQuantity = lazyregexp.New(`^\s*((mass|count)=\S+\s*)+$`)
 
 // planTakes returns the splits that come before a transformation, and the parts that they take out.
-func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*dealer.Plan, map[ledger.ItemID]*custodyv1.Output, error) {
-	var splits []*dealer.Plan
+func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*planning.Plan, map[ledger.ItemID]*custodyv1.Output, error) {
+	var splits []*planning.Plan
 	parts := map[ledger.ItemID]*custodyv1.Output{}
 	for _, item := range t.Items {
 		if t.Take[item] == nil || parts[item] != nil {
 			continue
 		}
-		split, err := s.PlanSplit(ctx, item, t.Take[item], dealer.Label{})
+		split, err := s.PlanSplit(ctx, item, t.Take[item], business.Label{})
 		if err != nil {
 			return nil, nil, err
 		}
 		splits = append(splits, split)
-		parts[item] = split.Body().(*custodyv1.Transform).Outputs[dealer.TakenOutput]
+		parts[item] = split.Body().(*custodyv1.Transform).Outputs[planning.TakenOutput]
 	}
 	return splits, parts, nil
 }
@@ -187,14 +189,14 @@ func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*dealer.Pl
 // LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
 const LinesLost fault.Code = "lines-lost"
 
-func (s *Service) warnOfLostLines(ctx context.Context, p *dealer.Plan, b *transformBuilder) error {
+func (s *Service) warnOfLostLines(ctx context.Context, p *planning.Plan, b *transformBuilder) error {
 	numbers, names := b.lostLines()
 	if len(numbers) == 0 {
 		return nil
 	}
 	// Released scripts, which run on older rules, did not stop here.
 	stops, err := s.core.OnVersion3(ctx)
-	p.Warn(dealer.Warning{
+	p.Warn(business.Warning{
 		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
 		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
 	})

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -94,7 +94,7 @@ func (b *transformBuilder) addInputs(ctx context.Context, items []ledger.ItemID)
 	for i, line := range b.inputs[0].Matter.GetBill() {
 		if isUnweighed(line) {
 			what := fmt.Sprintf("The weight or fineness of line %d is not known, so the piece cannot be taken apart yet.", i+1)
-			return dealer.NewRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
+			return business.NewRefusal(&client.Refused{Reason: ledger.Unweighed, Message: what}, fault.Missing, what)
 		}
 		b.in = addSubstances(b.in, substances(line.Material, line.Mass.GetMicrograms(), line.Composition)...)
 	}
@@ -118,7 +118,7 @@ func (b *transformBuilder) checkWhole(view *custodyv1.ItemView) error {
 		first = "weigh its parts and take it apart"
 	}
 	item := wire.ItemID(view.Item).String()
-	return &dealer.Refusal{
+	return &business.Refusal{
 		Refused: &client.Refused{
 			Reason: ledger.MaterialMismatch, Field: "transform.inputs", Message: "a piece is not cut, melted or refined",
 		},

@@ -9,7 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -41,7 +42,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 	owner, holder := w.prospect, w.holder
 	to := " --to " + holder.dealer.Party().String()
 	const register = "register --carat 1 --nature natural --acquired produced --stock "
-	type warnings []dealer.CodedWarning
+	type warnings []business.CodedWarning
 	var done struct {
 		Shipment string
 		Warnings warnings
@@ -55,7 +56,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		{owner, register + "A", 0, ""},
 		{owner, register + "B --pieces 10", 0, ""},
 		{owner, "transform split B --take 2", 0, ""},
-		{owner, "sell A --price 9EUR --paid cash=10EUR", 0, dealer.PaymentMismatch},
+		{owner, "sell A --price 9EUR --paid cash=10EUR", 0, planning.PaymentMismatch},
 		{owner, "sell A", 2, ""},
 		{owner, register + "C --origin BW --mine " + strings.Repeat("m", 65), 1, ""},
 		{owner, "shipment send B --kind memo --until 5d" + to, 0, shipping.NoPrice},
@@ -82,7 +83,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		var dry struct{ Plan struct{ Warnings warnings } }
 		done.Warnings = nil
 		must(0, cmp.Or(json.Unmarshal([]byte(out.String()), &dry), json.Unmarshal([]byte(signed.stdout), &done)))
-		found := slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == c.warning })
+		found := slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == c.warning })
 		if dry.Plan.Warnings == nil || !slices.Equal(dry.Plan.Warnings, done.Warnings) || c.warning != "" && !found {
 			t.Errorf("%s: warnings %v, then %v; want %q", c.line, dry.Plan.Warnings, done.Warnings, c.warning)
 		}

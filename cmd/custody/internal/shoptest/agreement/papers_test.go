@@ -14,7 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/net/html"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -140,7 +140,7 @@ func (b *company) summaryOf(item ledger.ItemID) (told, recorded *summary.Summary
 	defer s.Close()
 	recorded = must(s.FreshSummary(b.t.Context(), nil, item)).Summary
 	told = new(*recorded)
-	dealer.ApplyCorrections(told, must(s.Item(item)).Concerns.Filter(summary.Concern.Corrects))
+	unrecorded.ApplyCorrections(told, must(s.Item(item)).Concerns.Filter(summary.Concern.Corrects))
 	return told, recorded
 }
 

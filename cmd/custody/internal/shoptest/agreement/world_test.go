@@ -20,7 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -216,7 +216,7 @@ func (b *company) label(all []*goods) {
 	must(0, s.Sync(b.t.Context()))
 	for i, g := range all {
 		g.label = fmt.Sprintf("G-%03d", i)
-		must(0, s.SetLabel(g.item, dealer.Label{Stock: g.label}))
+		must(0, s.SetLabel(g.item, business.Label{Stock: g.label}))
 	}
 }
 

@@ -7,7 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -77,9 +81,9 @@ func (j joiner) imports(s *bt.Shop, content string, choices ...stockimport.Choic
 // stock describes all that a shop owns.
 func (j joiner) stock(s *bt.Shop) string {
 	var all []string
-	for _, l := range bt.Must(s.Fresh().Lines(book.In(book.Shelf, book.Busy))) {
-		text := fmt.Sprintln(l.Stock, l.State, l.Price, l.HasPicture, bt.Must(dealer.SupplierOf(s.Core, l.ID)))
-		for _, p := range bt.Must(s.FreshSummary(j.t.Context(), nil, l.ID)).Summary.Parts {
+	for _, l := range bt.Must(s.Fresh().Stock.Items(book.In(book.Shelf, book.Busy))) {
+		text := fmt.Sprintln(l.Stock, l.State, l.Price, l.HasPicture, bt.Must(s.Lineage.SupplierOf(l.ID)))
+		for _, p := range bt.Must(s.Records.FreshSummary(j.t.Context(), nil, l.ID)).Summary.Parts {
 			for _, o := range p.Origins {
 				text += fmt.Sprintln(" ", o.Kind, o.Countries, o.Micrograms, o.Earlier.Countries)
 			}
@@ -90,13 +94,13 @@ func (j joiner) stock(s *bt.Shop) string {
 	return strings.Join(all, "")
 }
 
-func (j joiner) sendOut(item dealer.Target) {
+func (j joiner) sendOut(item stock.Target) {
 	j.old.Do(j.old.Retail.PlanRelease(j.t.Context(), item, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
 		retail.Sale{Customer: "Example Setters", Country: "US"}))
 }
 
 // retract files an origin for the diamonds of a ring, and withdraws it.
-func (j joiner) retract(ring dealer.Target, expires uint64) {
+func (j joiner) retract(ring stock.Target, expires uint64) {
 	ctx := j.t.Context()
 	d := bt.OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, bt.Castings, "RU")
 	d.Line = 2
@@ -119,14 +123,14 @@ func TestCarryAfterAKill(t *testing.T) {
 			bt.Must(old.Settings.SetLetterhead(book.Business{Address: "1 Example Street"}))
 			j.imports(old, list)
 			rings := old.BuyRings(bt.Castings, "R", 3)
-			j.retract(dealer.Target{Item: rings[0]}, 0)
-			old.Do(old.Retail.PlanSale(ctx, dealer.Target{Item: rings[2]}, bt.Order))
+			j.retract(stock.Target{Item: rings[0]}, 0)
+			old.Do(old.Retail.PlanSale(ctx, stock.Target{Item: rings[2]}, bt.Order))
 			j.sendOut(old.Stone("OUT"))
 			melee, chains := old.Lots(t)
 			old.Do(old.Workshop.PlanTransform(ctx, bt.RingOf(melee, "MADE")))
 			sale := bt.Order
 			sale.Count = 2
-			old.Do(old.Retail.PlanSale(ctx, dealer.Target{Item: chains}, sale))
+			old.Do(old.Retail.PlanSale(ctx, stock.Target{Item: chains}, sale))
 			bt.Must(0, old.Book.Update(func(tx *book.Tx) error {
 				tx.SetPicture(rings[1], []byte("made up"))
 				tx.AddFile(bt.Letter, bt.Castings, rings[1])
@@ -144,27 +148,27 @@ func TestCarryAfterAKill(t *testing.T) {
 			j.carry()
 			bt.WantEqual(t, "stock", j.stock(s), want)
 			bt.WantEqual(t, "address", bt.Must(s.Book.Business()).Address, "1 Example Street")
-			bt.WantEqual(t, "the lot's tag", bt.Must(s.Scanned(parse.TagCode(chains))).View.Matter.Count, 8)
-			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.ResolveItem(ctx, parse.TagCode(rings[1])))))), 1)
+			bt.WantEqual(t, "the lot's tag", bt.Must(s.Stock.Scanned(parse.TagCode(chains))).View.Matter.Count, 8)
+			bt.WantEqual(t, "files", len(bt.Must(s.Book.FilesOf(bt.Must(s.Stock.ResolveItem(ctx, parse.TagCode(rings[1])))))), 1)
 			bt.WantEqual(t, "new rows", j.imports(s, list), 0)
-			bt.WantEqual(t, "old sales", len(bt.Must(old.Trades(book.Sales))), 2)
-			if sales := bt.Must(s.Trades(book.Sales)); len(sales) != 1 || len(sales[0].Payments) != 1 {
+			bt.WantEqual(t, "old sales", len(bt.Must(old.Lineage.Trades(book.Sales))), 2)
+			if sales := bt.Must(s.Lineage.Trades(book.Sales)); len(sales) != 1 || len(sales[0].Payments) != 1 {
 				t.Errorf("the lot's sales: %+v", sales)
 			}
 			s.RecordAnswer(s.PlanTable(request.Set(len(request)-1, "Source", "recycled")))
 			bt.WantText(t, j.stock(s), "RECYCLED")
 
-			_, err := old.Commit(ctx, "", bt.Must(old.Retail.PlanSale(ctx, dealer.Target{Item: rings[1]}, bt.Order)))
-			bt.WantEqual(t, "a sale in the archive", fault.CodeOf(err), dealer.CarriedOver)
+			_, err := old.Commit(ctx, "", bt.Must(old.Retail.PlanSale(ctx, stock.Target{Item: rings[1]}, bt.Order)))
+			bt.WantEqual(t, "a sale in the archive", fault.CodeOf(err), business.CarriedOver)
 			_, err = transfer.PlanMove(ctx, old.Core, j.market.Open(j.market.Dealer()).Core, "other")
-			bt.WantEqual(t, "a second target", fault.CodeOf(err), dealer.CarriedOver)
+			bt.WantEqual(t, "a second target", fault.CodeOf(err), business.CarriedOver)
 		})
 	}
 }
 
 func TestExpiredDocument(t *testing.T) {
 	j := newJoiner(t, ledgertest.OnVersion4)
-	ring := dealer.Target{Item: j.old.BuyRings(bt.Castings, "R", 1)[0]}
+	ring := stock.Target{Item: j.old.BuyRings(bt.Castings, "R", 1)[0]}
 	j.retract(ring, uint64(j.old.Now().Add(time.Hour).UnixMilli()))
 	j.sendOut(ring)
 	want := j.stock(j.old)
@@ -172,7 +176,7 @@ func TestExpiredDocument(t *testing.T) {
 	bt.WantEqual(t, "restated", len(j.carry().Restated), 1)
 	j.carry()
 	bt.WantEqual(t, "stock", j.stock(j.member), want)
-	bt.WantEqual(t, "tag", bt.Must(j.member.Scanned(parse.TagCode(ring.Item))).Stock, "R-1")
+	bt.WantEqual(t, "tag", bt.Must(j.member.Stock.Scanned(parse.TagCode(ring.Item))).Stock, "R-1")
 }
 
 func TestVoidedSale(t *testing.T) {
@@ -189,7 +193,7 @@ func TestVoidedSale(t *testing.T) {
 			}
 			j.old.Stone("W")
 			bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), left)
-			bt.WantEqual(t, "sales", len(bt.Must(j.member.Trades(book.Sales))), 0)
+			bt.WantEqual(t, "sales", len(bt.Must(j.member.Lineage.Trades(book.Sales))), 0)
 			bt.WantEqual(t, "usable in the old profile", j.old.CheckNotCarried(stone.Item) == nil, left == 1)
 		})
 	}
@@ -197,7 +201,7 @@ func TestVoidedSale(t *testing.T) {
 
 func TestNumbersInUse(t *testing.T) {
 	j := newJoiner(t, ledgertest.OnVersion4)
-	number := dealer.ReportNumbers("GIA 2300000017")
+	number := records.ReportNumbers("GIA 2300000017")
 	j.market.Open(j.market.Dealer()).Stone("X", number...)
 	j.old.Stone("A", number...)
 	clash := j.old.Stone("B")
@@ -207,13 +211,13 @@ func TestNumbersInUse(t *testing.T) {
 		t.Errorf("preview: %+v", r)
 	}
 	j.old.Stone("C")
-	bt.WantEqual(t, "an outdated preview", fault.CodeOf(m.Commit(t.Context())), dealer.StockChanged)
+	bt.WantEqual(t, "an outdated preview", fault.CodeOf(m.Commit(t.Context())), business.StockChanged)
 
 	m = j.plan()
 	j.member.Stone("C") // only the ledger notices this one
 	bt.Must(0, m.Commit(t.Context()))
 	bt.WantEqual(t, "left behind", len(m.Report().LeftBehind), 2)
-	bt.Must(0, j.old.SetLabel(clash.Item, dealer.Label{Stock: "B2"}))
+	bt.Must(0, j.old.SetLabel(clash.Item, business.Label{Stock: "B2"}))
 	bt.WantEqual(t, "carried", j.carry().Items, 2)
 }
 
@@ -225,12 +229,12 @@ func TestDeliveries(t *testing.T) {
 	j.old.Do(p, nil)
 	j.old.Do(j.old.Retail.PlanSale(t.Context(), first, bt.Order))
 	bt.WantEqual(t, "carried", j.carry().Items, 1)
-	product := bt.Must(j.member.Book.Deliveries()).Product(bt.Must(j.member.Scanned("D2")).ID)
-	bt.WantEqual(t, "the first delivery", bt.Must(j.member.Item(product)).Place, book.Gone)
+	product := bt.Must(j.member.Book.Deliveries()).Product(bt.Must(j.member.Stock.Scanned("D2")).ID)
+	bt.WantEqual(t, "the first delivery", bt.Must(j.member.Stock.Item(product)).Place, book.Gone)
 }
 
-func (j joiner) item(s *bt.Shop, stock string) dealer.Target {
-	return dealer.Target{Item: bt.Must(s.Fresh().ResolveItem(j.t.Context(), stock))}
+func (j joiner) item(s *bt.Shop, number string) stock.Target {
+	return stock.Target{Item: bt.Must(s.Fresh().Stock.ResolveItem(j.t.Context(), number))}
 }
 
 func TestSoldGoodsStaySold(t *testing.T) {
@@ -238,8 +242,8 @@ func TestSoldGoodsStaySold(t *testing.T) {
 	const chain = "SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Box chain,14K gold,6.0,"
 	j.imports(j.old, list)
 	j.imports(j.old, chain+"1\n")
-	for _, l := range bt.Must(j.old.Fresh().Lines(book.In(book.Shelf))) {
-		j.old.Do(j.old.Retail.PlanSale(t.Context(), dealer.Target{Item: l.ID}, bt.Order))
+	for _, l := range bt.Must(j.old.Fresh().Stock.Items(book.In(book.Shelf))) {
+		j.old.Do(j.old.Retail.PlanSale(t.Context(), stock.Target{Item: l.ID}, bt.Order))
 	}
 	j.old.Stone("KEPT")
 	if first := j.carry().Summary(); first == j.carry().Summary() {
@@ -248,10 +252,10 @@ func TestSoldGoodsStaySold(t *testing.T) {
 	for _, content := range []string{list, chain + "1\n", chain + "1\n\n"} {
 		bt.WantEqual(t, "new rows", j.imports(j.member, content, stockimport.Delivery), 0)
 	}
-	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().Lines(book.In(book.Shelf)))), 1)
+	bt.WantEqual(t, "in stock", len(bt.Must(j.member.Fresh().Stock.Items(book.In(book.Shelf)))), 1)
 
 	j.imports(j.member, chain+"2\n", stockimport.Delivery)
-	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,
+	bt.WantEqual(t, "a further delivery", bt.Must(j.member.Stock.Item(j.item(j.member, "C-1").Item)).View.Registration.Acquisition,
 		custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER)
 }
 
@@ -274,26 +278,26 @@ func TestInvoicesAndMemos(t *testing.T) {
 	old.Do(old.Retail.PlanSale(ctx, old.Stone("D"), sale))
 	j.carry()
 
-	bt.WantEqual(t, "open", bt.Must(s.Shipping.OpenShipments(bt.Must(s.Fresh().Inbox())))[0].ID, memo)
-	orphan := bt.Must(s.Inbox())[:1]
+	bt.WantEqual(t, "open", bt.Must(s.Shipping.OpenShipments(bt.Must(s.Fresh().Stock.Inbox())))[0].ID, memo)
+	orphan := bt.Must(s.Stock.Inbox())[:1]
 	orphan[0].Outgoing = &book.Outgoing{Shipment: "missing"}
 	bt.Must(s.Shipping.OpenShipments(orphan))
 	bt.WantEqual(t, "next invoice", bt.Must(s.Shipping.NextShipmentNumber(shipping.SaleShipment)), "S4")
 	copied := bt.Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0]
 	bt.WantEqual(t, "marked", copied.Copied && copied.Partial && s.SyncedShipment(invoice).Partial, true)
 	var page strings.Builder
-	bt.WantEqual(t, "printing a part", fault.CodeOf(s.Shipping.PrintShipment(&page, invoice, false)), dealer.CarriedOver)
+	bt.WantEqual(t, "printing a part", fault.CodeOf(s.Shipping.PrintShipment(&page, invoice, false)), business.CarriedOver)
 	request := papers.DeclareRequest{Sale: "S2", For: declaration.Customer, Sign: true}
 	_, err := s.Papers.Declare(ctx, request)
-	bt.WantEqual(t, "declaring a part", fault.CodeOf(err), dealer.CarriedOver)
+	bt.WantEqual(t, "declaring a part", fault.CodeOf(err), business.CarriedOver)
 	for _, r := range []papers.DeclareRequest{request, {Sign: true}} {
 		d := bt.Must(old.Papers.Declare(ctx, r))
-		bt.WantEqual(t, "unsigned", fault.CodeOf(d.NotSigned), dealer.CarriedOver)
+		bt.WantEqual(t, "unsigned", fault.CodeOf(d.NotSigned), business.CarriedOver)
 		page.Reset()
 		bt.Must(0, d.Write(&page, declaration.DocumentFile))
 		bt.WantText(t, page.String(), declaration.MovedNotice)
 	}
-	bt.WantText(t, bt.Must(old.Item(melee)).Status, "moved")
+	bt.WantText(t, bt.Must(old.Stock.Item(melee)).Status, "moved")
 
 	lines := s.SyncedShipment(memo).Lines
 	s.CarryOut(s.Shipping.PlanSettlement(ctx, shipping.Settlement{
@@ -313,12 +317,12 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 	sale.Count = 2
 	old.Do(old.Retail.PlanSale(ctx, j.item(old, "C"), sale))
 	b := bt.Must(old.Registry.PlanFix(ctx, j.item(old, "C"), registry.Fix{Values: typedgoods.Values{"1.material": "gold 18k"}, Lot: true}))
-	bt.Must(old.Execute(ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
+	bt.Must(old.Outbox.Execute(ctx, outbox.Operation{Plan: func() (*planning.Batch, error) { return b, nil }, Decide: outbox.AcceptAll}))
 	want := j.stock(old)
 	bt.WantEqual(t, "remarks", len(j.carry().Lines()), 0)
 	bt.WantEqual(t, "stock", j.stock(j.member), want)
-	bt.WantEqual(t, "shape", bt.Must(j.member.Item(j.item(j.member, "M").Item)).Goods.GetDescription().GetShape(), "oval")
-	concerns := bt.Must(j.member.FreshSummary(ctx, nil, j.item(j.member, "C").Item)).Summary.Concerns
+	bt.WantEqual(t, "shape", bt.Must(j.member.Stock.Item(j.item(j.member, "M").Item)).Goods.GetDescription().GetShape(), "oval")
+	concerns := bt.Must(j.member.Records.FreshSummary(ctx, nil, j.item(j.member, "C").Item)).Summary.Concerns
 	bt.WantEqual(t, "upgraded", concerns.Has("upgraded"), true)
 }
 

@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -23,7 +23,7 @@ func TestDocumentThatDiffersFromAnAnswerWarnsButStopsNoScript(t *testing.T) {
 	}))
 	for country, want := range map[string]int{"BW": 0, "RU": 1} {
 		hash := sha256.Sum256([]byte(country))
-		p := Must(s.Documents.PlanDocument(t.Context(), dealer.Target{Item: ring}, origin.Document{
+		p := Must(s.Documents.PlanDocument(t.Context(), stock.Target{Item: ring}, origin.Document{
 			Kind: custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, SHA256: hash[:], Issuer: Castings,
 			Claims: []string{"origin"}, Line: 2, Countries: country,
 		}))

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -44,7 +44,7 @@ func TestOpenPreviewsNeitherBlockNorRegisterTwice(t *testing.T) {
 			t.Fatalf("registered %d: %v", r.Registered, err)
 		}
 	}
-	if _, err := s.Intake.CommitImport(t.Context(), same, stockimport.ImportOptions{}); fault.CodeOf(err) != dealer.StockChanged {
+	if _, err := s.Intake.CommitImport(t.Context(), same, stockimport.ImportOptions{}); fault.CodeOf(err) != business.StockChanged {
 		t.Errorf("outdated preview: %v", err)
 	}
 }

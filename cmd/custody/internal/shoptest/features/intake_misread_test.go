@@ -7,7 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -49,16 +53,16 @@ func (s store) importsMisread(rows ...string) {
 // settles returns how many warnings of each code the step had.
 func (s store) settles(request registry.Misread) map[fault.Code]int {
 	defer s.Fresh()
-	plan := func() (*dealer.Batch, error) { return s.Registry.PlanMisread(s.t.Context(), request) }
+	plan := func() (*planning.Batch, error) { return s.Registry.PlanMisread(s.t.Context(), request) }
 	counts := map[fault.Code]int{}
-	for _, w := range Must(s.Execute(s.t.Context(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})).Warnings {
+	for _, w := range Must(s.Outbox.Execute(s.t.Context(), outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})).Warnings {
 		counts[w.Code]++
 	}
 	return counts
 }
 
 func (s store) isWarnedOfMisreading() bool {
-	return slices.ContainsFunc(Must(s.Fresh().Warnings(s.t.Context())), func(w dealer.Warning) bool { return w.Code == dealer.OriginsMisread })
+	return slices.ContainsFunc(Must(s.Fresh().Warnings(s.t.Context())), func(w business.Warning) bool { return w.Code == unrecorded.OriginsMisread })
 }
 
 func (s store) recordedOrigin(number string) string {
@@ -92,13 +96,13 @@ func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
 	c := s.certificate(sold)
 	WantEqual(t, "India on the certificate", strings.Contains(c.Origin, "India"), false)
 	WantText(t, strings.Join(c.Warnings, " "), "recorded: India", "QR")
-	isToCall := func(n dealer.Notice) bool { return n.ID == sold && n.Kind == dealer.ToCall }
-	WantEqual(t, "customer to call", slices.ContainsFunc(Must(s.Inbox()), isToCall), true)
+	isToCall := func(n stock.Notice) bool { return n.ID == sold && n.Kind == stock.ToCall }
+	WantEqual(t, "customer to call", slices.ContainsFunc(Must(s.Stock.Inbox()), isToCall), true)
 
 	other := s.m.OtherComputer(s.Shop)
 	s.m.SyncBooks(s.Shop, other)
 	WantEqual(t, "corrections on the other computer", len(Must(other.Book.Corrections())), 3)
-	WantEqual(t, "misread on the other computer", len(Must(other.Fresh().Misreadings())), 0)
+	WantEqual(t, "misread on the other computer", len(Must(other.Fresh().Unrecorded.Misreadings())), 0)
 }
 
 func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
@@ -113,7 +117,7 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	item := s.item("C-1")
 	WantEqual(t, "record", s.recordedOrigin("C-1"), "India")
 	WantEqual(t, "concern of the lot's rest", item.Concerns.Has(summary.CorrectedInBook), true)
-	WantEqual(t, "notices", len(Must(s.Inbox())), 0) // this buyer got the correction
+	WantEqual(t, "notices", len(Must(s.Stock.Inbox())), 0) // this buyer got the correction
 	WantEqual(t, "India on the certificate", strings.Contains(s.certificate(sold).Origin, "India"), false)
 
 	product := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products[0]
@@ -133,8 +137,8 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	WantEqual(t, "warnings with and without a link", [2]int{len(product.Warnings), len(unlinked.Warnings)}, [2]int{2, 1})
 }
 
-func (s store) inboxSection(item ledger.ItemID) dealer.Kind {
-	for _, n := range Must(s.Fresh().Inbox()) {
+func (s store) inboxSection(item ledger.ItemID) stock.Kind {
+	for _, n := range Must(s.Fresh().Stock.Inbox()) {
 		if n.ID == item {
 			return n.Kind
 		}
@@ -148,7 +152,7 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 	s.importsMisread("N-1,1", "N-2,1", "N-3,1")
 	buyer := s.m.Trader("North Gems")
 	withdrawn, accepted := s.item("N-1").ID, s.item("N-2").ID
-	s.Do(s.Shipping.PlanOffer(ctx, dealer.Target{Item: withdrawn}, MemoTo(buyer, 30)))
+	s.Do(s.Shipping.PlanOffer(ctx, stock.Target{Item: withdrawn}, MemoTo(buyer, 30)))
 	shipment := s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: accepted})
 
 	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{s.item("N-3").ID}}))
@@ -160,13 +164,13 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 	WantEqual(t, "by itself", fault.CodeOf(err), registry.OriginWaits)
 	WantEqual(t, "kept", len(Must(s.Book.Corrections())), 0)
 
-	s.Do(s.Shipping.PlanWithdrawal(ctx, dealer.Target{Item: withdrawn}))
+	s.Do(s.Shipping.PlanWithdrawal(ctx, stock.Target{Item: withdrawn}))
 	buyer.AcceptAll(shipment)
 	got = s.settles(registry.Misread{})
 	WantEqual(t, "amended, kept, to tell", [3]int{got[registry.OriginAmended], got[registry.KeptInBook], got[registry.TellBuyer]}, [3]int{1, 1, 1})
 	WantEqual(t, "record", s.recordedOrigin("N-1"), "")
-	WantEqual(t, "section of the sold one", s.inboxSection(accepted), dealer.ToCall)
-	Must(0, s.MarkHandled(accepted))
+	WantEqual(t, "section of the sold one", s.inboxSection(accepted), stock.ToCall)
+	Must(0, s.Stock.MarkHandled(accepted))
 	WantEqual(t, "section once told", s.inboxSection(accepted), "")
 }
 
@@ -189,17 +193,17 @@ func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
 	s.settles(registry.Misread{})
 	buyer, item := s.m.Trader("North Gems"), s.item("N-1").ID
 	WantEqual(t, "section in stock", s.inboxSection(item), "")
-	isWarning := func(w dealer.Warning) bool { return w.Concern != nil && w.Concern.Corrects() }
-	offer := Must(s.Shipping.PlanOffer(ctx, dealer.Target{Item: item}, MemoTo(buyer, 30)))
+	isWarning := func(w business.Warning) bool { return w.Concern != nil && w.Concern.Corrects() }
+	offer := Must(s.Shipping.PlanOffer(ctx, stock.Target{Item: item}, MemoTo(buyer, 30)))
 	WantEqual(t, "warned of an offer", slices.ContainsFunc(offer.Warnings, isWarning), true)
 	p := Must(s.Shipping.PlanShipment(ctx, shipping.ShipmentRequest{
 		Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: item}},
 	}))
 	WantEqual(t, "warned of a shipment", slices.ContainsFunc(Must(Planned(p)()).Warnings, isWarning), true)
 	shipment := s.CarryOut(p, nil).Shipment
-	WantEqual(t, "section on offer", s.inboxSection(item), dealer.Contested)
+	WantEqual(t, "section on offer", s.inboxSection(item), stock.Contested)
 	buyer.AcceptAll(shipment)
-	WantEqual(t, "section when sold", s.inboxSection(item), dealer.ToCall)
+	WantEqual(t, "section when sold", s.inboxSection(item), stock.ToCall)
 }
 
 func TestDeclarationDisownsAnOrigin(t *testing.T) {
@@ -235,7 +239,7 @@ func TestDeclarationDisownsAnOrigin(t *testing.T) {
 		p := Must(buyer.Received.Plan(ctx, d, origin.Bought{Supplier: "Example Gems", Invoice: "4411"}))
 		Must(0, buyer.Received.Commit(ctx, p, true))
 		for number, want := range map[string]string{"N-1": " [IN]", "given": "IN []"} {
-			item := Must(buyer.Fresh().ResolveItem(ctx, number))
+			item := Must(buyer.Fresh().Stock.ResolveItem(ctx, number))
 			o := Must(buyer.Client.Summaries(ctx, item))[item].Body.Parts[1].Origins[0]
 			WantEqual(t, "imported and earlier origin of "+number, fmt.Sprint(o.Countries, " ", o.Earlier.Countries), want)
 		}

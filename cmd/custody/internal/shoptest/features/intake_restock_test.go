@@ -12,7 +12,11 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -90,7 +94,7 @@ func (s store) order(receipt, count int) ledger.ItemID {
 
 func (s store) shelf() (text string) {
 	for _, l := range Must(retail.ShelfOf(s.Fresh().Core, "C-1")) {
-		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(dealer.SupplierOf(s.Core, l.ID)), " ",
+		text = words.Join("; ", text, fmt.Sprint(retail.Pieces(l), " ", Must(s.Lineage.SupplierOf(l.ID)), " ",
 			typedgoods.ValuesOf(l.Goods)["1.origin"]))
 	}
 	return text
@@ -114,8 +118,8 @@ func claimed(origin, link string) string {
 	return fmt.Sprint(regexp.MustCompile(`Canada|Peru`).FindAllString(origin, -1), link != "")
 }
 
-func (s store) item(number string) *dealer.Line {
-	return Must(s.Item(Must(s.Fresh().ResolveItem(s.t.Context(), number))))
+func (s store) item(number string) *stock.Item {
+	return Must(s.Stock.Item(Must(s.Fresh().Stock.ResolveItem(s.t.Context(), number))))
 }
 
 func (s store) undo() {
@@ -145,8 +149,8 @@ func TestRestock(t *testing.T) {
 	products := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products
 	WantEqual(t, "web shop", fmt.Sprint(len(products), claimed(products[0].Origin, products[0].Link)), "1[Canada Peru] false")
 
-	south := Must(s.Scanned(parse.TagCode(Must(retail.ShelfOf(s.Core, "C-1"))[1].ID)))
-	scanned := s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: south.ID}, retail.Sale{Count: 1})).Item
+	south := Must(s.Stock.Scanned(parse.TagCode(Must(retail.ShelfOf(s.Core, "C-1"))[1].ID)))
+	scanned := s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: south.ID}, retail.Sale{Count: 1})).Item
 	s.m.SyncBooks(s.Shop, other.Shop)
 	WantEqual(t, "second computer", other.shelf(), "2 North Peru; 3 South Canada")
 	mixed := s.order(2, 3)
@@ -177,7 +181,7 @@ func TestRestock(t *testing.T) {
 		}
 	}
 	_, err := s.Papers.ShareLink(ctx, mixed, s.terms())
-	WantEqual(t, "link", fault.CodeOf(err), dealer.UnknownDelivery)
+	WantEqual(t, "link", fault.CodeOf(err), records.UnknownDelivery)
 	for _, r := range []papers.DeclareRequest{{}, {For: "customer"}} {
 		r.Items = []ledger.ItemID{early, mixed}
 		d := Must(s.Papers.Declare(ctx, r))
@@ -194,7 +198,7 @@ func TestSaleAcrossDeliveriesThatDiffer(t *testing.T) {
 	sale := retail.Sale{Number: "C-1", Count: 3, Price: money.Stored("100 USD")}
 	sold := Must(s.Commit(ctx, "", Must(s.Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale))...))
 	var sales []string
-	for _, trade := range Must(s.Fresh().Trades(book.Sales)) {
+	for _, trade := range Must(s.Fresh().Lineage.Trades(book.Sales)) {
 		sales = append(sales, s.ItemName(trade.Item)+" "+trade.Price.String())
 	}
 	slices.Sort(sales)
@@ -207,9 +211,9 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 	s.imports(chains + "1,North,Peru")
 	first := s.item("C-1").ID
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
-	s.Do(s.Registry.PlanIncident(ctx, dealer.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
+	s.Do(s.Registry.PlanIncident(ctx, stock.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 	p := Must(s.Fresh().Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, retail.Sale{Number: "C-1"}))[0]
-	WantEqual(t, "strict", fault.CodeOf(s.Strict(p.Concerns)), dealer.GoodsStopped)
+	WantEqual(t, "strict", fault.CodeOf(s.Planner.Strict(p.Concerns)), planning.GoodsStopped)
 	WantEqual(t, "warnings", len(s.certificate(s.Do(p, nil).Item).Warnings), 1)
 }
 
@@ -287,7 +291,7 @@ func TestOwnDescriptionNamesTheItem(t *testing.T) {
 	WantEqual(t, "tag", Must(s.Papers.Tags(papers.TagsRequest{}))[0].Name, want)
 	band := s.item("WB-1").ID
 	for name, printed := range map[string]string{"Natural diamond band": "band", "18K band": "band", "Diamond-cut band": "Diamond-cut band"} {
-		Must(0, s.SetLabel(band, dealer.Label{Name: name}))
+		Must(0, s.SetLabel(band, business.Label{Name: name}))
 		WantEqual(t, name, s.certificate(band).Title, printed+", 14K gold")
 	}
 }
@@ -317,7 +321,7 @@ func TestMeltKeepsSuppliers(t *testing.T) {
 	s.imports(chains + "1,North,Peru\nC-2,Chain,14K gold,4,1,South,\n")
 	s.Do(s.Workshop.PlanMelting(t.Context(), workshop.Melting{
 		Supplies: workshop.Supplies{Picks: []workshop.Pick{{Item: s.item("C-1").ID}, {Item: s.item("C-2").ID}}},
-		Mass:     Must(typedgoods.Mass("10g", custodyv1.MassBasis_MASS_BASIS_WEIGHED)), Label: dealer.Label{Stock: "BAR"},
+		Mass:     Must(typedgoods.Mass("10g", custodyv1.MassBasis_MASS_BASIS_WEIGHED)), Label: business.Label{Stock: "BAR"},
 	}))
 	WantEqual(t, "notes", s.item("BAR").Details, `{"melted from":"North; South"}`)
 }
@@ -329,7 +333,7 @@ func TestRowOfAnEarlierVersionIsUnchanged(t *testing.T) {
 	for stock, text := range map[string]string{"P-1": "14K gold ring with garnet or citrine", "": "14K gold band with garnet or citrine"} {
 		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"},
 			"gold 14k", "material=gem species=garnet nature=natural stage=polished"))
-		r.Label = dealer.Label{Stock: stock, Name: "Ring", Details: map[string]string{"Description": text}}
+		r.Label = business.Label{Stock: stock, Name: "Ring", Details: map[string]string{"Description": text}}
 		s.Do(s.Registry.PlanRegistration(t.Context(), r))
 		list += stock + ",Ring," + text + ",1\n"
 	}
@@ -348,15 +352,15 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 			s.imports(chains+second, stockimport.Delivery)
 			warns := func() string {
 				shelf := Must(retail.ShelfOf(s.Fresh().Core, "C-1"))
-				last := dealer.Target{Item: shelf[len(shelf)-1].ID}
-				has := func(p *dealer.Plan, err error) bool {
-					return slices.Contains(dealer.WarningCodes(Must(p, err)), retail.Mixed)
+				last := stock.Target{Item: shelf[len(shelf)-1].ID}
+				has := func(p *planning.Plan, err error) bool {
+					return slices.Contains(planning.WarningCodes(Must(p, err)), retail.Mixed)
 				}
 				return fmt.Sprint(has(s.Shipping.PlanOffer(ctx, last, MemoTo(s.m.Open(s.m.Dealer()), 5))),
 					has(s.Retail.PlanOutgoing(ctx, last, retail.Sale{Purpose: book.ForSale, Customer: "Harbor Jewelers"})))
 			}
 			WantEqual(t, "before a sale", warns(), "false false")
-			Must(s.Execute(ctx, dealer.Operation{Decide: dealer.AcceptAll, Plan: func() (*dealer.Batch, error) {
+			Must(s.Outbox.Execute(ctx, outbox.Operation{Decide: outbox.AcceptAll, Plan: func() (*planning.Batch, error) {
 				return s.Retail.PlanQueuedSale(ledger.ItemID{}, retail.Sale{Number: "C-1", Count: 4})
 			}}))
 			WantEqual(t, second, warns(), fmt.Sprint(want, want))
@@ -373,7 +377,7 @@ func twoNatures(t *testing.T) store {
 	return s
 }
 
-func (s store) planOne(like ledger.ItemID) *dealer.Plan {
+func (s store) planOne(like ledger.ItemID) *planning.Plan {
 	sale := retail.Sale{Number: "C-1", Count: 1, Like: like}
 	return Must(s.Retail.PlanByNumber(s.t.Context(), custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale))[0]
 }
@@ -384,7 +388,7 @@ func TestUndoneDeliveryKeepsDoubt(t *testing.T) {
 	orders := Must(s.Till.PlanOrders(t.Context(), []byte("receipt,date,SKU,quantity,price\n1,2020-02-03,C-1,1,100 USD\n"), orderfile.Options{}))
 	WantEqual(t, "order to check", strings.Contains(orders.Lines[0].Check, "nature"), true)
 	p := s.planOne(ledger.ItemID{})
-	WantEqual(t, "warned", slices.Contains(dealer.WarningCodes(p), retail.Mixed), true)
+	WantEqual(t, "warned", slices.Contains(planning.WarningCodes(p), retail.Mixed), true)
 	sold := s.Do(p, nil).Item
 	title := s.certificate(sold).Title
 	r := Must(s.Undo.Plan(t.Context(), second))
@@ -399,11 +403,11 @@ func TestChosenNatureIsSold(t *testing.T) {
 	grown := Must(retail.ShelfOf(s.Core, "C-1"))[1]
 	sold := s.Do(s.planOne(grown.ID), nil).Item
 	WantEqual(t, "natural pieces", retail.Pieces(Must(retail.ShelfOf(s.Fresh().Core, "C-1"))[0]), 3)
-	facts := fmt.Sprint(certificate.FactsOf(Must(s.Core.FreshSummary(t.Context(), nil, sold)).Summary))
+	facts := fmt.Sprint(certificate.FactsOf(Must(s.Core.Records.FreshSummary(t.Context(), nil, sold)).Summary))
 	WantEqual(t, facts, strings.Contains(facts, "0.50 ctw") && strings.Contains(facts, "Total weight Unknown"), true)
-	found := Must(s.Table(dealer.TableQuery{Query: dealer.Query{Text: "C-1", Past: true}}))
+	found := Must(s.Stock.Table(stock.TableQuery{Query: stock.Query{Text: "C-1", Past: true}}))
 	WantEqual(t, "lines", found.Count, 3)
-	WantEqual(t, "total", fmt.Sprint(found.Prices), fmt.Sprint(Must(s.Table(dealer.TableQuery{})).Prices))
+	WantEqual(t, "total", fmt.Sprint(found.Prices), fmt.Sprint(Must(s.Stock.Table(stock.TableQuery{})).Prices))
 }
 
 func TestPlaceInName(t *testing.T) {
@@ -412,6 +416,6 @@ func TestPlaceInName(t *testing.T) {
 	for number, want := range map[string]bool{"A": true, "B": false} {
 		l := s.item(number)
 		WantEqual(t, "certificate "+number, strings.Contains(s.certificate(l.ID).Title, "Montana"), want)
-		WantEqual(t, "invoice "+number, strings.Contains(dealer.PaperName(s.Core, &l.Row), "Montana"), want)
+		WantEqual(t, "invoice "+number, strings.Contains(stock.PaperName(s.Core.Stock, &l.Row), "Montana"), want)
 	}
 }

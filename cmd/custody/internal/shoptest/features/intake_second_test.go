@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -35,7 +35,7 @@ func chainsCounted(count int) string {
 }
 
 func (s store) chainsInStock() (count uint32) {
-	for _, l := range Must(s.Fresh().Stock(dealer.Query{State: dealer.InStock, Text: "C-1"})).Lines {
+	for _, l := range Must(s.Fresh().Stock.List(stock.Query{State: stock.InStock, Text: "C-1"})).Items {
 		count += retail.Pieces(l)
 	}
 	return count
@@ -159,13 +159,13 @@ func TestShorthandIsFoundAgain(t *testing.T) {
 		"lab-grown": "A-1", "14k white": "A-1", "natural diamond": "B-1", "yellow gold": "B-1", "pendant": "B-1", "sterling": "C-1",
 	} {
 		var got string
-		for _, l := range Must(s.Matching(dealer.Query{Text: text})) {
+		for _, l := range Must(s.Stock.Matching(stock.Query{Text: text})) {
 			got += l.Stock
 		}
 		WantEqual(t, text, got, want)
 	}
 	WantEqual(t, "day", Must(s.Retail.Purchases(retail.SalesQuery{Text: "Makers"}))[0].Day, "2019-11-13")
-	s.Do(s.Retail.PlanSale(t.Context(), dealer.Target{Item: s.item("C-1").ID}, retail.Sale{Count: 120}))
+	s.Do(s.Retail.PlanSale(t.Context(), stock.Target{Item: s.item("C-1").ID}, retail.Sale{Count: 120}))
 	sold := Must(s.Fresh().Retail.Sales(retail.SalesQuery{})).Customers[0].Sales[0].Goods
 	WantEqual(t, sold, strings.Contains(sold, "120 pieces"), true)
 }

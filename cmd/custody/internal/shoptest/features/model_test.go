@@ -10,7 +10,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -34,7 +35,7 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 		other, serial := m.OtherComputer(s), 0
 		next := func(prefix string) string { serial++; return fmt.Sprint(prefix, serial) }
 		someOf := func(form custodyv1.Form) ledger.ItemID {
-			lines := slices.DeleteFunc(Must(s.Fresh().Matching(dealer.Query{State: dealer.InStock})), func(l *dealer.Line) bool {
+			lines := slices.DeleteFunc(Must(s.Fresh().Stock.Matching(stock.Query{State: stock.InStock})), func(l *stock.Item) bool {
 				return form != 0 && l.Goods.Form != form || l.Goods.Form == custodyv1.Form_FORM_COUNTED_PARCEL && l.Goods.Count < 12
 			})
 			if len(lines) == 0 {
@@ -57,14 +58,14 @@ func TestReadModelEqualsAFreshOne(t *testing.T) {
 			"name supplier": func() { buy(someOf(0)) },
 			"rename lot's":  func() { buy(lot) },
 			"label": func() {
-				Must(0, s.SetLabel(someOf(0), dealer.Label{Stock: next("L-"), Name: next("Ring "), Price: money.Stored("5 EUR")}))
+				Must(0, s.SetLabel(someOf(0), business.Label{Stock: next("L-"), Name: next("Ring "), Price: money.Stored("5 EUR")}))
 			},
 			"take": func() {
-				s.Do(s.Workshop.PlanTake(ctx, someOf(custodyv1.Form_FORM_COUNTED_PARCEL), &custodyv1.Portion{Count: 6}, dealer.Label{}))
+				s.Do(s.Workshop.PlanTake(ctx, someOf(custodyv1.Form_FORM_COUNTED_PARCEL), &custodyv1.Portion{Count: 6}, business.Label{}))
 			},
-			"set": func() { s.SetInPiece(dealer.Target{Item: someOf(custodyv1.Form_FORM_SINGLE)}, "gold 18k 4g") },
+			"set": func() { s.SetInPiece(stock.Target{Item: someOf(custodyv1.Form_FORM_SINGLE)}, "gold 18k 4g") },
 			"sell": func() {
-				s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: someOf(custodyv1.Form_FORM_PIECE)}, retail.Sale{Country: "BE"}))
+				s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: someOf(custodyv1.Form_FORM_PIECE)}, retail.Sale{Country: "BE"}))
 			},
 			"receive": func() { s.AcceptAll(seller.Ship(shipping.SaleShipment, s, m.Stones(seller, 2, "100 USD")...)) },
 			"name member": func() {
@@ -123,7 +124,7 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")
 	lot := s.Melee(t, "M").Item
 	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{lot}, origin.Bought{Supplier: "Example Delta", Invoice: "7001"}))
-	whole := Must(s.Stock(dealer.Query{})).Totals
+	whole := Must(s.Stock.List(stock.Query{})).Totals
 	s.Take(t, "M", 50)
 	s.AcceptAll(seller.Ship(shipping.SaleShipment, s, PartOf(m.Melee(seller, false), "2ct/100")))
 	Must(0, s.Book.SetNote(book.PartyName, seller.Book.Party.String(), "Example Vendor"))
@@ -133,14 +134,14 @@ func TestSearchFindsWhatStockShows(t *testing.T) {
 	stone := s.Stone("D")
 	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{stone.Item}, origin.Bought{Supplier: "Example Harbor"}))
 	s.SetInPiece(stone, "gold 18k 4g")
-	melee := Must(s.Fresh().ResolveItem(t.Context(), "M"))
+	melee := Must(s.Fresh().Stock.ResolveItem(t.Context(), "M"))
 	s.Do(s.Workshop.PlanTransform(t.Context(), RingOf(melee, "MADE")))
 	whole.Micrograms -= whole.Micrograms * 5 / 200
 
-	WantEqual(t, "weight bought", Must(s.Fresh().Stock(dealer.Query{Text: "vendor", Past: true})).Totals.Micrograms, 400_000)
+	WantEqual(t, "weight bought", Must(s.Fresh().Stock.List(stock.Query{Text: "vendor", Past: true})).Totals.Micrograms, 400_000)
 	for text, want := range map[string]int{"delta": 3, "7001": 3, "vendor": 1, "namibia": 1, "harbor": 1} {
-		found := Must(s.Fresh().Matching(dealer.Query{Text: text, Past: true}))
-		WantEqual(t, text, len(slices.DeleteFunc(found, func(l *dealer.Line) bool { return l.State != dealer.InStock })), want)
+		found := Must(s.Fresh().Stock.Matching(stock.Query{Text: text, Past: true}))
+		WantEqual(t, text, len(slices.DeleteFunc(found, func(l *stock.Item) bool { return l.State != stock.InStock })), want)
 	}
-	WantEqual(t, "weight of a lot and its parts", Must(s.Stock(dealer.Query{Text: "delta", Past: true})).Totals.Micrograms, whole.Micrograms)
+	WantEqual(t, "weight of a lot and its parts", Must(s.Stock.List(stock.Query{Text: "delta", Past: true})).Totals.Micrograms, whole.Micrograms)
 }

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -213,7 +213,7 @@ func TestNewsBeforeSigningIsNotSignedAway(t *testing.T) {
 
 	// The recall comes while a second declaration waits for its passphrase.
 	openKey, now := shop.Signer, shop.Now
-	shop.Signer = func() (dealer.Signer, error) {
+	shop.Signer = func() (business.Signer, error) {
 		recall := oversight.Recall{Item: lot, Ground: custodyv1.RecallGround_RECALL_GROUND_SANCTIONS, Second: second.Book.Party}
 		first.Jointly(Must(first.Oversight.PlanRecall(ctx, recall)), second)
 		shop.Signer, shop.Now = openKey, func() time.Time { return now().Add(time.Minute) }

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -36,7 +37,7 @@ func TestEUNoteGoesBySingleStones(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
-	warnings := func(item dealer.Target) int {
+	warnings := func(item stock.Target) int {
 		all := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{item.Item}})).Statements
 		at := slices.IndexFunc(all, func(s *declaration.Statement) bool { return s.Kind == string(paper.EUOrigin) })
 		return len(all[at].Warnings)
@@ -52,7 +53,7 @@ func TestDeclarationOfAPurchaseNamesWhatWasRecut(t *testing.T) {
 	ctx := t.Context()
 	recut, parcel := s.Stone("A-1").Item, s.Do(Lot(s, "MEL", 100)).Item
 	Must(0, s.Fresh().Supplier.SetBought([]ledger.ItemID{recut, parcel}, origin.Bought{Supplier: Castings}))
-	s.Do(s.Workshop.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, dealer.Label{}))
+	s.Do(s.Workshop.PlanTake(ctx, parcel, &custodyv1.Portion{Count: 5}, business.Label{}))
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{recut}, Out: []string{"mass=0.9ct"},
 	}))

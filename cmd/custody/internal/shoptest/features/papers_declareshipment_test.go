@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -138,7 +138,7 @@ func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
 	WantEqual(t, "label and suppliers", fmt.Sprint(d.Items[0].Label, len(d.Suppliers)), "L1")
 	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "telephone")
 
-	buyer.Take(t, Must(buyer.Item(received)).Stock, 3)
+	buyer.Take(t, Must(buyer.Stock.Item(received)).Stock, 3)
 	wantLines(t, buyer, invoice, "owner", "1 L 3", "1 L 9")
 }
 
@@ -188,11 +188,11 @@ func TestInvoicesOfNonMembers(t *testing.T) {
 	d, _ = declareSigned(t, s, papers.DeclareRequest{Invoice: "4411", For: declaration.Customer})
 	wantSecret(t, d, Castings, `"4411"`, "C-77")
 
-	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: rings[0]}, retail.Sale{Customer: "Customer A", Invoice: "S-1", Price: money.Stored("9 EUR")}))
+	s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: rings[0]}, retail.Sale{Customer: "Customer A", Invoice: "S-1", Price: money.Stored("9 EUR")}))
 	wantSecret(t, wantLines(t, s, papers.DeclareRequest{Sale: "S-1"}, "seller", "1 R-1 1"), "Customer A", " EUR", Castings)
 	for _, ring := range rings[1:] {
 		to := retail.Sale{Customer: "Example Imports", Invoice: "S-2", Country: "US"}
-		s.Do(s.Retail.PlanRelease(ctx, dealer.Target{Item: ring}, custodyv1.OutsideReason_OUTSIDE_REASON_SOLD, to))
+		s.Do(s.Retail.PlanRelease(ctx, stock.Target{Item: ring}, custodyv1.OutsideReason_OUTSIDE_REASON_SOLD, to))
 	}
 	d, own := declareSigned(t, s, papers.DeclareRequest{
 		Sale: "S-2", MadeIn: "Thailand", HSCodes: map[string]string{"": "7113.19", "2": "7113.19.5090"},

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -38,7 +38,7 @@ func (s store) printedGems(number string) string {
 	l, ctx := s.item(number), s.t.Context()
 	c := s.certificate(l.ID)
 	product := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{Search: number, NoLinks: true})).Products[0]
-	listed := Must(s.Stock(dealer.Query{Text: number, Brief: true})).Lines[0]
+	listed := Must(s.Stock.List(stock.Query{Text: number, Brief: true})).Items[0]
 	want := gemsIn(l.Specs())
 	for where, got := range map[string]string{
 		"list": gemsIn(listed.Specs()), "tag": gemsIn(Must(s.Papers.Tags(papers.TagsRequest{Items: []ledger.ItemID{l.ID}}))[0].Name),
@@ -77,13 +77,13 @@ func TestGemNames(t *testing.T) {
 	}
 
 	// A correction may have put another gem in its place, and the record cannot show that.
-	fix := Must(s.Registry.PlanFix(ctx, dealer.Target{Item: s.item("B-1").ID}, registry.Fix{Values: typedgoods.Values{"2.material": "howlite", "2.weight": "2.5ct"}}))
+	fix := Must(s.Registry.PlanFix(ctx, stock.Target{Item: s.item("B-1").ID}, registry.Fix{Values: typedgoods.Values{"2.material": "howlite", "2.weight": "2.5ct"}}))
 	Must(s.Commit(ctx, "", fix.Plans...))
 	WantEqual(t, "corrected", s.printedGems("B-1"), "stone")
 	s.imports(strings.Replace(list, "natural larimar 2 ct; 3", "natural howlite 2.5 ct; 3", 1))
 	WantEqual(t, "listed anew", s.printedGems("B-1"), "cubic zirconia, howlite")
 
-	s.Do(s.Workshop.PlanReplacement(ctx, dealer.Target{Item: s.item("A-1").ID}, workshop.Replacement{
+	s.Do(s.Workshop.PlanReplacement(ctx, stock.Target{Item: s.item("A-1").ID}, workshop.Replacement{
 		Stone: "2", Old: workshop.Lost, Supplies: workshop.Supplies{Add: []string{"material=gem species=other nature=lab-grown stage=polished mass=1ct"}},
 	}))
 	WantEqual(t, "reworked", s.printedGems("A-1"), "stone")

@@ -30,7 +30,7 @@ func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
 	WantEqual(t, "products", len(list.Products), 72)
 	WantText(t, list.Notes, "1 item", format.ISODay(terms.Until))
 	for _, p := range []papers.ProductOrigin{list.Products[0], list.Products[71]} {
-		c, _, err := s.Papers.Certificate(ctx, papers.CertificateRequest{Item: Must(s.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
+		c, _, err := s.Papers.Certificate(ctx, papers.CertificateRequest{Item: Must(s.Stock.ResolveItem(ctx, p.SKU)), LinkTerms: terms})
 		WantEqual(t, "origin", p.Origin, Must(c, err).Origin)
 		WantText(t, string(Must(list.File("csv", nil))), p.SKU, p.Origin, p.Link, "https://")
 	}

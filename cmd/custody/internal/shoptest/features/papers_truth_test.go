@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -132,7 +132,7 @@ func TestNameOfAReplacedStoneIsNotPrinted(t *testing.T) {
 
 		replacement := workshop.Replacement{Old: workshop.Kept}
 		replacement.Picks = []workshop.Pick{{Item: registerNamed(t, shop, "", polishedDiamond+"form=single "+stone)}}
-		shop.Do(shop.Fresh().Workshop.PlanReplacement(t.Context(), dealer.Target{Item: ring}, replacement))
+		shop.Do(shop.Fresh().Workshop.PlanReplacement(t.Context(), stock.Target{Item: ring}, replacement))
 		page, warnings := certify(t, shop, ring)
 		d := shoptest.Must(shop.Papers.Declare(t.Context(), papers.DeclareRequest{For: declaration.Customer, Items: []ledger.ItemID{ring}}))
 		if strings.Contains(page, "SI1") || !slices.Contains(warnings, papers.NameNotPrinted) || d.Lines[0].Name != "ring" {

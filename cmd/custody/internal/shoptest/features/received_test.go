@@ -12,7 +12,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -74,8 +76,8 @@ func (t trade) summaryOf(item ledger.ItemID) *summary.Summary {
 	return bt.Must(t.shop.Client.Summaries(t.Context(), item))[item].Body
 }
 
-func (t trade) steal(goods dealer.Target) {
-	t.seller.Do(t.seller.Registry.PlanIncident(t.Context(), dealer.Target{Item: goods.Item}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
+func (t trade) steal(goods stock.Target) {
+	t.seller.Do(t.seller.Registry.PlanIncident(t.Context(), stock.Target{Item: goods.Item}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 }
 
 func TestPurchaseUndoAndNews(test *testing.T) {
@@ -88,7 +90,7 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 	t.shop.Stone("R-1")
 	files := t.declare(declaration.Customer, ring.Item)
 
-	ctx, action := dealer.NewAction(t.Context())
+	ctx, action := planning.NewAction(t.Context())
 	bt.Must(0, t.shop.Received.Commit(ctx, bt.Must(t.shop.Received.Plan(ctx, bt.Must(transfer.ReadDeclarationFolder(files)), origin.Bought{})), false))
 	reversal := bt.Must(t.shop.Undo.Plan(t.Context(), action.ID))
 	bt.Must(0, t.shop.Undo.Commit(t.Context(), reversal, false))
@@ -103,8 +105,8 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 	}
 	entries, _, err := t.shop.Client.Bundle(t.Context(), item)
 	bt.WantEqual(test, "supplier on the ledger", bytes.Contains(bt.Must(entries, err), []byte("Example Gems")), false)
-	bt.WantEqual(test, "stock number", bt.Must(t.shop.ResolveItem(t.Context(), "R-1-2")), item)
-	bt.WantEqual(test, "purchase", bt.Must(dealer.SupplierOf(t.shop.Core, item)), "Example Gems, invoice 4411")
+	bt.WantEqual(test, "stock number", bt.Must(t.shop.Stock.ResolveItem(t.Context(), "R-1-2")), item)
+	bt.WantEqual(test, "purchase", bt.Must(t.shop.Lineage.SupplierOf(item)), "Example Gems, invoice 4411")
 	bt.WantEqual(test, "archive", bt.Must(t.shop.Book.FilesOf(item))[0].SHA256, book.File{Data: files["order/proof.zip"].Data}.SHA256())
 
 	t.take(t.shop, t.declare("", ring.Item), transfer.Known)
@@ -114,7 +116,7 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 	t.take(t.shop, files, transfer.Known)
 	bt.WantEqual(test, "stolen", t.summaryOf(item).Concerns.Has(summary.Stolen), true)
 
-	t.shop.Do(t.shop.Retail.PlanSale(t.Context(), dealer.Target{Item: item}, bt.Order))
+	t.shop.Do(t.shop.Retail.PlanSale(t.Context(), stock.Target{Item: item}, bt.Order))
 	t.take(t.market.RestartEmpty(t.shop), files, transfer.Known)
 }
 
@@ -142,14 +144,14 @@ func TestParcelComesOnce(test *testing.T) {
 
 	t.steal(parcel)
 	t.take(t.shop, t.declare(declaration.Customer, parcel.Item), transfer.Updated)
-	rest := bt.Must(t.shop.ResolveItem(t.Context(), "M-1"))
+	rest := bt.Must(t.shop.Stock.ResolveItem(t.Context(), "M-1"))
 	bt.WantEqual(test, "the rest is stolen", t.summaryOf(rest).Concerns.Has(summary.Stolen), true)
 
 	t.seller.Melee(test, "M-2")
 	for _, number := range []string{"A", "B"} {
-		whole := bt.Must(t.seller.Fresh().ResolveItem(t.Context(), "M-2"))
-		t.seller.Do(t.seller.Workshop.PlanTake(t.Context(), whole, &custodyv1.Portion{Count: 5}, dealer.Label{Stock: number}))
-		t.take(t.shop, t.declare(declaration.Customer, bt.Must(t.seller.Fresh().ResolveItem(t.Context(), number))), transfer.Registered)
+		whole := bt.Must(t.seller.Fresh().Stock.ResolveItem(t.Context(), "M-2"))
+		t.seller.Do(t.seller.Workshop.PlanTake(t.Context(), whole, &custodyv1.Portion{Count: 5}, business.Label{Stock: number}))
+		t.take(t.shop, t.declare(declaration.Customer, bt.Must(t.seller.Fresh().Stock.ResolveItem(t.Context(), number))), transfer.Registered)
 	}
 }
 
@@ -178,7 +180,7 @@ func TestRefusals(test *testing.T) {
 	}
 
 	_, err = t.shop.AddressBook.ResolveParty(bt.Must(t.seller.AddressBook.Card()).String())
-	bt.WantEqual(test, "card", fault.CodeOf(err), dealer.CardOfOtherLedger)
+	bt.WantEqual(test, "card", fault.CodeOf(err), business.CardOfOtherLedger)
 	bt.Must(t.shop.AddressBook.ResolveParty(bt.Must(t.market.Trader("North Gems").AddressBook.Card()).String()))
 }
 
@@ -222,5 +224,5 @@ func TestNewsReachesGoodsThatWereSold(test *testing.T) {
 	files := t.declare(declaration.Customer, stone.Item)
 	t.take(t.shop, files, transfer.Updated)
 	t.take(t.shop, files, transfer.Known)
-	bt.WantEqual(test, "stolen", bt.Must(buyer.Fresh().Summaries(item))[item].Concerns.Has(summary.Stolen), true)
+	bt.WantEqual(test, "stolen", bt.Must(buyer.Fresh().Records.Summaries(item))[item].Concerns.Has(summary.Stolen), true)
 }

@@ -6,7 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -23,9 +24,9 @@ func TestCorrectedNumberWarns(t *testing.T) {
 	for _, contested := range []bool{false, true} {
 		s := m.Open(m.Dealer())
 		item := s.Do(s.Registry.PlanRegistration(t.Context(), registry.Registration{Goods: proto.CloneOf(goods)})).Item
-		p := Must(s.Registry.PlanCorrection(t.Context(), dealer.Target{Item: item}, registry.Correction{Is: "report=GIA:2300000018"}))
+		p := Must(s.Registry.PlanCorrection(t.Context(), stock.Target{Item: item}, registry.Correction{Is: "report=GIA:2300000018"}))
 		WantEqual(t, "warned",
-			slices.ContainsFunc(p.Warnings, func(w dealer.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
-		Must(s.Registry.PlanVoid(t.Context(), dealer.Target{Item: item}, custodyv1.VoidReason_VOID_REASON_MISTAKE))
+			slices.ContainsFunc(p.Warnings, func(w business.Warning) bool { return w.Code == registry.OldNumberStays }), contested)
+		Must(s.Registry.PlanVoid(t.Context(), stock.Target{Item: item}, custodyv1.VoidReason_VOID_REASON_MISTAKE))
 	}
 }

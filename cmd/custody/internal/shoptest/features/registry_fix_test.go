@@ -13,7 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -46,29 +49,29 @@ func set(pairs ...string) registry.Fix {
 	return f
 }
 
-func fix(s *Shop, item dealer.Target, f registry.Fix) (dealer.Outcome, error) {
+func fix(s *Shop, item stock.Target, f registry.Fix) (outbox.Outcome, error) {
 	ctx := context.Background()
-	return s.Execute(ctx, dealer.Operation{
-		Plan: func() (*dealer.Batch, error) { return s.Registry.PlanFix(ctx, item, f) }, Decide: dealer.AcceptAll,
+	return s.Outbox.Execute(ctx, outbox.Operation{
+		Plan: func() (*planning.Batch, error) { return s.Registry.PlanFix(ctx, item, f) }, Decide: outbox.AcceptAll,
 	})
 }
 
-func wantRefusal(t *testing.T, s *Shop, item dealer.Target, f registry.Fix, code fault.Code) {
+func wantRefusal(t *testing.T, s *Shop, item stock.Target, f registry.Fix, code fault.Code) {
 	t.Helper()
 	if _, err := fix(s, item, f); fault.CodeOf(err) != code {
 		t.Errorf("%v: got %v, want %s", f.Values, err, code)
 	}
 }
 
-func warned(done dealer.Outcome, code fault.Code) bool {
-	return slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == code })
+func warned(done outbox.Outcome, code fault.Code) bool {
+	return slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == code })
 }
 
-func named(s *Shop, stock string) dealer.Target {
-	return dealer.Target{Item: Must(s.Fresh().ResolveItem(context.Background(), stock))}
+func named(s *Shop, number string) stock.Target {
+	return stock.Target{Item: Must(s.Fresh().Stock.ResolveItem(context.Background(), number))}
 }
 
-func valuesOf(s *Shop, item dealer.Target) typedgoods.Values {
+func valuesOf(s *Shop, item stock.Target) typedgoods.Values {
 	return Must(s.Fresh().Registry.Values(context.Background(), item))
 }
 
@@ -93,12 +96,12 @@ func TestFixPicksTheMildestEvents(t *testing.T) {
 		item := s.Do(s.PlanGoods(goods[0], goods[1:]...))
 		done, err := fix(s, item, set(strings.Split(changes, ";")...))
 		var events []string
-		for _, e := range Must(s.Fetch(t.Context(), item.Item, nil, 0)).History[1:] {
+		for _, e := range Must(s.Records.Fetch(t.Context(), item.Item, nil, 0)).History[1:] {
 			events = append(events, strings.TrimPrefix(fmt.Sprintf("%T", e.Event.Body), "*custodyv1."))
 		}
 		WantEqual(t, fmt.Sprint(changes, err), strings.Join(events, " "), want)
 		WantEqual(t, "announces a warning", warned(done, registry.LastingWarning), false)
-		WantEqual(t, changes+": warnings", len(Must(s.Fresh().Item(item.Item)).Concerns.Adverse()), 0)
+		WantEqual(t, changes+": warnings", len(Must(s.Fresh().Stock.Item(item.Item)).Concerns.Adverse()), 0)
 	}
 }
 
@@ -126,9 +129,9 @@ func TestFixOfAPartlySoldLot(t *testing.T) {
 		WantEqual(t, string(code), warned(done, code), true)
 	}
 	for _, result := range done.Results {
-		v := valuesOf(s, dealer.Target{Item: result.Item})
+		v := valuesOf(s, stock.Target{Item: result.Item})
 		WantEqual(t, "values", v["1.material"]+v["2.colour"]+v["processed-in"], "gold 585GItaly")
-		found := Must(s.Summaries(result.Item))[result.Item]
+		found := Must(s.Records.Summaries(result.Item))[result.Item]
 		for i, want := range []int{0, 1, 1} {
 			WantEqual(t, fmt.Sprint("documents of line ", i+1), len(found.Parts[i].Documents), want)
 		}
@@ -148,13 +151,13 @@ func TestFixOnOlderRules(t *testing.T) {
 	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
 	var photo bytes.Buffer
 	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
-	r.Label = dealer.Label{Stock: "A", Price: money.Stored("90 USD each"), Picture: photo.Bytes()}
+	r.Label = business.Label{Stock: "A", Price: money.Stored("90 USD each"), Picture: photo.Bytes()}
 	r.Purchase.Supplier = "Example Supplier"
 	old := s.Do(s.Registry.PlanRegistration(ctx, r))
 	gold := set("1.material=gold 14k")
 	wantRefusal(t, s, old, registry.Fix{Values: gold.Values}, registry.NeedsNewID)
 	Must(fix(s, old, gold))
-	now := Must(s.Item(named(s, "A").Item))
+	now := Must(s.Stock.Item(named(s, "A").Item))
 	bought := Must(s.Retail.Purchases(retail.SalesQuery{Text: "Example"}))
 	if now.ID == old.Item || now.Price != r.Price || !now.HasPicture || len(bought) != 1 || bought[0].Item != now.ID.String() {
 		t.Errorf("the new record is %+v, bought as %+v", now.Private, bought)
@@ -164,7 +167,7 @@ func TestFixOnOlderRules(t *testing.T) {
 
 	s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
 	contested := s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
-	wantRefusal(t, s, contested, set("weight=2 ct", "report="), dealer.GoodsInDoubt)
+	wantRefusal(t, s, contested, set("weight=2 ct", "report="), planning.GoodsInDoubt)
 }
 
 func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
@@ -172,8 +175,8 @@ func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
 	for _, version := range []func(*ledger.Genesis){ledgertest.OnVersion3, ledgertest.OnVersion4} {
 		m := NewMarket(t, version)
 		s := m.Open(m.Dealer())
-		Must(fix(s, dealer.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
-		l := Must(s.Item(named(s, "MEL").Item))
+		Must(fix(s, stock.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
+		l := Must(s.Stock.Item(named(s, "MEL").Item))
 		WantEqual(t, "on the ledger", l.View.Registration.GetDescription().GetColour(), "")
 		WantEqual(t, "in the book", l.Goods.Description.Colour, "G")
 		WantEqual(t, "warned", warned(Must(fix(s, named(s, "MEL"), set("colour=H"))), registry.GradesPublished), true)
@@ -202,7 +205,7 @@ func TestAnyFixIsExactOrRefused(t *testing.T) {
 			g := goods[n%len(goods)]
 			item := s.Do(s.PlanGoods(g[0], g[1:]...))
 			if n < len(goods) && s.Matter(item).Count > 2 {
-				p := Must(s.Workshop.PlanTake(t.Context(), item.Item, &custodyv1.Portion{Count: 1}, dealer.Label{}))
+				p := Must(s.Workshop.PlanTake(t.Context(), item.Item, &custodyv1.Portion{Count: 1}, business.Label{}))
 				item.Item = Must(s.Commit(t.Context(), "", p))[0].Made()[n%2]
 			}
 			for range 6 {
@@ -275,17 +278,17 @@ func TestImportAfterAFix(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range []struct {
-		rules        func(*ledger.Genesis)
-		stock, metal string
-		sold         bool
+		rules         func(*ledger.Genesis)
+		number, metal string
+		sold          bool
 	}{
 		{ledgertest.OnVersion4, "A-3", "gold 18k", true}, {ledgertest.OnVersion4, "", "silver 925", true},
 		{ledgertest.OnVersion4, "", "silver 925", false}, {ledgertest.OnVersion3, "A-3", "silver 925", false},
 		{ledgertest.OnVersion3, "", "gold 18k", false},
 	} {
 		s := NewMarket(t, c.rules).Trader("Corner Shop")
-		list := "SKU,Description,Qty,Metal\n" + c.stock + ",Plain band,5,"
-		var item dealer.Target
+		list := "SKU,Description,Qty,Metal\n" + c.number + ",Plain band,5,"
+		var item stock.Target
 		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), stockimport.ImportOptions{
 			OnRow: func(_ *stocklist.Row, id ledger.ItemID) { item.Item = id },
 		}))
@@ -312,7 +315,7 @@ func TestCultivationAndLongNumbersNameTheVote(t *testing.T) {
 	for want, rules := range map[fault.Code]func(*ledger.Genesis){account.OldRules: ledgertest.OnVersion3, "": ledgertest.OnVersion4} {
 		m := NewMarket(t, rules)
 		s := m.Open(m.Dealer())
-		check := func(p *dealer.Plan, err error) {
+		check := func(p *planning.Plan, err error) {
 			t.Helper()
 			if WantEqual(t, fmt.Sprint(err), fault.CodeOf(err), want); want == "" {
 				s.Do(p, err)

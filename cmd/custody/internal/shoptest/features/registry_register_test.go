@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -20,7 +20,7 @@ func TestTypedSlips(t *testing.T) {
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
-	plan := func(carat, report string) *dealer.Plan {
+	plan := func(carat, report string) *planning.Plan {
 		fields := typedgoods.Fields{"carat": carat, "lab": "IGI", "report": report, "nature": "natural", "acquired": "trade-in"}
 		return Must(s.Registry.PlanRegistration(t.Context(), Must(registry.ParseRegistration(fields))))
 	}

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -27,7 +27,7 @@ func TestRegisterRefusesTheNumberOfAnotherItem(t *testing.T) {
 		return ""
 	}
 	ring := shop.typeIn("Example Gems", "K-1", "R", "007")[0]
-	Must(0, shop.Fresh().SetLabel(ring, dealer.Label{Stock: "S-0001"}))
+	Must(0, shop.Fresh().SetLabel(ring, business.Label{Stock: "S-0001"}))
 	WantEqual(t, "the number of the ring", refusal("S-0001"), ledger.ReferenceTaken)
 	WantEqual(t, "in lower case", refusal("s-0001"), ledger.ReferenceTaken)
 	WantEqual(t, "a new number", refusal("S-0002"), "")

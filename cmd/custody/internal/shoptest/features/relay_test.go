@@ -12,7 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -66,8 +67,8 @@ func alone(t *testing.T, name string) *bench {
 
 // typeIn registers a ring of gold, diamonds and a ruby for each of a supplier's numbers, as PREFIX-1 and so on.
 func (b *bench) typeIn(supplier, invoice, prefix string, theirs ...string) (items []ledger.ItemID) {
-	var plans []*dealer.Plan
-	first := Must(b.Stock(dealer.Query{Brief: true})).Totals.Count + 1
+	var plans []*planning.Plan
+	first := Must(b.Stock.List(stock.Query{Brief: true})).Totals.Count + 1
 	for n := range theirs {
 		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "bought-from-non-member"},
 			"gold 18k 4g", diamond+"count=2 mass=0.02ct", ruby+"mass=0.5ct"))
@@ -290,7 +291,7 @@ func TestQuestionTravels(t *testing.T) {
 	t.Parallel()
 	c := newChain(t, *pieces)
 	shop, sold := c.shop, c.rings[0]
-	shop.Do(shop.Retail.PlanSale(t.Context(), dealer.Target{Item: sold}, Order))
+	shop.Do(shop.Retail.PlanSale(t.Context(), stock.Target{Item: sold}, Order))
 
 	start := cpuTime()
 	request := c.up()
@@ -329,8 +330,8 @@ func TestQuestionTravels(t *testing.T) {
 	WantEqual(t, "bad news", Must(c.wholesaler.Fresh().Relay.Waiting(t.Context()))[0].Bad, 1)
 	recalled := c.wholesaler.reply("Corner Shop")
 	WantEqual(t, "updated", shop.takeReply(recalled).Count(transfer.Updated), 1)
-	notices := Must(shop.Inbox())
-	WantEqual(t, "customer to call", notices[0].Kind == dealer.ToCall && notices[0].ID == sold && notices[0].Concerns.Has(summary.Recalled), true)
+	notices := Must(shop.Stock.Inbox())
+	WantEqual(t, "customer to call", notices[0].Kind == stock.ToCall && notices[0].ID == sold && notices[0].Concerns.Has(summary.Recalled), true)
 	first.Jointly(Must(first.Oversight.PlanDismissal(t.Context(), oversight.Dismissal{Event: event, Item: recall.Item, Second: recall.Second})), second)
 	lifted := c.wholesaler.reply("Corner Shop")
 	shop.takeReply(lifted)
@@ -390,7 +391,7 @@ func TestLinesThatFitSeveralSalesOrNone(t *testing.T) {
 	reply := p.supplier.reply(c.Name)
 	p.shop.takeReply(reply)
 	WantEqual(t, "after the match", originsOf(p.shop.summaryOf(own[2])), "[BW MZ recycled]")
-	WantEqual(t, "stock", Must(p.shop.Stock(dealer.Query{})).Totals.Count, 3)
+	WantEqual(t, "stock", Must(p.shop.Stock.List(stock.Query{})).Totals.Count, 3)
 
 	_, err := origin.ReadReturned(book.File{Name: "reply.xlsx", Data: parse.Attachments(reply)[1]})
 	WantEqual(t, "the workbook alone", fault.CodeOf(err), origin.LacksDeclaration)
@@ -408,7 +409,7 @@ func TestDeclarationDoesNotDoubleStock(t *testing.T) {
 	Must(0, p.shop.Received.Commit(t.Context(), purchase, false))
 	WantEqual(t, "origins", originsOf(p.shop.summaryOf(own[0]))+originsOf(p.shop.summaryOf(own[1])), "[CA MZ recycled][BW MZ recycled]")
 	WantEqual(t, "again", p.shop.takeReply(archive.Bytes()).Count(transfer.Unchanged), 2)
-	WantEqual(t, "stock", Must(p.shop.Stock(dealer.Query{})).Totals.Count, 2)
+	WantEqual(t, "stock", Must(p.shop.Stock.List(stock.Query{})).Totals.Count, 2)
 }
 
 func TestUndoOfAReply(t *testing.T) {
@@ -440,17 +441,17 @@ func TestReplyThatReplacesAnOrigin(t *testing.T) {
 		p := shop.takeReply(replies[n])
 		p.Lines = append(p.Lines, &transfer.Line{Outcome: transfer.Unchanged, Remarks: []string{"Old news."}})
 		WantEqual(t, "the first line shown", p.Excerpt(1)[0].Outcome, transfer.Updated)
-		WantEqual(t, "to check", len(Must(shop.Matching(dealer.Query{Contested: true}))), n)
+		WantEqual(t, "to check", len(Must(shop.Stock.Matching(stock.Query{Contested: true}))), n)
 		WantEqual(t, "caveats of an undo", caveats(shop, 0), n)
 	}
-	WantEqual(t, "listed", Must(shop.Inbox())[0].Concerns.Has(summary.CountryListed), true)
+	WantEqual(t, "listed", Must(shop.Stock.Inbox())[0].Concerns.Has(summary.CountryListed), true)
 	route := shop.summaryOf(lot).Route()
 	WantEqual(t, "route", telling.Route(route), telling.Route(summary.Route{Businesses: route.Businesses}))
 	domestic := *shop.summaryOf(lot)
 	domestic.Parts = slices.Clone(domestic.Parts)
 	domestic.Parts[0].Route = summary.Route{Businesses: []string{"US"}, Replaced: []string{"US"}}
 	WantEqual(t, "route on a certificate", telling.PieceOf(&domestic, "", "US").Route, "")
-	WantEqual(t, "route in a list", (&dealer.Line{Route: route}).ShortRoute(), "")
+	WantEqual(t, "route in a list", (&stock.Item{Route: route}).ShortRoute(), "")
 	shop.undoLast()
 	shop.takeReply(replies[0])
 	WantEqual(t, "imported again", originsOf(shop.summaryOf(lot)), "[CA]")

@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -19,8 +21,8 @@ import (
 func queue(s *Shop, item ledger.ItemID, count uint32) error {
 	sale := Order
 	sale.Count = count
-	_, err := s.Execute(context.Background(), dealer.Operation{
-		Plan: func() (*dealer.Batch, error) { return s.Retail.PlanQueuedSale(item, sale) }, Decide: dealer.AcceptAll,
+	_, err := s.Outbox.Execute(context.Background(), outbox.Operation{
+		Plan: func() (*planning.Batch, error) { return s.Retail.PlanQueuedSale(item, sale) }, Decide: outbox.AcceptAll,
 	})
 	return err
 }
@@ -47,8 +49,8 @@ func TestQueuedSaleIsRecordedOnce(t *testing.T) {
 		offline.Now = func() time.Time { return day }
 		WantEqual(t, "probe", retail.NeverSent(offline.Retail.Probe(ctx, time.Second)), true)
 		Must(0, queue(offline, item.Item, 0))
-		WantEqual(t, "second sale", fault.CodeOf(queue(offline, item.Item, 0)), dealer.SoldAlready)
-		WantEqual(t, "stock", Must(offline.Stock(dealer.Query{})).Totals.Count, 0)
+		WantEqual(t, "second sale", fault.CodeOf(queue(offline, item.Item, 0)), stock.SoldAlready)
+		WantEqual(t, "stock", Must(offline.Stock.List(stock.Query{})).Totals.Count, 0)
 
 		locked := m.Restart(s)
 		locked.Secret = nil
@@ -60,13 +62,13 @@ func TestQueuedSaleIsRecordedOnce(t *testing.T) {
 		s.KillAfter(t, step, func() { s.Fresh() })
 		if step == "stored" || step == "sent" {
 			_, err := offline.Shipping.CancelMemoSale(ctx, item.Item, "")
-			WantEqual(t, "canceling what may be sent", fault.CodeOf(err), dealer.ItemPending)
-			WantEqual(t, "queuing it", fault.CodeOf(queue(offline, item.Item, 0)), dealer.ItemPending)
+			WantEqual(t, "canceling what may be sent", fault.CodeOf(err), planning.ItemPending)
+			WantEqual(t, "queuing it", fault.CodeOf(queue(offline, item.Item, 0)), planning.ItemPending)
 		}
 		m.SyncBooks(m.Restart(s), other)
 		other.CheckSales(t, item, 1)
 		wantWaiting(t, other)
-		WantEqual(t, "day", Must(other.Trades(book.Sales))[0].At.Unix(), day.Unix())
+		WantEqual(t, "day", Must(other.Lineage.Trades(book.Sales))[0].At.Unix(), day.Unix())
 	}
 }
 
@@ -90,8 +92,8 @@ func TestQueuedSalesOfALot(t *testing.T) {
 	m.SyncBooks(other, s, s)
 	wantWaiting(t, s)
 	var sold uint32
-	for _, sale := range Must(s.Trades(book.Sales)) {
-		sold += retail.Pieces(Must(s.Item(sale.Item)))
+	for _, sale := range Must(s.Lineage.Trades(book.Sales)) {
+		sold += retail.Pieces(Must(s.Stock.Item(sale.Item)))
 		WantEqual(t, "payments", len(sale.Payments), 1)
 	}
 	WantEqual(t, "sold", sold, 10)
@@ -123,6 +125,6 @@ func TestQueuedSaleNeedsAPerson(t *testing.T) {
 	planned := Must(s.Retail.PlanRecording(ctx, canceled.Item, ""))
 	Must(offline.Shipping.CancelMemoSale(ctx, canceled.Item, ""))
 	_, err := s.Commit(ctx, "", planned)
-	WantEqual(t, "recording after a cancellation", fault.CodeOf(err), dealer.ItemChanged)
-	WantEqual(t, "state", Must(s.Fresh().Item(canceled.Item)).State, dealer.InStock)
+	WantEqual(t, "recording after a cancellation", fault.CodeOf(err), planning.ItemChanged)
+	WantEqual(t, "state", Must(s.Fresh().Stock.Item(canceled.Item)).State, stock.InStock)
 }

@@ -6,7 +6,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
@@ -29,11 +30,11 @@ func TestEditedSaleKeepsEarlierValuesUntilErased(t *testing.T) {
 		})).Item
 		other := m.OtherComputer(s)
 		e := retail.SaleEdit{Item: item, Price: money.Stored("2415"), Customer: "Customer B", Address: "2 Example Street"}
-		_, err := s.Retail.EditSale(t.Context(), e, dealer.Warning.Err)
-		WantEqual(t, "price alone", fault.CodeOf(err), dealer.PaymentMismatch)
+		_, err := s.Retail.EditSale(t.Context(), e, business.Warning.Err)
+		WantEqual(t, "price alone", fault.CodeOf(err), planning.PaymentMismatch)
 		e.Payments = []book.Payment{{Means: "cash"}}
 		for _, computer := range []*Shop{s, s, other} {
-			Must(computer.Retail.EditSale(t.Context(), e, dealer.Warning.Err))
+			Must(computer.Retail.EditSale(t.Context(), e, business.Warning.Err))
 		}
 		m.SyncBooks(other, s, other)
 		c := Must(s.Retail.Sales(retail.SalesQuery{})).Customers[0]

@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -24,7 +25,7 @@ func TestScreenDeclared(t *testing.T) {
 	m := NewMarket(t, ledgertest.OnVersion4)
 	s := m.Trader("Corner Shop")
 	var goods []*signed.Summary
-	for _, item := range []dealer.Target{
+	for _, item := range []stock.Target{
 		s.Do(s.PlanGoods(rough + "CA")),
 		s.Do(s.PlanGoods(turquoise + "IR")),
 		s.Do(s.PlanGoods("gold 18k 10g origin=RU")),
@@ -32,7 +33,7 @@ func TestScreenDeclared(t *testing.T) {
 		s.SetInPiece(s.Stone("D-1"), "gold 18k 4g"),
 		s.Do(s.PlanGoods("form=piece", "gold 18k 4g", "material=diamond nature=natural stage=polished mass=1ct")),
 	} {
-		goods = append(goods, Must(s.FreshSummary(t.Context(), nil, item.Item)).Signed)
+		goods = append(goods, Must(s.Records.FreshSummary(t.Context(), nil, item.Item)).Signed)
 	}
 	offline := m.Offline(s).Screening
 	noWord := func(ledger.ItemID) screen.Declared { return screen.Declared{} }
@@ -64,7 +65,7 @@ func TestBuiltInRulesAllowVoidingASlip(t *testing.T) {
 	} {
 		Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: c.rules}))
 		_, err := s.Registry.PlanStrictVoid(t.Context(), s.Do(s.PlanGoods(c.goods)), 0)
-		if c.refused && fault.CodeOf(err) != dealer.GoodsInDoubt || !c.refused && err != nil {
+		if c.refused && fault.CodeOf(err) != planning.GoodsInDoubt || !c.refused && err != nil {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

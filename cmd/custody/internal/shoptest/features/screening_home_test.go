@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
@@ -14,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 )
 
-func warnsOfListed(warnings []dealer.Warning) bool {
-	return slices.ContainsFunc(warnings, func(w dealer.Warning) bool { return w.Code == dealer.GoodsListed && w.Routine })
+func warnsOfListed(warnings []business.Warning) bool {
+	return slices.ContainsFunc(warnings, func(w business.Warning) bool { return w.Code == stock.GoodsListed && w.Routine })
 }
 
 func TestHomeRulesWarnOfTrades(t *testing.T) {
@@ -60,15 +61,15 @@ func TestHomeRulesWarnOfAList(t *testing.T) {
 	s := NewMarket(t, ledgertest.OnVersion4).Trader("Corner Shop")
 	i := previewed(s, t, "A-1,Oval,0.72,F,Botswana\nA-2,Round,2.01,H,Russia\nA-3,Pear,1.1,G,\n")
 	listed := func() string {
-		var stock []string
+		var number []string
 		for _, w := range i.List.Preview.Warnings {
 			for _, e := range w.Examples {
-				if w.Code == dealer.GoodsListed {
-					stock = append(stock, e.Found)
+				if w.Code == stock.GoodsListed {
+					number = append(number, e.Found)
 				}
 			}
 		}
-		return strings.Join(stock, " ")
+		return strings.Join(number, " ")
 	}
 	Must(0, s.SyncCopy(t.Context()))
 	Must(0, i.Compare())

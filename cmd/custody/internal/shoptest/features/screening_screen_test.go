@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
@@ -88,7 +88,7 @@ func TestOneItemDoesNotStopASelection(t *testing.T) {
 		t.Errorf("a declaration of nothing: %v", err)
 	}
 
-	lines := []*dealer.Line{Must(owner.Fresh().Item(foreign)), Must(shop.Item(items[0]))}
+	lines := []*stock.Item{Must(owner.Fresh().Stock.Item(foreign)), Must(shop.Stock.Item(items[0]))}
 	screened := Must(shop.Screening.ScreenLines(ctx, Must(shop.Screening.Screener(screening.ScreenOptions{})), lines, nil))
 	WantEqual(t, "screened and omitted", fmt.Sprint(screened.Totals.Items, screened.Items[0].Item == items[0].String(), len(screened.Omitted)), "1 true 1")
 }

@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -26,20 +27,20 @@ func TestTagFollowsTheGoods(t *testing.T) {
 		code := parse.TagCode(s.Melee(t, number).Item)
 		s.Take(t, code, 12)
 		s.Take(t, code, 150)
-		if l := Must(s.Fresh().Scanned(code)); l.View.Matter.Count != 38 || l.Stock != number {
+		if l := Must(s.Fresh().Stock.Scanned(code)); l.View.Matter.Count != 38 || l.Stock != number {
 			t.Errorf("the tag of %q finds %s", number, l.Title())
 		}
 		// Without the first computer's book, nothing says which part is in the tagged packet.
-		if l, err := m.Open(Must(s.Signer()).Author).Fresh().Scanned(code); err == nil && l.View.Matter.Count != 38 {
+		if l, err := m.Open(Must(s.Signer()).Author).Fresh().Stock.Scanned(code); err == nil && l.View.Matter.Count != 38 {
 			t.Errorf("a new computer takes the tag for %s", l.Title())
 		}
 	}
 
 	s.Do(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{s.Stone("A-1").Item},
-		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
+		Add: []string{"gold 18k 4.2g"}, Label: business.Label{Stock: "R-1"},
 	}))
-	ring := dealer.Target{Item: Must(s.Fresh().ResolveItem(ctx, "R-1"))}
+	ring := stock.Target{Item: Must(s.Fresh().Stock.ResolveItem(ctx, "R-1"))}
 	code := parse.TagCode(ring.Item)
 	s.Do(s.Retail.PlanRelease(ctx, ring, custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE,
 		retail.Sale{Customer: "Example Setters", Country: "BE"}))
@@ -48,12 +49,12 @@ func TestTagFollowsTheGoods(t *testing.T) {
 		Process: custodyv1.Process_PROCESS_REWORK, Items: []ledger.ItemID{ring.Item, s.Stone("A-2").Item},
 	}))
 	for _, computer := range []*Shop{s, m.Open(Must(s.Signer()).Author)} {
-		found := Must(computer.Fresh().Stock(dealer.Query{Text: code, Past: true})).Lines
-		if len(found) != 1 || found[0].ID != Must(s.ResolveItem(ctx, "R-1")) {
+		found := Must(computer.Fresh().Stock.List(stock.Query{Text: code, Past: true})).Items
+		if len(found) != 1 || found[0].ID != Must(s.Stock.ResolveItem(ctx, "R-1")) {
 			t.Errorf("the tag of the reworked ring finds %v", found)
 		}
 	}
-	if _, err := m.Open(m.Dealer()).Fresh().ResolveItem(ctx, code); fault.CodeOf(err) != dealer.UnknownItem {
+	if _, err := m.Open(m.Dealer()).Fresh().Stock.ResolveItem(ctx, code); fault.CodeOf(err) != business.UnknownItem {
 		t.Errorf("a stranger learns %v", err)
 	}
 }
@@ -76,7 +77,7 @@ func TestLabelIsFoundOnOtherKeyboards(t *testing.T) {
 			return r
 		}, link)
 		for _, text := range []string{typed, strings.ToLower(typed)} {
-			if item, err := s.ResolveItem(t.Context(), text); item != stone.Item {
+			if item, err := s.Stock.ResolveItem(t.Context(), text); item != stone.Item {
 				t.Errorf("%s: %v", text, err)
 			}
 		}
@@ -87,7 +88,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s, other := m.Open(m.Dealer()), m.Open(m.Dealer())
-	items := map[string]dealer.Target{}
+	items := map[string]stock.Target{}
 	for _, number := range strings.Fields("HERE MISSING SOLD SOLD-AFTER SOLD-UNSEEN LENT LENT-SEEN LOST") {
 		items[number] = s.Stone(number)
 	}
@@ -95,7 +96,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 		s.Melee(t, number)
 	}
 	sell := func(number string) { s.Do(s.Retail.PlanSale(ctx, items[number], retail.Sale{Country: "BE"})) }
-	lend := func(from, to *Shop, item dealer.Target) {
+	lend := func(from, to *Shop, item stock.Target) {
 		from.Do(from.Shipping.PlanOffer(ctx, item, MemoTo(to, 5)))
 		to.Do(to.Fresh().Shipping.PlanReceipt(ctx, item, shipping.Receipt{}))
 	}
@@ -104,7 +105,7 @@ func TestStockTakeWhileTheShopIsOpen(t *testing.T) {
 	lend(s, other, items["LENT-SEEN"])
 	borrowed := other.Stone("")
 	lend(other, s, borrowed)
-	Must(0, s.SetLabel(borrowed.Item, dealer.Label{Stock: "BORROWED"}))
+	Must(0, s.SetLabel(borrowed.Item, business.Label{Stock: "BORROWED"}))
 	s.Do(s.Registry.PlanIncident(ctx, items["LOST"], Must(registry.ParseIncident("lost"))))
 
 	Must(s.Fresh().Stocktake.AddScans("here", parse.TagCode(items["HERE"].Item), "SOLD",

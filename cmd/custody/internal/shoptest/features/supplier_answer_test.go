@@ -160,7 +160,7 @@ func TestSetStonesAndWithdrawnAnswers(t *testing.T) {
 	if gapsCount(s) != 1 {
 		t.Errorf("%d gaps, want only the gold", gapsCount(s))
 	}
-	history := Must(s.Fetch(t.Context(), ring.Item, nil, 0)).History
+	history := Must(s.Records.Fetch(t.Context(), ring.Item, nil, 0)).History
 	filed := history[slices.IndexFunc(history, func(e client.Entry) bool {
 		_, ok := e.Event.Body.(*custodyv1.Attest)
 		return ok

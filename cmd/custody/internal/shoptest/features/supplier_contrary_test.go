@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -26,7 +26,7 @@ const botswanaStone = diamond + "mass=1.5ct origin=BW"
 // contraryCountries returns what the book's contrary answers on an item name, one entry for each answer.
 func (b *bench) contraryCountries(item ledger.ItemID) string {
 	var said []string
-	for _, c := range Must(b.Fresh().ContraryAnswers())[item] {
+	for _, c := range Must(b.Fresh().Unrecorded.ContraryAnswers())[item] {
 		said = append(said, fmt.Sprint(c.Found.Nature, c.Found.Countries))
 	}
 	return fmt.Sprint(said)
@@ -46,15 +46,15 @@ func (b *bench) fileFindings() *origin.Answer {
 }
 
 func (b *bench) freshConcerns(item ledger.ItemID) summary.Concerns {
-	return Must(b.FreshSummary(b.t.Context(), nil, item)).Summary.Concerns
+	return Must(b.Records.FreshSummary(b.t.Context(), nil, item)).Summary.Concerns
 }
 
 func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
 	t.Parallel()
-	places := map[string]func(b *bench, stone dealer.Target) ledger.ItemID{
-		"in stock": func(_ *bench, stone dealer.Target) ledger.ItemID { return stone.Item },
-		"set":      func(b *bench, stone dealer.Target) ledger.ItemID { return b.SetInPiece(stone, "gold 18k 4g").Item },
-		"set and sold": func(b *bench, stone dealer.Target) ledger.ItemID {
+	places := map[string]func(b *bench, stone stock.Target) ledger.ItemID{
+		"in stock": func(_ *bench, stone stock.Target) ledger.ItemID { return stone.Item },
+		"set":      func(b *bench, stone stock.Target) ledger.ItemID { return b.SetInPiece(stone, "gold 18k 4g").Item },
+		"set and sold": func(b *bench, stone stock.Target) ledger.ItemID {
 			ring := b.SetInPiece(stone, "gold 18k 4g")
 			b.Do(b.Retail.PlanSale(b.t.Context(), ring, Order))
 			return ring.Item
@@ -95,17 +95,17 @@ func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
 		WantEqual(t, "on the rest", cutter.contraryCountries(rest), "[[RU]]")
 		WantEqual(t, "on the sold part", cutter.contraryCountries(sold), "[[RU]]")
 
-		notices := Must(cutter.Fresh().Inbox())
+		notices := Must(cutter.Fresh().Stock.Inbox())
 		for _, buyer := range []*bench{shop, second} {
 			name := cutter.PartyName(buyer.Book.Party)
-			namesBuyer := func(n dealer.Notice) bool { return strings.Contains(n.Text, name) }
+			namesBuyer := func(n stock.Notice) bool { return strings.Contains(n.Text, name) }
 			WantEqual(t, "the inbox names "+name, slices.ContainsFunc(notices, namesBuyer), true)
 		}
 
 		cutter.fileFindings()
 		WantEqual(t, "the buyer's warning", shop.freshConcerns(sold).Has(summary.OriginFound), true)
 		WantEqual(t, "the seller's warning", cutter.freshConcerns(rest).Has(summary.OriginFound), true)
-		WantEqual(t, "answers in the book afterward", len(Must(cutter.Fresh().ContraryAnswers())), 0)
+		WantEqual(t, "answers in the book afterward", len(Must(cutter.Fresh().Unrecorded.ContraryAnswers())), 0)
 	})
 }
 
@@ -225,5 +225,5 @@ func TestReplyReportsAContraryAnswer(t *testing.T) {
 	o := s.Parts[0].Origins[0]
 	WantEqual(t, "the shop's record names Russia", o.Countries == "RU" || slices.Contains(o.Earlier.Countries, "RU"), true)
 	WantEqual(t, "and has a warning", s.Concerns.Rank(), summary.Warning)
-	WantEqual(t, "the shop's name for the stone", Must(shop.Item(bought)).Name, "")
+	WantEqual(t, "the shop's name for the stone", Must(shop.Stock.Item(bought)).Name, "")
 }

@@ -32,7 +32,7 @@ func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
 }
 
 func pastOf(t *testing.T, s *Shop, item ledger.ItemID) string {
-	found := Must(s.FreshSummary(t.Context(), nil, item)).Summary
+	found := Must(s.Records.FreshSummary(t.Context(), nil, item)).Summary
 	WantEqual(t, "no warning", found.Concerns.Rank() <= summary.Note, true)
 	var all []string
 	for _, p := range found.Parts {

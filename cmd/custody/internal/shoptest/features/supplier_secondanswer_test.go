@@ -31,7 +31,7 @@ func TestSecondAnswerIsRecordedAsAWarning(t *testing.T) {
 			Supplier: Castings, Material: "diamond", Items: step.items, Reply: inquiry.Reply{Countries: step.country}, File: Letter,
 		}))
 		warned := 0
-		for _, found := range Must(s.Fresh().Summaries(rings...)) {
+		for _, found := range Must(s.Fresh().Records.Summaries(rings...)) {
 			if found.Concerns.Has(summary.DocumentsDiffer) {
 				warned++
 			}

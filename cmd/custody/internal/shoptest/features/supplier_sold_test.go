@@ -7,7 +7,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -33,9 +35,9 @@ import (
 func (b *bench) join(name string) *bench { return &bench{b.market.Trader(name), b.t, b.market} }
 
 // buy registers a purchase from a business that is no member.
-func (b *bench) buy(stock, supplier, is string, bill ...string) dealer.Target {
+func (b *bench) buy(number, supplier, is string, bill ...string) stock.Target {
 	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "bought-from-non-member"}, bill...))
-	r.Label.Stock, r.Purchase = stock, registry.Purchase{Supplier: supplier, Invoice: "INV-" + stock}
+	r.Label.Stock, r.Purchase = number, registry.Purchase{Supplier: supplier, Invoice: "INV-" + number}
 	return b.Do(b.Registry.PlanRegistration(b.t.Context(), r))
 }
 
@@ -53,7 +55,7 @@ func (b *bench) planAnswer(supplier string, reply inquiry.Reply, items ...ledger
 }
 
 func (b *bench) summaryOf(item ledger.ItemID) *summary.Summary {
-	return Must(b.Fresh().Summaries(item))[item].Summary
+	return Must(b.Fresh().Records.Summaries(item))[item].Summary
 }
 
 // originsOf returns the countries, or else the kind, of each part, in order.
@@ -86,7 +88,7 @@ func TestLateOrigin(t *testing.T) {
 		maker.sell(wholesaler, rings[:5]...)
 		wholesaler.sell(shop, rings[:3]...)
 		printed := Must(shop.Papers.ShareLink(t.Context(), rings[0], papers.LinkTerms{Until: shop.Now().AddDate(20, 0, 0), Site: "check.example.org"}))
-		shop.Do(shop.Retail.PlanSale(t.Context(), dealer.Target{Item: rings[0]}, Order))
+		shop.Do(shop.Retail.PlanSale(t.Context(), stock.Target{Item: rings[0]}, Order))
 		WantEqual(t, "before", originsOf(shop.summaryOf(rings[1])), "[BW recycled unknown unknown]")
 
 		WantEqual(t, "reached by the gold", maker.RecordAnswer(maker.planAnswer("Example Findings", inquiry.Reply{Source: "recycled"})).Sold, 5)
@@ -102,7 +104,7 @@ func TestLateOrigin(t *testing.T) {
 		WantEqual(t, "on the printed link", originsOf(linked), want)
 		WantEqual(t, "concerns", len(linked.Concerns.Adverse()), 0)
 
-		arrivals := Must(shop.Arrivals())
+		arrivals := Must(shop.Stock.Arrivals())
 		WantEqual(t, "arrivals", len(arrivals), 2)
 		for _, a := range arrivals {
 			WantEqual(t, "items, and sold ones, with "+a.Material, fmt.Sprint(len(a.Items), a.Sold), "3 1")
@@ -115,11 +117,11 @@ func TestLateOrigin(t *testing.T) {
 const unknownLot = diamond + "count=200 mass=20ct"
 
 // sellPart sells stones of a lot, and returns them.
-func (b *bench) sellPart(to *bench, stock, count string) ledger.ItemID {
-	had := Must(to.Fresh().Lines(book.In(book.Shelf)))
-	to.AcceptAll(b.Ship(shipping.SaleShipment, to.Shop, PartOf(b.item(stock).Item, count)))
-	return slices.DeleteFunc(Must(to.Lines(book.In(book.Shelf))), func(l *dealer.Line) bool {
-		return slices.ContainsFunc(had, func(old *dealer.Line) bool { return old.ID == l.ID })
+func (b *bench) sellPart(to *bench, number, count string) ledger.ItemID {
+	had := Must(to.Fresh().Stock.Items(book.In(book.Shelf)))
+	to.AcceptAll(b.Ship(shipping.SaleShipment, to.Shop, PartOf(b.item(number).Item, count)))
+	return slices.DeleteFunc(Must(to.Stock.Items(book.In(book.Shelf))), func(l *stock.Item) bool {
+		return slices.ContainsFunc(had, func(old *stock.Item) bool { return old.ID == l.ID })
 	})[0].ID
 }
 
@@ -128,10 +130,10 @@ func TestLateBadNewsListsCustomersToCall(t *testing.T) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, unknownLot)
 		stones := cutter.sellPart(shop, "LOT", "5ct/50")
-		shop.Do(shop.Retail.PlanSale(t.Context(), dealer.Target{Item: stones}, Order))
+		shop.Do(shop.Retail.PlanSale(t.Context(), stock.Target{Item: stones}, Order))
 		cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
-		notices := Must(shop.Fresh().Inbox())
-		if len(notices) != 1 || notices[0].Kind != dealer.ToCall || notices[0].ID != stones {
+		notices := Must(shop.Fresh().Stock.Inbox())
+		if len(notices) != 1 || notices[0].Kind != stock.ToCall || notices[0].ID != stones {
 			t.Errorf("inbox: %+v", notices)
 		}
 	})
@@ -149,7 +151,7 @@ func TestAnswerOnSoldGoodsIsUndone(t *testing.T) {
 		Must(0, cutter.Undo.Commit(t.Context(), reversal, true))
 		WantEqual(t, "undone", reversal.Count(undo.Undone), 1)
 		WantEqual(t, "afterward", originsOf(shop.summaryOf(lot)), "[unknown]")
-		arrivals := Must(shop.Arrivals())
+		arrivals := Must(shop.Stock.Arrivals())
 		WantEqual(t, "the shop is told", len(arrivals) == 1 && arrivals[0].Origin.Countries == nil, true)
 
 		cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Botswana"}))
@@ -162,7 +164,7 @@ func TestAnswerOnSomeOfALotSaysNothingOfWhatWasSold(t *testing.T) {
 	shop := cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)
 	sold := cutter.sellPart(shop, "LOT", "5ct/50")
-	cutter.Do(cutter.Workshop.PlanTake(t.Context(), cutter.item("LOT").Item, &custodyv1.Portion{Count: 20}, dealer.Label{Stock: "SOME"}))
+	cutter.Do(cutter.Workshop.PlanTake(t.Context(), cutter.item("LOT").Item, &custodyv1.Portion{Count: 20}, business.Label{Stock: "SOME"}))
 	some := cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Canada"}, cutter.item("SOME").Item))
 	WantEqual(t, "sold items", some.Sold, 0)
 	WantEqual(t, "it tells of their screening", some.LotReach() != "", true)
@@ -179,7 +181,7 @@ func TestSortingWarnsOfALostAnswer(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	lots := []ledger.ItemID{b.buy("A", Castings, unknownLot).Item, b.buy("B", "Example Gems", unknownLot+" origin=NA").Item}
 	b.Do(b.Workshop.PlanTransform(t.Context(), workshop.Transformation{
-		Process: custodyv1.Process_PROCESS_MERGE, Items: lots, Out: []string{"mass=40ct count=400"}, Label: dealer.Label{Stock: "MIX"},
+		Process: custodyv1.Process_PROCESS_MERGE, Items: lots, Out: []string{"mass=40ct count=400"}, Label: business.Label{Stock: "MIX"},
 	}))
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Canada"}))
 	p := Must(b.Workshop.PlanTransform(t.Context(), workshop.Transformation{
@@ -227,7 +229,7 @@ func TestCorrectionSaysWhoIsTold(t *testing.T) {
 	cutter.buy("LOT", Castings, unknownLot)
 	sold := cutter.sellPart(shop, "LOT", "5ct/50")
 	fix := Must(cutter.Registry.PlanFix(t.Context(), cutter.item("LOT"), registry.Fix{Values: typedgoods.Values{"origin": "RU"}}))
-	WantEqual(t, "the cutter hears who is told", slices.Contains(dealer.WarningCodes(fix.Plans[0]), registry.OwnersTold), true)
+	WantEqual(t, "the cutter hears who is told", slices.Contains(planning.WarningCodes(fix.Plans[0]), registry.OwnersTold), true)
 	Must(cutter.Commit(t.Context(), "", fix.Plans...))
 	WantEqual(t, "late countries", fmt.Sprint(shop.summaryOf(sold).Parts[0].LateCountries()), "[RU]")
 }

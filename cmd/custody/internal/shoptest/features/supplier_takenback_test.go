@@ -5,7 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
@@ -28,7 +29,7 @@ func (b *bench) association(n int) *Shop { return b.market.Open(b.market.Associa
 // advisedRanks returns the ranks of all that 'custody advisories ITEM' prints.
 func advisedRanks(t *testing.T, s *Shop, item ledger.ItemID) string {
 	var ranks []summary.Rank
-	for _, advised := range Must(s.Advisories(t.Context(), item, ledger.PartyID{})) {
+	for _, advised := range Must(s.Stock.Advisories(t.Context(), item, ledger.PartyID{})) {
 		for _, a := range advised.Advisories {
 			ranks = append(ranks, a.Rank)
 		}
@@ -60,12 +61,12 @@ func TestCountryNamedAfterTheSaleStays(t *testing.T) {
 			shop := cutter.join("Corner Shop")
 			cutter.buy("LOT", Castings, unknownLot)
 			stones := cutter.sellPart(shop, "LOT", "5ct/50")
-			shop.Do(shop.Retail.PlanSale(t.Context(), dealer.Target{Item: stones}, Order))
+			shop.Do(shop.Retail.PlanSale(t.Context(), stock.Target{Item: stones}, Order))
 			say(cutter)
 			WantEqual(t, "Russia is on papers", slices.Contains(shop.summaryOf(stones).Parts[0].Origins[0].AlsoNamed().Countries, "RU"), true)
-			isCall := func(n dealer.Notice) bool { return n.Kind == dealer.ToCall }
-			WantEqual(t, "the customer is to be called", slices.ContainsFunc(Must(shop.Inbox()), isCall), true)
-			advised := Must(shop.Advisories(t.Context(), stones, ledger.PartyID{}))[0]
+			isCall := func(n stock.Notice) bool { return n.Kind == stock.ToCall }
+			WantEqual(t, "the customer is to be called", slices.ContainsFunc(Must(shop.Stock.Inbox()), isCall), true)
+			advised := Must(shop.Stock.Advisories(t.Context(), stones, ledger.PartyID{}))[0]
 			WantEqual(t, "advice", advised.Others()[0].Code, summary.CountryListed)
 		})
 	}
@@ -76,7 +77,7 @@ func TestWithdrawnAnswerIsANoteForAll(t *testing.T) {
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, unknownLot)
-		cutter.Do(cutter.Workshop.PlanTake(t.Context(), cutter.item("LOT").Item, &custodyv1.Portion{Count: 20}, dealer.Label{Stock: "SOME"}))
+		cutter.Do(cutter.Workshop.PlanTake(t.Context(), cutter.item("LOT").Item, &custodyv1.Portion{Count: 20}, business.Label{Stock: "SOME"}))
 		stones := cutter.item("SOME").Item
 		cutter.sell(shop, stones)
 		cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Canada"}))
@@ -102,20 +103,20 @@ func TestAssociationsFindAndDismissLateNews(t *testing.T) {
 	lot := cutter.buy("LOT", Castings, unknownLot).Item
 	stones := cutter.sellPart(shop, "LOT", "5ct/50")
 	cutter.RecordAnswer(cutter.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
-	WantEqual(t, "events that the owner gets", len(Must(shop.Fresh().Advisories(ctx, stones, ledger.PartyID{}))[0].Late), 0)
-	late := Must(first.Advisories(ctx, stones, ledger.PartyID{}))[0].Late
+	WantEqual(t, "events that the owner gets", len(Must(shop.Fresh().Stock.Advisories(ctx, stones, ledger.PartyID{}))[0].Late), 0)
+	late := Must(first.Stock.Advisories(ctx, stones, ledger.PartyID{}))[0].Late
 	WantEqual(t, "the filer", late[0].Party, cutter.Book.Party.String())
-	_, silenced := cutter.SilencedOn(ctx, lot)
+	_, silenced := cutter.Records.SilencedOn(ctx, lot)
 	WantEqual(t, "silenced before", silenced, false)
 
 	d := oversight.Dismissal{Event: Must(ledger.ParseEventID(late[0].Event)), Item: Must(ledger.ParseItemID(late[0].EventItem)), Second: second.Book.Party}
-	WantEqual(t, "the second association sees it", second.LateStatementText(ctx, d.Event, d.Item) != "", true)
+	WantEqual(t, "the second association sees it", second.Records.LateStatementText(ctx, d.Event, d.Item) != "", true)
 	first.Jointly(Must(first.Oversight.PlanDismissal(ctx, d)), second)
 	WantEqual(t, "origin", originsOf(shop.summaryOf(stones)), "[unknown]")
-	WantEqual(t, "left to dismiss", len(Must(first.Advisories(ctx, stones, ledger.PartyID{}))), 0)
-	_, silenced = cutter.SilencedOn(ctx, lot)
+	WantEqual(t, "left to dismiss", len(Must(first.Stock.Advisories(ctx, stones, ledger.PartyID{}))), 0)
+	_, silenced = cutter.Records.SilencedOn(ctx, lot)
 	WantEqual(t, "the cutter is told", silenced, true)
-	_, silenced = shop.SilencedOn(ctx, stones)
+	_, silenced = shop.Records.SilencedOn(ctx, stones)
 	WantEqual(t, "the shop is not", silenced, false)
 }
 

@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -48,7 +49,7 @@ func wantOrders(s *Shop, t *testing.T, file, want string) *till.Orders {
 
 // shelfText lists the stock numbers, with the count of several pieces.
 func shelfText(s *Shop) (text string) {
-	for _, l := range Must(s.Fresh().Stock(dealer.Query{State: dealer.InStock})).Lines {
+	for _, l := range Must(s.Fresh().Stock.List(stock.Query{State: stock.InStock})).Items {
 		if text += " " + l.Stock; l.View.Matter.Count > 1 {
 			text += fmt.Sprint("×", l.View.Matter.Count)
 		}
@@ -99,7 +100,7 @@ func TestShopifyRefunds(t *testing.T) {
 	o := wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D taken-back, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 2)
 	wantOrders(s, t, paid+"#3,paid,EUR,10,DAY,1,10,E,pending,,0\n", "A already-recorded, B already-recorded, D already-recorded, E skipped")
-	s.Do(s.Retail.PlanTakeBack(t.Context(), dealer.Target{Item: Must(s.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
+	s.Do(s.Retail.PlanTakeBack(t.Context(), stock.Target{Item: Must(s.Stock.ResolveItem(t.Context(), "B"))}, retail.TakingIn{}))
 	o = wantOrders(s, t, refunded, "A already-recorded, B already-recorded, D already-recorded, E skipped")
 	WantEqual(t, "lines for a person", len(o.Select(true)), 0)
 	WantEqual(t, "stock", shelfText(s), "B D E")
@@ -110,7 +111,7 @@ func TestOrdersRespectSalesByHand(t *testing.T) {
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("Corner Shop")
 	_, chains := s.Lots(t)
-	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: chains}, retail.Sale{Count: 2, Invoice: "1"}))
+	s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: chains}, retail.Sale{Count: 2, Invoice: "1"}))
 	stone := s.Stone("A")
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Price: money.Stored("9 EUR")}))
 	s.Do(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{}))
@@ -127,7 +128,7 @@ func TestSecondImportOfOddFilesSignsNothing(t *testing.T) {
 	s.Stone("A")
 	s.Stone("B")
 	s.Do(s.Retail.PlanSale(ctx, s.Stone("D"), retail.Sale{Invoice: "INV-5"}))
-	s.Do(s.Retail.PlanSale(ctx, dealer.Target{Item: chains}, retail.Sale{Count: 1}))
+	s.Do(s.Retail.PlanSale(ctx, stock.Target{Item: chains}, retail.Sale{Count: 1}))
 	for file, want := range map[string]string{
 		tillHeader + "1,DAY,A,-1,5,card,\n1002,DAY,A,1,5,card,\n":                             "A needs-person, A sold",
 		tillHeader + "3,DAY,D,1,5,card,\n4,DAY,D,-1,5,card,\n":                                "D needs-person, D taken-back",
@@ -161,13 +162,13 @@ func TestForm8300(t *testing.T) {
 	s := m.Open(m.Dealer())
 	Must(s.Settings.SetLetterhead(book.Business{Country: "US"}))
 	today := s.Now()
-	sell := func(customer, price, means, amount string, on time.Time) *dealer.Result {
+	sell := func(customer, price, means, amount string, on time.Time) *outbox.Result {
 		sale := retail.Sale{
 			Customer: customer, Price: money.Stored(price), Day: on, Payments: []book.Payment{{Means: means, Amount: money.Stored(amount)}},
 		}
 		return Must(s.Commit(ctx, "", Must(s.Retail.PlanSale(ctx, s.Stone(""), sale))))[0]
 	}
-	reminds := func(what string, r *dealer.Result, want bool) {
+	reminds := func(what string, r *outbox.Result, want bool) {
 		t.Helper()
 		WantEqual(t, what,
 			strings.Contains(r.Text, "file Form 8300 with the IRS by "+today.AddDate(0, 0, 15).Format("January 2, 2006")), want)

@@ -6,7 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -24,7 +27,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func messages(all []dealer.Warning, code fault.Code) (texts []string) {
+func messages(all []business.Warning, code fault.Code) (texts []string) {
 	for _, w := range all {
 		if w.Code == code {
 			texts = append(texts, w.Message)
@@ -33,9 +36,9 @@ func messages(all []dealer.Warning, code fault.Code) (texts []string) {
 	return texts
 }
 
-func (s shop) fixes(number, name, value string) *dealer.Batch {
+func (s shop) fixes(number, name, value string) *planning.Batch {
 	b := Must(s.Registry.PlanFix(s.ctx, s.item(number), registry.Fix{Values: typedgoods.Values{name: value}, Lot: true}))
-	Must(s.Execute(s.ctx, dealer.Operation{Plan: func() (*dealer.Batch, error) { return b, nil }, Decide: dealer.AcceptAll}))
+	Must(s.Outbox.Execute(s.ctx, outbox.Operation{Plan: func() (*planning.Batch, error) { return b, nil }, Decide: outbox.AcceptAll}))
 	return b
 }
 
@@ -73,7 +76,7 @@ func TestWithdrawnRussiaStaysWithoutRules(t *testing.T) {
 	WantText(t, r.Texts(undo.Undone)[0], "A-9 to A-11")
 	WantEqual(t, "partly undone", Must(s.Undo.Plan(s.ctx, imported)).Action.Partly, true)
 	id := s.item("Z").Item
-	result := screen.NewScreener(screen.NoRules()).Summary(id, Must(s.Summaries(id))[id].Summary, 0, 0)
+	result := screen.NewScreener(screen.NoRules()).Summary(id, Must(s.Records.Summaries(id))[id].Summary, 0, 0)
 	WantText(t, fmt.Sprint(result.Notices), "Russia")
 }
 
@@ -82,7 +85,7 @@ func TestMetalOfAnUndoneRunGoesByWeight(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
 	s.registers("G", "gold 14k 600g origin=recycled")
 	for range 2 {
-		run := workshop.Run{Count: 3, Label: dealer.Label{Stock: "N-1"}}
+		run := workshop.Run{Count: 3, Label: business.Label{Stock: "N-1"}}
 		run.Picks = []workshop.Pick{{Item: s.item("G").Item, Take: &custodyv1.Portion{Micrograms: 2_000_000}}}
 		s.Do(s.Workshop.PlanRun(s.ctx, run))
 		WantText(t, s.reverse(s.last()).Summary(), "3 pieces")
@@ -100,7 +103,7 @@ func TestPartsAndMeltsKeepTheirSupplier(t *testing.T) {
 	s.Do(s.Workshop.PlanMelting(s.ctx, melt))
 	gaps := Must(s.Fresh().Supplier.Gaps(""))
 	WantEqual(t, "gaps", fmt.Sprint(len(gaps), gaps[0].Supplier, gaps[0].Items), fmt.Sprint(1, Castings, 4))
-	WantEqual(t, "invoice of the bar", Must(s.InheritedPurchase(s.item("R-2.3").Item)).Invoice, "4411")
+	WantEqual(t, "invoice of the bar", Must(s.Lineage.InheritedPurchase(s.item("R-2.3").Item)).Invoice, "4411")
 }
 
 func TestPurchaseKeepsItsQuantity(t *testing.T) {
@@ -120,8 +123,8 @@ func TestFixOfALotAndItsBuyers(t *testing.T) {
 	early := s.Do(s.sale("E", 1), nil)
 	WantText(t, fmt.Sprint(messages(s.fixes("E", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), "fix on E.1")
 	late := s.Do(s.sale("E", 1), nil)
-	WantEqual(t, "warnings of a later buyer", len(Must(s.Fresh().Item(late.Item)).Concerns.Filter(dealer.IsChecked).Adverse()), 0)
-	WantEqual(t, "warnings of the rest", len(Must(s.Item(s.item("E").Item)).Concerns.Adverse()), 0)
+	WantEqual(t, "warnings of a later buyer", len(Must(s.Fresh().Stock.Item(late.Item)).Concerns.Filter(records.IsChecked).Adverse()), 0)
+	WantEqual(t, "warnings of the rest", len(Must(s.Stock.Item(s.item("E").Item)).Concerns.Adverse()), 0)
 	fixable := Must(s.Registry.Fixable(s.ctx, early, 0))
 	WantEqual(t, "nature and metal offered", fmt.Sprint(fixable.Has("2.nature"), fixable.Has("1.material")), "true true")
 	WantEqual(t, "buyers to tell", len(messages(s.fixes("E.1", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), 1)

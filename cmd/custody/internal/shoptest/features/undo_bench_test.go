@@ -7,7 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -48,18 +51,18 @@ func (b *bench) undo(id string) fault.Code {
 }
 
 // tells checks what papers get of an item: its milligrams, then the milligrams and fineness of each part.
-func (b *bench) tells(stock, want string) {
+func (b *bench) tells(number, want string) {
 	b.t.Helper()
-	id := b.item(stock).Item
-	s := Must(b.Summaries(id))[id].Summary
-	dealer.ApplyCorrections(s, Must(b.BookCorrections())[id])
+	id := b.item(number).Item
+	s := Must(b.Records.Summaries(id))[id].Summary
+	unrecorded.ApplyCorrections(s, Must(b.Unrecorded.BookCorrections())[id])
 	var parts []string
 	for _, p := range s.Parts {
-		parts = append(parts, fmt.Sprint(p.Matter.Mass/1000, "/", dealer.Fineness(p.Matter)/10))
+		parts = append(parts, fmt.Sprint(p.Matter.Mass/1000, "/", unrecorded.Fineness(p.Matter)/10))
 	}
 	slices.Sort(parts)
-	WantEqual(b.t, stock, fmt.Sprint(s.Matter.Mass/1000, " ", strings.Join(parts, " ")), want)
-	WantEqual(b.t, "milligrams in lists", dealer.CorrectedGoods(&b.line(stock).Row).Mass.GetMicrograms(), s.Matter.Mass)
+	WantEqual(b.t, number, fmt.Sprint(s.Matter.Mass/1000, " ", strings.Join(parts, " ")), want)
+	WantEqual(b.t, "milligrams in lists", stock.CorrectedGoods(&b.line(number).Row).Mass.GetMicrograms(), s.Matter.Mass)
 }
 
 func (b *bench) isCorrected(stock string) bool {
@@ -95,7 +98,7 @@ func TestKaratIsLoweredAfterSizing(t *testing.T) {
 	b.tells("R.1", "3800 3800/585")
 	WantEqual(t, "the other line", b.isCorrected("R.2"), false)
 	b.enter("S", "gold 22k 3g form=bulk")
-	b.do(b.Workshop.PlanMelting(ctx, workshop.Melting{Supplies: b.pick("R.1", "S"), Mass: mass("6.8g"), Label: dealer.Label{Stock: "BAR"}}))
+	b.do(b.Workshop.PlanMelting(ctx, workshop.Melting{Supplies: b.pick("R.1", "S"), Mass: mass("6.8g"), Label: business.Label{Stock: "BAR"}}))
 	WantEqual(t, "fineness of the melt", b.line("BAR").Figures[0].Now, "")
 	WantEqual(t, "undo of a melt", b.takeBack(), undo.NoReversal)
 	Must(fix(b.Shop, b.item("BAR"), set("material=gold 700")))
@@ -157,19 +160,19 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	_, err = b.Papers.ShareLink(ctx, id, s.terms())
 	WantEqual(t, "a link", fault.CodeOf(err), papers.LinkOverstates)
 	for i := range 3 { // a whole item, then a part of the lot as a shipment and alone
-		var accepted dealer.Outcome
+		var accepted outbox.Outcome
 		if i > 0 {
 			sent = b.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: b.item("L").Item, Part: &custodyv1.Portion{Count: 1}})
 		}
 		if i < 2 {
 			accepted = buyer.CarryOut(buyer.Shipping.PlanAnswer(ctx, shipping.ShipmentAnswer{Shipment: sent, All: true}))
 		} else {
-			offered := dealer.Target{Item: buyer.SyncedShipment(sent).Lines[0].Item}
+			offered := stock.Target{Item: buyer.SyncedShipment(sent).Lines[0].Item}
 			accepted.Warnings = Must(buyer.Commit(ctx, "", Must(buyer.Shipping.PlanReceipt(ctx, offered, shipping.Receipt{}))))[0].Accepted
 		}
-		isOfKarat := func(w dealer.CodedWarning) bool { return w.Concern == summary.CorrectedInBook }
+		isOfKarat := func(w business.CodedWarning) bool { return w.Concern == summary.CorrectedInBook }
 		WantEqual(t, "the buyer is warned", slices.ContainsFunc(accepted.Warnings, isOfKarat), true)
-		l := Must(buyer.Item(buyer.SyncedShipment(sent).Lines[0].Received))
+		l := Must(buyer.Stock.Item(buyer.SyncedShipment(sent).Lines[0].Received))
 		WantEqual(t, "the buyer's book", len(l.Figures) == 1 && l.Figures[0].Now == "5850" && l.Name == "", true)
 	}
 
@@ -187,7 +190,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 		Must(0, shop.Received.Commit(ctx, p, false))
 		WantEqual(t, fmt.Sprint("remarks ", again, p.Lines[0].Remarks), len(p.Lines[0].Remarks), 1)
 	}
-	WantEqual(t, "name", Must(shop.Scanned("L")).Name, "")
+	WantEqual(t, "name", Must(shop.Stock.Scanned("L")).Name, "")
 	(&bench{shop, t, elsewhere}).tells("L", "4000 4000/585")
 }
 
@@ -224,7 +227,7 @@ func TestSizingIsUndone(t *testing.T) {
 	b.takeBack()
 	b.tells("GROSS", "5000 0/585 100/0")
 	gross := []ledger.ItemID{b.item("GROSS").Item}
-	WantEqual(t, "total of the stock", Must(b.Table(dealer.TableQuery{Items: gross})).Metal, 5_000_000)
+	WantEqual(t, "total of the stock", Must(b.Stock.Table(stock.TableQuery{Items: gross})).Metal, 5_000_000)
 	d, _ := declareSigned(t, b.Shop, papers.DeclareRequest{Items: gross})
 	WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "5.00 g*", "totals are as recorded")
 	for _, c := range d.Statements[0].Warnings {
@@ -273,11 +276,11 @@ func TestStoneWorkIsUndone(t *testing.T) {
 
 func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
 	s := newShop(t, ledgertest.OnVersion4)
-	ring := dealer.Target{Item: s.BuyRings(Castings, "R", 1)[0]}
+	ring := stock.Target{Item: s.BuyRings(Castings, "R", 1)[0]}
 	s.answers("gold", inquiry.Reply{Source: "recycled"})
 	done := Must(fix(s.Shop, ring, set("1.material=gold 22k")))
 	WantEqual(t, "warned", warned(done, registry.LastingWarning) || warned(done, registry.DocumentsLapse), false)
-	found := Must(s.Fresh().Summaries(ring.Item))[ring.Item]
+	found := Must(s.Fresh().Records.Summaries(ring.Item))[ring.Item]
 	WantEqual(t, "origin", found.Parts[0].Origins[0].Kind, custodyv1.OriginKind_ORIGIN_KIND_RECYCLED)
 	WantEqual(t, "warnings", len(found.Concerns.Adverse()), 0)
 }
@@ -321,7 +324,7 @@ func TestFixNamesTheHolder(t *testing.T) {
 		return warned(Must(fix(b.Shop, ring, set("1.material=gold "+karat))), registry.TellBuyer)
 	}
 	WantEqual(t, "on the shelf", toTell("14k"), false)
-	line, _, err := b.Look(t.Context(), Must(b.Fresh().Item(ring.Item)).View)
+	line, _, err := b.Stock.Look(t.Context(), Must(b.Fresh().Stock.Item(ring.Item)).View)
 	var shown strings.Builder
 	Must(line, err).ItemReport().Text(&shown)
 	WantEqual(t, "its line shows the lower karat", strings.Contains(shown.String(), "14K gold"), true)
@@ -339,7 +342,7 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	want := func(when, fineness string) {
 		t.Helper()
 		var got string
-		for _, f := range Must(holder.Fresh().Item(ring.Item)).Figures {
+		for _, f := range Must(holder.Fresh().Stock.Item(ring.Item)).Figures {
 			got += f.Now
 		}
 		WantEqual(t, when, got, fineness)

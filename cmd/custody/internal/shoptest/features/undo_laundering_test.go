@@ -8,7 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
@@ -26,37 +28,37 @@ import (
 )
 
 // happenings change goods between an action and its undo. The ledger refuses some of them.
-var happenings = []func(s, buyer shop, l *dealer.Line) (*dealer.Plan, error){
+var happenings = []func(s, buyer shop, l *stock.Item) (*planning.Plan, error){
 	incident(custodyv1.IncidentKind_INCIDENT_KIND_STOLEN),
 	incident(custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED),
-	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+	func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
 		d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, Castings, "RU")
-		return s.Documents.PlanDocument(s.ctx, dealer.Target{Item: l.ID}, d)
+		return s.Documents.PlanDocument(s.ctx, stock.Target{Item: l.ID}, d)
 	},
-	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
-		return s.Retail.PlanSale(s.ctx, dealer.Target{Item: l.ID}, Order)
+	func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
+		return s.Retail.PlanSale(s.ctx, stock.Target{Item: l.ID}, Order)
 	},
-	func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
+	func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
 		return s.Workshop.PlanTransform(s.ctx, workshop.Transformation{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{l.ID}, Add: []string{"gold 18k 4g"},
 		})
 	},
-	func(s, buyer shop, l *dealer.Line) (*dealer.Plan, error) {
+	func(s, buyer shop, l *stock.Item) (*planning.Plan, error) {
 		terms := client.OfferTerms{To: buyer.Book.Party, Mode: custodyv1.Mode_MODE_SALE}
-		return s.Shipping.PlanOffer(s.ctx, dealer.Target{Item: l.ID}, shipping.Sending{OfferTerms: terms})
+		return s.Shipping.PlanOffer(s.ctx, stock.Target{Item: l.ID}, shipping.Sending{OfferTerms: terms})
 	},
 }
 
-func incident(kind custodyv1.IncidentKind) func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
-	return func(s, _ shop, l *dealer.Line) (*dealer.Plan, error) {
-		return s.Registry.PlanIncident(s.ctx, dealer.Target{Item: l.ID}, kind)
+func incident(kind custodyv1.IncidentKind) func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
+	return func(s, _ shop, l *stock.Item) (*planning.Plan, error) {
+		return s.Registry.PlanIncident(s.ctx, stock.Target{Item: l.ID}, kind)
 	}
 }
 
-func (s shop) goods() []*dealer.Line {
-	lines := Must(s.Fresh().Lines(book.In(book.Shelf, book.Busy)))
-	slices.SortFunc(lines, func(a, b *dealer.Line) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
-	return Must(lines, s.Describe(lines...))
+func (s shop) goods() []*stock.Item {
+	lines := Must(s.Fresh().Stock.Items(book.In(book.Shelf, book.Busy)))
+	slices.SortFunc(lines, func(a, b *stock.Item) int { return cmp.Compare(a.View.RegisteredIndex, b.View.RegisteredIndex) })
+	return Must(lines, s.Stock.Describe(lines...))
 }
 
 func TestNoUndoLaunders(t *testing.T) {
@@ -79,8 +81,8 @@ func TestNoUndoLaunders(t *testing.T) {
 				if p, err := happenings[n/2](s, buyer, goods[random.IntN(len(goods))]); err == nil {
 					_, _ = s.Commit(s.ctx, "", p)
 				}
-				for _, l := range Must(buyer.Fresh().Lines(book.In(book.Offered))) {
-					buyer.Do(buyer.Shipping.PlanReceipt(s.ctx, dealer.Target{Item: l.ID}, shipping.Receipt{}))
+				for _, l := range Must(buyer.Fresh().Stock.Items(book.In(book.Offered))) {
+					buyer.Do(buyer.Shipping.PlanReceipt(s.ctx, stock.Target{Item: l.ID}, shipping.Receipt{}))
 				}
 			}
 			bought := buyer.goods()
@@ -104,9 +106,9 @@ func TestNoUndoLaunders(t *testing.T) {
 	}
 }
 
-func (s shop) checkNoBetter(was *dealer.Line) {
-	now := Must(s.Item(was.ID))
-	if now.State == dealer.Gone {
+func (s shop) checkNoBetter(was *stock.Item) {
+	now := Must(s.Stock.Item(was.ID))
+	if now.State == stock.Gone {
 		WantEqual(s.t, was.Label+": warnings of goods whose record ended", len(was.Concerns.Adverse()), 0)
 		WantEqual(s.t, was.Label+": Russia in a record that ended", screens(was.Summary.Parts[0], "RU"), false)
 		return
@@ -115,12 +117,12 @@ func (s shop) checkNoBetter(was *dealer.Line) {
 		withdrawn := c.Code == summary.OriginFound && now.Concerns.Has(summary.FindingWithdrawn)
 		// A withdrawn answer neither differs nor flags, but leaves a screening open. Its countries are checked below.
 		ofAnswer := now.Concerns.Has(summary.AnswerWithdrawn, summary.FindingWithdrawn, summary.DocumentWithdrawn) &&
-			(c.Code == summary.DocumentsDiffer || dealer.IsFlag(c))
+			(c.Code == summary.DocumentsDiffer || records.IsFlag(c))
 		if !now.Concerns.Has(c.Code) && !withdrawn && !ofAnswer {
 			s.t.Errorf("%s has lost the concern %s", was.Label, c.Code)
 		}
 	}
-	Must(0, s.Describe(now))
+	Must(0, s.Stock.Describe(now))
 	for i, part := range was.Summary.Parts {
 		after := now.Summary.Parts[i]
 		for _, country := range []string{"RU", "BW", "CA"} {

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
@@ -46,8 +47,8 @@ func (s shop) on(computer *Shop) shop {
 	return s
 }
 
-func (s shop) item(number string) dealer.Target {
-	return dealer.Target{Item: Must(s.Fresh().ResolveItem(s.ctx, number))}
+func (s shop) item(number string) stock.Target {
+	return stock.Target{Item: Must(s.Fresh().Stock.ResolveItem(s.ctx, number))}
 }
 
 func (s shop) last() string { return Must(s.Undo.Recent(1))[0].ID }
@@ -81,7 +82,7 @@ func (s shop) answers(material string, reply inquiry.Reply) *origin.Answer {
 	}))
 }
 
-func (s shop) sale(number string, count uint32) *dealer.Plan {
+func (s shop) sale(number string, count uint32) *planning.Plan {
 	return Must(s.Retail.PlanSale(s.ctx, s.item(number), retail.Sale{
 		Customer: "Customer A", Price: money.Stored("24150 USD"), Payments: []book.Payment{{Means: "cash"}}, Count: count,
 	}))
@@ -100,7 +101,7 @@ func (s shop) state() string {
 	var facts []string
 	add := func(values ...any) { facts = append(facts, fmt.Sprintln(values...)) }
 	pieces := map[string]uint32{}
-	for _, l := range Must(s.Fresh().Lines(book.In(book.Shelf, book.Busy))) {
+	for _, l := range Must(s.Fresh().Stock.Items(book.In(book.Shelf, book.Busy))) {
 		if m := l.View.Matter; m.Form == custodyv1.Form_FORM_PIECE {
 			pieces[strings.Split(l.Stock, ".")[0]] += max(m.Count, 1)
 		} else {
@@ -115,7 +116,7 @@ func (s shop) state() string {
 			}
 		}
 	}
-	for _, trade := range Must(s.Trades(book.AllTrades)) {
+	for _, trade := range Must(s.Lineage.Trades(book.AllTrades)) {
 		add(trade.Purchase, retail.DescribeSale("", trade), format.ISODay(trade.At))
 	}
 	for _, c := range Must(s.Retail.Sales(retail.SalesQuery{})).Customers {

@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
@@ -68,7 +69,7 @@ var mistakes = []struct {
 		s.registers("GRAIN", "gold 18k 50g form=bulk")
 		Must(0, s.Supplier.SetBought([]ledger.ItemID{s.item("MEL").Item}, origin.Bought{Supplier: Castings}))
 	}, func(s shop) {
-		ctx, _ := dealer.NewAction(s.ctx)
+		ctx, _ := planning.NewAction(s.ctx)
 		for _, number := range []string{"R-1", "R-2"} {
 			ring := RingOf(s.item("MEL").Item, number)
 			ring.Items = append(ring.Items, s.item("GRAIN").Item)
@@ -132,9 +133,9 @@ func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
 	s.Do(s.Registry.PlanIncident(s.ctx, s.item("A-2"), custodyv1.IncidentKind_INCIDENT_KIND_DAMAGED)) // during the question
 	Must(0, s.Undo.Commit(s.ctx, r, false))
 	WantEqual(t, "lines that stay", staying(r), "map[A-1:used-since A-2:goods-in-doubt RU:goods-in-doubt]")
-	WantEqual(t, "stock", len(Must(s.Lines(book.In(book.Shelf, book.Busy)))), 2)
-	unchecked := &dealer.Line{Concerns: summary.List(summary.Concern{Code: summary.NotChecked})}
-	WantEqual(t, "unchecked goods", fault.CodeOf(s.Registry.CheckVoid(unchecked)), dealer.GoodsNotChecked)
+	WantEqual(t, "stock", len(Must(s.Stock.Items(book.In(book.Shelf, book.Busy)))), 2)
+	unchecked := &stock.Item{Concerns: summary.List(summary.Concern{Code: summary.NotChecked})}
+	WantEqual(t, "unchecked goods", fault.CodeOf(s.Registry.CheckVoid(unchecked)), planning.GoodsNotChecked)
 }
 
 func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
@@ -157,9 +158,9 @@ func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
 			r := Must(s.Undo.Plan(s.ctx, Must(s.Undo.LastSale(stone.Item))))
 			WantEqual(t, "without the statement", fault.CodeOf(s.Undo.Commit(s.ctx, r, false)), undo.NeedsNeverLeft)
 			Must(0, s.Undo.Commit(s.ctx, r, true))
-			l := Must(s.Item(stone.Item))
-			WantEqual(t, "state", l.State, dealer.InStock)
-			WantEqual(t, "sales", len(Must(s.Trades(book.Sales))), 0)
+			l := Must(s.Stock.Item(stone.Item))
+			WantEqual(t, "state", l.State, stock.InStock)
+			WantEqual(t, "sales", len(Must(s.Lineage.Trades(book.Sales))), 0)
 			WantEqual(t, "never left", l.Concerns.Has(summary.SaleVoided), name == "in time")
 			WantEqual(t, "no caveat", r.Caveats() == nil, name == "in time")
 			WantEqual(t, "came back", l.Concerns.Has(summary.IdentityStated), name != "in time")
@@ -182,7 +183,7 @@ func TestAnswersOfEarlierReleasesAreUndone(t *testing.T) {
 	}
 	WantEqual(t, "standing answers", len(Must(s.Supplier.StandingAnswers())), 0)
 	WantEqual(t, "right origins", s.answers("gold", inquiry.Reply{Source: "recycled"}).Recorded, 2)
-	WantEqual(t, "rank", Must(s.Item(s.item("R-1").Item)).Concerns.Rank(), summary.Note)
+	WantEqual(t, "rank", Must(s.Stock.Item(s.item("R-1").Item)).Concerns.Rank(), summary.Note)
 }
 
 func TestUndoKeepsLaterEditsAndErasedNames(t *testing.T) {
@@ -204,7 +205,7 @@ func TestUnweighedMountingStaysInStock(t *testing.T) {
 	stone := s.Stone("D")
 	s.SetInPiece(stone, UnweighedGold)
 	WantEqual(t, "caveats", len(s.reverse(s.last()).Caveats()), 1)
-	WantEqual(t, "the stone", Must(s.Item(stone.Item)).State, dealer.InStock)
+	WantEqual(t, "the stone", Must(s.Stock.Item(stone.Item)).State, stock.InStock)
 }
 
 func TestWithdrawnCountryKeepsTheRecord(t *testing.T) {

@@ -3,7 +3,8 @@ package features
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -13,9 +14,9 @@ import (
 )
 
 // asOneStep carries out a batch as the page does, and returns the action that the page could offer to undo.
-func (b *bench) asOneStep(plan func() (*dealer.Batch, error)) *book.Action {
-	ctx, action := dealer.NewAction(b.t.Context())
-	Must(b.Execute(ctx, dealer.Operation{Plan: plan, Decide: dealer.AcceptAll}))
+func (b *bench) asOneStep(plan func() (*planning.Batch, error)) *book.Action {
+	ctx, action := planning.NewAction(b.t.Context())
+	Must(b.Outbox.Execute(ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll}))
 	return action
 }
 
@@ -25,7 +26,7 @@ func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	answer := Must(b.Undo.Recent(1))[0].ID
 
-	action := b.asOneStep(func() (*dealer.Batch, error) {
+	action := b.asOneStep(func() (*planning.Batch, error) {
 		return b.Registry.PlanFix(t.Context(), b.item("R"), set("1.material=gold 10k"))
 	})
 	WantEqual(t, "filings, with the copy", len(Must(b.Book.FiledAnswers())), 2)
@@ -41,8 +42,8 @@ func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	ctx := t.Context()
-	isOffered := func(p *dealer.Plan, err error) bool {
-		return b.Undo.Reverses(b.asOneStep(func() (*dealer.Batch, error) { return dealer.One(p, err) }))
+	isOffered := func(p *planning.Plan, err error) bool {
+		return b.Undo.Reverses(b.asOneStep(func() (*planning.Batch, error) { return planning.One(p, err) }))
 	}
 	ring := b.enter("R", "form=piece", shank)
 	WantEqual(t, "bench work", isOffered(b.Workshop.PlanAddition(ctx, ring, b.pick("MEL=3"))), true)

@@ -7,7 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -48,29 +51,29 @@ func newBench(t *testing.T, rules ...func(*ledger.Genesis)) *bench {
 	return b
 }
 
-func (b *bench) enter(stock, is string, bill ...string) dealer.Target {
+func (b *bench) enter(number, is string, bill ...string) stock.Target {
 	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": is, "acquired": "produced"}, bill...))
-	r.Label.Stock = stock
+	r.Label.Stock = number
 	return b.Do(b.Registry.PlanRegistration(b.t.Context(), r))
 }
 
-func (b *bench) item(stock string) dealer.Target {
-	return dealer.Target{Item: Must(b.Fresh().ResolveItem(b.t.Context(), stock))}
+func (b *bench) item(number string) stock.Target {
+	return stock.Target{Item: Must(b.Fresh().Stock.ResolveItem(b.t.Context(), number))}
 }
 
-func (b *bench) line(stock string) *dealer.Line { return Must(b.Item(b.item(stock).Item)) }
+func (b *bench) line(number string) *stock.Item { return Must(b.Stock.Item(b.item(number).Item)) }
 
 func (b *bench) pick(texts ...string) (with workshop.Supplies) {
 	for _, text := range texts {
-		stock, amount, _ := strings.Cut(text, "=")
+		number, amount, _ := strings.Cut(text, "=")
 		take, _ := workshop.ParseTake(amount)
-		with.Picks = append(with.Picks, workshop.Pick{Item: b.item(stock).Item, Take: take})
+		with.Picks = append(with.Picks, workshop.Pick{Item: b.item(number).Item, Take: take})
 	}
 	return with
 }
 
 // do rehearses a plan, and records it.
-func (b *bench) do(p *dealer.Plan, err error) {
+func (b *bench) do(p *planning.Plan, err error) {
 	b.t.Helper()
 	for _, b.DryRun = range []bool{true, false} {
 		if err == nil {
@@ -83,8 +86,8 @@ func (b *bench) do(p *dealer.Plan, err error) {
 	b.t.Log(p.Text)
 }
 
-func (b *bench) refuses(code fault.Code) func(*dealer.Plan, error) {
-	return func(_ *dealer.Plan, err error) {
+func (b *bench) refuses(code fault.Code) func(*planning.Plan, error) {
+	return func(_ *planning.Plan, err error) {
 		b.t.Helper()
 		if fault.CodeOf(err) != code {
 			b.t.Errorf("got %v, want %s", err, code)
@@ -96,7 +99,7 @@ func (b *bench) refuses(code fault.Code) func(*dealer.Plan, error) {
 func (b *bench) has(stock string, want ...string) {
 	b.t.Helper()
 	id := b.item(stock).Item
-	found := Must(b.Summaries(id))[id]
+	found := Must(b.Records.Summaries(id))[id]
 	var got []string
 	for _, part := range found.Parts {
 		m := part.Matter
@@ -116,12 +119,12 @@ func (b *bench) isCalculated(stock string) {
 
 func mass(text string) *custodyv1.Mass { return Must(typedgoods.Weighed(text)) }
 
-func (b *bench) replace(stock string, old workshop.Fate, picks ...string) (*dealer.Plan, error) {
+func (b *bench) replace(stock string, old workshop.Fate, picks ...string) (*planning.Plan, error) {
 	return b.Workshop.PlanReplacement(b.t.Context(), b.item(stock), workshop.Replacement{Old: old, Supplies: b.pick(picks...)})
 }
 
-func (b *bench) run(count uint32, first string, picks ...string) (*dealer.Plan, error) {
-	return b.Workshop.PlanRun(b.t.Context(), workshop.Run{Count: count, Supplies: b.pick(picks...), Label: dealer.Label{Stock: first}})
+func (b *bench) run(count uint32, first string, picks ...string) (*planning.Plan, error) {
+	return b.Workshop.PlanRun(b.t.Context(), workshop.Run{Count: count, Supplies: b.pick(picks...), Label: business.Label{Stock: first}})
 }
 
 func TestReplaceStoneOfALine(t *testing.T) {
@@ -173,9 +176,9 @@ func TestBenchOnTheFirstRules(t *testing.T) {
 	b.refuses(account.OldRules)(nil, Must(b.refine("G", "gold 999 143g")).Obstacle)
 }
 
-func (b *bench) refine(stock, out string) (*dealer.Plan, error) {
+func (b *bench) refine(stock, out string) (*planning.Plan, error) {
 	return b.Workshop.PlanTransform(b.t.Context(), workshop.Transformation{
-		Process: custodyv1.Process_PROCESS_REFINE, Items: []ledger.ItemID{b.item(stock).Item}, Out: []string{out}, Label: dealer.Label{Stock: "FINE"},
+		Process: custodyv1.Process_PROCESS_REFINE, Items: []ledger.ItemID{b.item(stock).Item}, Out: []string{out}, Label: business.Label{Stock: "FINE"},
 	})
 }
 
@@ -184,10 +187,10 @@ func TestBenchWorkOnACustomersPiece(t *testing.T) {
 	b := newBench(t, ledgertest.OnVersion4)
 	b.enter("R", "form=piece", shank, melee)
 	b.do(b.run(1, "P", "G=4g", "MEL=21"))
-	for _, stock := range []string{"R", "P"} {
-		b.do(b.Retail.PlanSale(t.Context(), b.item(stock), retail.Sale{}))
-		b.refuses(fault.Invalid)(b.replace(stock, workshop.Kept))
-		b.do(b.Workshop.PlanRepair(t.Context(), b.item(stock), workshop.Repair{}))
+	for _, number := range []string{"R", "P"} {
+		b.do(b.Retail.PlanSale(t.Context(), b.item(number), retail.Sale{}))
+		b.refuses(fault.Invalid)(b.replace(number, workshop.Kept))
+		b.do(b.Workshop.PlanRepair(t.Context(), b.item(number), workshop.Repair{}))
 	}
 	b.do(b.replace("R", workshop.Kept, "MEL=1"))
 	b.do(b.replace("P", workshop.Lost, "MEL=1"))
@@ -197,10 +200,10 @@ func TestBenchWorkOnACustomersPiece(t *testing.T) {
 	WantEqual(t, "weight of P", b.line("P").View.Matter.Micrograms, 4_042_000)
 	b.do(b.Workshop.PlanReplacement(t.Context(), b.item("P"), workshop.Replacement{Stone: "MEL.1", Old: workshop.Broken}))
 	b.has("MEL", "977 1954 BW")
-	for _, stock := range []string{"R", "R.1", "P"} {
-		b.do(b.Workshop.PlanRepair(t.Context(), b.item(stock), workshop.Repair{HandBack: true}))
+	for _, number := range []string{"R", "R.1", "P"} {
+		b.do(b.Workshop.PlanRepair(t.Context(), b.item(number), workshop.Repair{HandBack: true}))
 	}
-	WantEqual(t, "stock", Must(b.Fresh().Stock(dealer.Query{})).Totals.Count, 2)
+	WantEqual(t, "stock", Must(b.Fresh().Stock.List(stock.Query{})).Totals.Count, 2)
 }
 
 func TestSizeMeltAndRefine(t *testing.T) {
@@ -216,7 +219,7 @@ func TestSizeMeltAndRefine(t *testing.T) {
 	WantText(t, b.line("R").Details, `"size":"7"`)
 
 	b.enter("U", "form=piece", "metal=gold origin=recycled")
-	melt := workshop.Melting{Supplies: b.pick("U", "R", "G=1g"), Mass: mass("7g"), Label: dealer.Label{Stock: "BAR"}}
+	melt := workshop.Melting{Supplies: b.pick("U", "R", "G=1g"), Mass: mass("7g"), Label: business.Label{Stock: "BAR"}}
 	b.refuses(fault.Missing)(b.Workshop.PlanMelting(ctx, melt))
 	melt.Found = []string{"1 2g fineness=750"}
 	b.do(b.Workshop.PlanMelting(ctx, melt))
@@ -235,16 +238,16 @@ func TestCutAndSellLengths(t *testing.T) {
 	b.enter("FINDING", chain+" form=part")
 	for _, stock := range []string{"G", "IMPORTED", "TYPED", "FINDING"} {
 		cut := workshop.Cut{Length: Must(workshop.ParseLength("18 inches"))}
-		b.refuses(fault.Missing)(b.Workshop.PlanCut(ctx, b.item(stock), cut, dealer.Label{}))
+		b.refuses(fault.Missing)(b.Workshop.PlanCut(ctx, b.item(stock), cut, business.Label{}))
 		first := cut
 		first.Spool = Must(workshop.ParseLength("50ft"))
 		b.do(b.Retail.PlanSale(ctx, b.item(stock), retail.Sale{Cut: &first, Price: money.Stored("100 USD/g")}))
-		b.do(b.Workshop.PlanCut(ctx, b.item(stock), cut, dealer.Label{}))
+		b.do(b.Workshop.PlanCut(ctx, b.item(stock), cut, business.Label{}))
 		b.has(stock, "1 188000 recycled")
 		b.has(stock+".2", "1 6000 recycled")
 		b.isCalculated(stock + ".2")
 		WantText(t, b.line(stock).Details, "564 in")
-		WantEqual(t, "price", Must(b.TradesOf(b.item(stock+".1").Item, book.Sales))[0].Price.WithCents(), money.Stored("600.00 USD"))
+		WantEqual(t, "price", Must(b.Lineage.TradesOf(b.item(stock+".1").Item, book.Sales))[0].Price.WithCents(), money.Stored("600.00 USD"))
 	}
 }
 
@@ -253,9 +256,9 @@ func TestRemovedLineKeepsAnswersInPlace(t *testing.T) {
 	ring := b.enter("R", "form=piece", diamond+"mass=1ct", diamond+"mass=0.5ct", diamond+"mass=0.2ct")
 	Must(0, b.Fresh().Supplier.SetBought([]ledger.ItemID{ring.Item}, origin.Bought{Supplier: Castings}))
 	table := b.Ask(Castings)
-	Must(0, b.Book.SetNote(book.SupplierSaid, dealer.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
+	Must(0, b.Book.SetNote(book.SupplierSaid, records.PartPlace{Item: ring.Item, Line: 1}.String(), book.SaidGrown))
 	b.do(b.Workshop.PlanReplacement(t.Context(), ring, workshop.Replacement{Stone: "1", Old: workshop.Kept}))
-	noted := Must(b.Fresh().NotedConcerns())
+	noted := Must(b.Fresh().Unrecorded.NotedConcerns())
 	WantEqual(t, "objections to the ring", len(noted[ring.Item]), 0)
 	WantEqual(t, "objections to the old stone", len(noted[b.item("R.1").Item]), 1)
 

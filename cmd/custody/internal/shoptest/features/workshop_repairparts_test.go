@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -33,15 +33,15 @@ func repairWithStone(t *testing.T) (b *bench, parcel ledger.ItemID) {
 	return b, parcel
 }
 
-func (b *bench) customersToCall() []dealer.Notice {
-	return slices.DeleteFunc(Must(b.Fresh().Inbox()), func(n dealer.Notice) bool { return n.Kind != dealer.ToCall })
+func (b *bench) customersToCall() []stock.Notice {
+	return slices.DeleteFunc(Must(b.Fresh().Stock.Inbox()), func(n stock.Notice) bool { return n.Kind != stock.ToCall })
 }
 
 func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 	b, parcel := repairWithStone(t)
 	ring := b.item("R").Item
 	b.do(b.Workshop.PlanRepair(t.Context(), b.item("R"), workshop.Repair{HandBack: true}))
-	WantEqual(t, "sales without a customer", len(Must(b.Fresh().MissingSales())), 0)
+	WantEqual(t, "sales without a customer", len(Must(b.Fresh().Stock.MissingSales())), 0)
 	WantEqual(t, "calls before the news", len(b.customersToCall()), 0)
 
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
@@ -50,10 +50,10 @@ func TestStoneOfARepairLeadsToItsCustomer(t *testing.T) {
 		t.Errorf("customers to call: %+v", calls)
 	}
 	WantEqual(t, "warning in a list", b.line("R").Concerns.Has(summary.CountryListed), true)
-	looked, _, err := b.Look(t.Context(), b.line("R").View)
+	looked, _, err := b.Stock.Look(t.Context(), b.line("R").View)
 	Must(0, err)
 	WantEqual(t, "warning on the ring's page", looked.Concerns.Has(summary.CountryListed), true)
-	WantEqual(t, "warning to whoever prints", Must(b.CachedPrivateConcerns([]ledger.ItemID{ring}))[ring].Has(summary.CountryListed), true)
+	WantEqual(t, "warning to whoever prints", Must(b.Stock.CachedPrivateConcerns([]ledger.ItemID{ring}))[ring].Has(summary.CountryListed), true)
 
 	with := Must(b.Screening.Screener(screening.ScreenOptions{}))
 	screened := Must(b.Screening.ScreenItem(t.Context(), with, ring, false))
@@ -78,9 +78,9 @@ func TestAnswerOnAStoneOfARepairLeavesTheOtherStonesAlone(t *testing.T) {
 	b.do(b.Workshop.PlanRepair(t.Context(), ring, workshop.Repair{HandBack: true}))
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}))
 
-	goods := b.summaryOf(ring.Item).WithAnswers(Must(b.Fresh().ContraryAnswers())[ring.Item])
+	goods := b.summaryOf(ring.Item).WithAnswers(Must(b.Fresh().Unrecorded.ContraryAnswers())[ring.Item])
 	WantEqual(t, "the ring has the answer", goods.Concerns.Has(summary.AnswerUnrecorded), true)
-	WantEqual(t, "answers in a list", len(Must(b.Item(ring.Item)).Concerns.Filter(summary.Concern.IsContraryAnswer)), 1)
+	WantEqual(t, "answers in a list", len(Must(b.Stock.Item(ring.Item)).Concerns.Filter(summary.Concern.IsContraryAnswer)), 1)
 	for i, part := range goods.Parts {
 		if slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Disputed }) {
 			t.Errorf("part %d is disputed", i+1)
@@ -96,7 +96,7 @@ func TestAnswerOnAStoneOfARepairLeavesTheOtherStonesAlone(t *testing.T) {
 func (b *bench) repairNewsOnPapers(piece ledger.ItemID) string {
 	isNews := func(c summary.Concern) bool { return c.Code == summary.RepairPartUnrecorded }
 	var countries []string
-	for _, c := range Must(b.Fresh().ContraryAnswers())[piece].Filter(isNews) {
+	for _, c := range Must(b.Fresh().Unrecorded.ContraryAnswers())[piece].Filter(isNews) {
 		countries = append(countries, c.Found.Countries...)
 	}
 	paper, _, err := b.Papers.Certificate(b.t.Context(), papers.CertificateRequest{

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -29,7 +31,7 @@ func TestRunSplitsLotsInBatches(t *testing.T) {
 	b.has("MEL", "604 1208 BW")
 	b.isCalculated("G.1.1")
 	WantEqual(t, "splits", len(Must(b.Book.Splits()).Of(b.item("MEL.1.32").Item)), 2)
-	WantEqual(t, "stock", Must(b.Stock(dealer.Query{})).Totals.Count, 35)
+	WantEqual(t, "stock", Must(b.Stock.List(stock.Query{})).Totals.Count, 35)
 	b.refuses(fault.Invalid)(b.run(2, "R-000", "MEL=1"))
 
 	reversal := Must(b.Undo.Plan(t.Context(), Must(b.Undo.Recent(1))[0].ID))
@@ -39,10 +41,10 @@ func TestRunSplitsLotsInBatches(t *testing.T) {
 }
 
 // killedRun ends a run after the first of its groups. Long bills make several groups of few pieces.
-func (b *bench) killedRun() *dealer.Plan {
+func (b *bench) killedRun() *planning.Plan {
 	with := b.pick("MEL=5")
 	with.Add = slices.Repeat([]string{"gold 18k 0.01g"}, 250)
-	p := Must(b.Workshop.PlanRun(b.t.Context(), workshop.Run{Count: 60, Supplies: with, Label: dealer.Label{Stock: "R"}}))
+	p := Must(b.Workshop.PlanRun(b.t.Context(), workshop.Run{Count: 60, Supplies: with, Label: business.Label{Stock: "R"}}))
 	b.KillAfter(b.t, "group", func() { Must(b.Commit(b.t.Context(), "run", p)) })
 	b.Shop = b.market.Restart(b.Shop)
 	return p
@@ -57,7 +59,7 @@ func TestKilledRunIsCompletedOnce(t *testing.T) {
 		WantEqual(t, "last ring", Must(b.Book.PrivateOf(rings[59])).Stock, "R-60")
 	}
 	Must(0, b.SyncCopy(t.Context()))
-	WantEqual(t, "stock", Must(b.Stock(dealer.Query{})).Totals.Count, 62)
+	WantEqual(t, "stock", Must(b.Stock.List(stock.Query{})).Totals.Count, 62)
 }
 
 func TestPartlyRefusedRunKeepsWhatWasMade(t *testing.T) {
@@ -67,12 +69,12 @@ func TestPartlyRefusedRunKeepsWhatWasMade(t *testing.T) {
 	b.killedRun()
 	other := b.market.RestartEmpty(b.Shop)
 	Must(0, other.SyncCopy(ctx))
-	lines := Must(other.Stock(dealer.Query{})).Lines
-	portion := lines[slices.IndexFunc(lines, func(l *dealer.Line) bool { return l.View.Matter.Count == 5 })]
-	other.Do(other.Retail.PlanSale(ctx, dealer.Target{Item: portion.ID}, retail.Sale{}))
+	lines := Must(other.Stock.List(stock.Query{})).Items
+	portion := lines[slices.IndexFunc(lines, func(l *stock.Item) bool { return l.View.Matter.Count == 5 })]
+	other.Do(other.Retail.PlanSale(ctx, stock.Target{Item: portion.ID}, retail.Sale{}))
 
 	Must(0, b.SyncCopy(ctx))
-	WantEqual(t, "pending", len(Must(b.PendingRequests())), 0)
+	WantEqual(t, "pending", len(Must(b.Outbox.PendingRequests())), 0)
 	WantText(t, Must(b.Unsettled()), "R-1 to R-60")
 	for stock, want := range map[string]int{"R-1": 1, "R-60": 0, "MEL.2.28": 1} {
 		WantEqual(t, stock, len(Must(b.Book.Rows(book.WithStock(stock)))), want)
@@ -84,7 +86,7 @@ func TestShipmentCrossesWithOpenOffers(t *testing.T) {
 	buyer := b.market.Trader("Example Buyer")
 	lines := append(b.market.Stones(b.Shop, 3, "900 USD"), PartOf(b.item("MEL").Item, "0.1ct/10"))
 	id := b.Ship(shipping.SaleShipment, buyer, lines...)
-	cross := func(s *Shop, from, to string) (*dealer.Plan, error) {
+	cross := func(s *Shop, from, to string) (*planning.Plan, error) {
 		items, leftOut, err := s.Shipping.HeldGoods(s.SyncedShipment(id))
 		return s.Registry.PlanBorders(t.Context(), registry.Consignment{Items: Must(items, err), LeftOut: leftOut}, registry.Crossing{From: from, To: to})
 	}
@@ -97,7 +99,7 @@ func TestShipmentCrossesWithOpenOffers(t *testing.T) {
 	b.refuses(fault.Invalid)(cross(b.Shop, "AE", "JP"))
 	buyer.Do(cross(buyer, "AE", "JP"))
 	for _, l := range accepted {
-		route := book.JSONText(Must(buyer.Fresh().Item(l.Received)).Route)
+		route := book.JSONText(Must(buyer.Fresh().Stock.Item(l.Received)).Route)
 		WantText(t, route, "JP")
 		WantEqual(t, "left India", strings.Contains(route, `"IN"`), l.Part == "")
 	}

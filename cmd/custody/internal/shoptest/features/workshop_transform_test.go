@@ -5,7 +5,10 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -30,12 +33,12 @@ func TestKilledAssemblyKeepsItsLabel(t *testing.T) {
 		s := m.Open(m.Dealer())
 		p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{s.Stone("A-1").Item},
-			Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
+			Add: []string{"gold 18k 4.2g"}, Label: business.Label{Stock: "R-1"},
 		}))
 		s.KillAfter(t, step, func() { Must(s.Commit(ctx, "job", p)) })
 		s = m.Restart(s)
 		made := Must(s.Commit(ctx, "job", p))[0].Made()
-		if ring := Must(s.Fresh().ResolveItem(ctx, "R-1")); len(made) != 1 || made[0] != ring {
+		if ring := Must(s.Fresh().Stock.ResolveItem(ctx, "R-1")); len(made) != 1 || made[0] != ring {
 			t.Errorf("killed after %s: made %v, want %v", step, made, ring)
 		}
 	}
@@ -49,9 +52,9 @@ func TestRefusedTransformationLeavesNoLabel(t *testing.T) {
 	s.Do(s.Registry.PlanIncident(ctx, stone, Must(registry.ParseIncident("lost"))))
 	p := Must(s.Workshop.PlanTransform(ctx, workshop.Transformation{
 		Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{stone.Item},
-		Add: []string{"gold 18k 4.2g"}, Label: dealer.Label{Stock: "R-1"},
+		Add: []string{"gold 18k 4.2g"}, Label: business.Label{Stock: "R-1"},
 	}))
-	if _, err := s.Commit(ctx, "", p); fault.CodeOf(err) != dealer.ItemMissing {
+	if _, err := s.Commit(ctx, "", p); fault.CodeOf(err) != business.ItemMissing {
 		t.Errorf("got %v", err)
 	}
 	if rows := Must(s.Book.Rows(book.WithStock("R-1"))); len(rows) > 0 {
@@ -66,13 +69,13 @@ func TestPlansStopWhatNeedsADecision(t *testing.T) {
 	stone := s.Stone("A-1")
 	invoice := origin.Document{SHA256: make([]byte, 32), Claims: []string{"origin:stated"}, Issuer: "North Gems"}
 	invoice.Kind = Must(words.Parse[custodyv1.DocumentKind]("invoice"))
-	for code, p := range map[fault.Code]*dealer.Plan{
+	for code, p := range map[fault.Code]*planning.Plan{
 		origin.SupplierPublished: Must(s.Documents.PlanDocument(ctx, stone, invoice)),
-		dealer.OthersMustSign: Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{
+		planning.OthersMustSign: Must(s.Registry.PlanStakes(ctx, stone, []registry.Stake{
 			{Owner: s.Book.Party, Parts: 1}, {Owner: m.Dealer().Party(), Parts: 1},
 		})),
 	} {
-		if _, err := s.Execute(ctx, dealer.Operation{Plan: dealer.Planned(p)}); fault.CodeOf(err) != code {
+		if _, err := s.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(p)}); fault.CodeOf(err) != code {
 			t.Errorf("got %v, want %s", err, code)
 		}
 	}
@@ -82,14 +85,14 @@ func TestObstaclesNameTheirField(t *testing.T) {
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
-	plan := func(line string, bill ...string) *dealer.Plan {
+	plan := func(line string, bill ...string) *planning.Plan {
 		return Must(s.Registry.PlanRegistration(ctx,
 			Must(registry.ParseRegistration(typedgoods.Fields{"is": line, "acquired": "trade-in"}, bill...))))
 	}
 	if err := cmp.Or(plan("gold 18k 4.2g").Obstacle, plan("form=piece", "gold 18k 4.2g", "silver 925 1g").Obstacle); err != nil {
 		t.Error(err)
 	}
-	for field, p := range map[string]*dealer.Plan{
+	for field, p := range map[string]*planning.Plan{
 		"is": plan("mass=1ct material=diamond nature=natural shape=blob"),
 		"to": Must(s.Registry.PlanBorder(ctx, s.Stone("A-1"), registry.Crossing{From: "Belgium", To: "Atlantis"})),
 	} {
@@ -107,7 +110,7 @@ func TestOutdatedAssemblyIsNotSigned(t *testing.T) {
 	center := s.Stone("A-1")
 	withCenter := RingOf(s.Do(Lot(s, "MEL-2", 100)).Item, "R-3")
 	withCenter.Items = append(withCenter.Items, center.Item)
-	plans := []*dealer.Plan{Must(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-2"))), Must(s.Workshop.PlanTransform(ctx, withCenter))}
+	plans := []*planning.Plan{Must(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-2"))), Must(s.Workshop.PlanTransform(ctx, withCenter))}
 	s.Do(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-1")))
 	s.Do(s.Retail.PlanSale(ctx, center, retail.Sale{}))
 	plans = append(plans, Must(s.Workshop.PlanTransform(ctx, RingOf(parcel, "R-4")))) // looked up too early
@@ -125,24 +128,24 @@ func TestRepairIsNeitherStockNorSale(t *testing.T) {
 	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
 	s := m.Open(m.Dealer())
 	stone := s.Do(s.Registry.PlanRegistration(ctx, registry.Registration{
-		Goods: apitest.Stone(), Label: dealer.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},
+		Goods: apitest.Stone(), Label: business.Label{Stock: "D-1", Price: money.Stored("4900 EUR")},
 	}))
 	s.Do(s.Retail.PlanSale(ctx, stone, retail.Sale{Customer: "A Customer"}))
-	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), dealer.BecomesStock)
+	WantWarnings(t, Must(s.Retail.PlanTakeBack(ctx, stone, retail.TakingIn{})), business.BecomesStock)
 	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{}))
-	if stock := Must(s.Fresh().Stock(dealer.Query{})); stock.Totals.Count != 0 {
+	if stock := Must(s.Fresh().Stock.List(stock.Query{})); stock.Totals.Count != 0 {
 		t.Errorf("the stock has %+v", stock.Totals)
 	}
-	found := Must(s.Stock(dealer.Query{Text: "D-1", Past: true}))
-	if found.Lines[0].State != dealer.InRepair || found.Totals.Micrograms != 0 || len(found.Totals.Prices) > 0 {
-		t.Errorf("found %s with the totals %+v", found.Lines[0].State, found.Totals)
+	found := Must(s.Stock.List(stock.Query{Text: "D-1", Past: true}))
+	if found.Items[0].State != stock.InRepair || found.Totals.Micrograms != 0 || len(found.Totals.Prices) > 0 {
+		t.Errorf("found %s with the totals %+v", found.Items[0].State, found.Totals)
 	}
-	if obstacle := Must(s.Retail.PlanSale(ctx, stone, retail.Sale{})).Obstacle; fault.CodeOf(obstacle) != dealer.ItemInRepair {
+	if obstacle := Must(s.Retail.PlanSale(ctx, stone, retail.Sale{})).Obstacle; fault.CodeOf(obstacle) != business.ItemInRepair {
 		t.Errorf("a second sale: %v", obstacle)
 	}
 	s.Do(s.Workshop.PlanRepair(ctx, stone, workshop.Repair{HandBack: true}))
-	trades := Must(s.Fresh().TradesOf(stone.Item, book.AllTrades))
-	if state := Must(s.Item(stone.Item)).State; state != dealer.Gone || len(trades) != 1 || !trades[0].TakenBack.IsZero() {
+	trades := Must(s.Fresh().Lineage.TradesOf(stone.Item, book.AllTrades))
+	if state := Must(s.Stock.Item(stone.Item)).State; state != stock.Gone || len(trades) != 1 || !trades[0].TakenBack.IsZero() {
 		t.Errorf("afterwards it is %s, with the trades %+v", state, trades)
 	}
 }

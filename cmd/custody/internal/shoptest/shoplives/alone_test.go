@@ -13,6 +13,10 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -126,7 +130,7 @@ func (s *loneShop) run(work func(*shoptest.Shop)) {
 	}
 	work(service)
 	service.Service.CopyWrites(s.t.Context())
-	service.BackUp(s.t.Context())
+	service.Syncer.BackUp(s.t.Context())
 	if status := service.OwnBackup.Inspect(); status.Problem == "" && !status.Unsent {
 		require(!s.unplugged, "a backup is reported without its drive")
 		s.noteBackup(status.BackedUp)
@@ -140,17 +144,17 @@ func (s *loneShop) chooseFolder() {
 	s.run(func(service *shoptest.Shop) { noError(service.OwnBackup.SetFolder(s.t.Context(), s.drive)) })
 }
 
-func (s *loneShop) execute(service *shoptest.Shop, p *dealer.Plan) (dealer.Outcome, error) {
-	return service.Execute(s.t.Context(), dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll})
+func (s *loneShop) execute(service *shoptest.Shop, p *planning.Plan) (outbox.Outcome, error) {
+	return service.Outbox.Execute(s.t.Context(), outbox.Operation{Plan: planning.Planned(p), Decide: outbox.AcceptAll})
 }
 
-func (s *loneShop) planStone(service *shoptest.Shop) *dealer.Plan {
-	label := dealer.Label{Stock: fmt.Sprint("A-", s.next())}
+func (s *loneShop) planStone(service *shoptest.Shop) *planning.Plan {
+	label := business.Label{Stock: fmt.Sprint("A-", s.next())}
 	return must(service.Registry.PlanRegistration(s.t.Context(), registry.Registration{Goods: apitest.Stone(), Label: label}))
 }
 
-func (s *loneShop) registerStone(service *shoptest.Shop) dealer.Target {
-	return dealer.Target{Item: must(s.execute(service, s.planStone(service))).Results[0].Item}
+func (s *loneShop) registerStone(service *shoptest.Shop) stock.Target {
+	return stock.Target{Item: must(s.execute(service, s.planStone(service))).Results[0].Item}
 }
 
 func (s *loneShop) sell() {
@@ -191,7 +195,7 @@ func (s *loneShop) pay() {
 // backupStatus returns the status as it is at the end of a command.
 func (s *loneShop) backupStatus() (status backup.Status) {
 	s.run(func(service *shoptest.Shop) {
-		service.BackUp(s.t.Context())
+		service.Syncer.BackUp(s.t.Context())
 		status = service.OwnBackup.Inspect()
 	})
 	return status

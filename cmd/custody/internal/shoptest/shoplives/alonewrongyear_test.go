@@ -4,7 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -14,12 +15,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 )
 
-func (s *loneShop) stockStone() (stone dealer.Target) {
+func (s *loneShop) stockStone() (stone stock.Target) {
 	s.run(func(service *shoptest.Shop) { stone = s.registerStone(service) })
 	return stone
 }
 
-func (s *loneShop) sellTo(stone dealer.Target, customer string) (err error) {
+func (s *loneShop) sellTo(stone stock.Target, customer string) (err error) {
 	s.run(func(service *shoptest.Shop) {
 		sale := retail.Sale{Customer: customer, Price: money.Stored("900 EUR")}
 		_, err = s.execute(service, must(service.Retail.PlanSale(s.t.Context(), stone, sale)))
@@ -94,7 +95,7 @@ func TestSaleUnderAClockThatWasSetBack(t *testing.T) {
 		stone := s.stockStone()
 		s.setClockAndConfirm(-2 * day)
 		err := s.sellTo(stone, "Customer A")
-		require(fault.CodeOf(err) == dealer.GoodsDatedAhead, "the sale gives the code %q: %v", fault.CodeOf(err), err)
+		require(fault.CodeOf(err) == planning.GoodsDatedAhead, "the sale gives the code %q: %v", fault.CodeOf(err), err)
 		s.setClockAndConfirm(0)
 		noError(s.sellTo(stone, "Customer A"))
 	})

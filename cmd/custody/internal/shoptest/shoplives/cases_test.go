@@ -3,7 +3,7 @@ package shoplives
 import (
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 )
 
 // newCase returns a computer for a fixed case that needs a whole node.
@@ -28,7 +28,7 @@ func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
 
 func TestSaleAfterALostDisputeIsRecordedAgain(t *testing.T) {
 	c := newCase(t)
-	c.loseDispute(dealer.Target{Item: c.register(100)})
+	c.loseDispute(stock.Target{Item: c.register(100)})
 	c.look()
 	c.host.restore(false)
 	c.recordAgain()

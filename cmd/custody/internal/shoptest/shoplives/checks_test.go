@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -69,7 +70,7 @@ func (s *firm) converge() []string {
 // contents returns what a person sees in the book.
 func (c *computer) contents() (lines []string) {
 	add := func(values ...any) { lines = append(lines, fmt.Sprintln(values...)) }
-	for _, l := range must(c.Stock(dealer.Query{})).Lines {
+	for _, l := range must(c.Stock.List(stock.Query{})).Items {
 		add("stock", l.ID, l.Stock, l.State)
 	}
 	for _, r := range c.listSales() {
@@ -147,9 +148,9 @@ func (c *computer) checkSale(s *sale, found []retail.SaleRecord, lost map[string
 
 // isUndone reports whether the shop is told that an offer, or the one that replaced it, is lost or waits for the buyer again.
 func (c *computer) isUndone(offer ledger.EventID, lost map[string]bool) bool {
-	waits := func(l *dealer.Line) bool { return l.Offer == offer }
+	waits := func(l *stock.Item) bool { return l.Offer == offer }
 	replaced := func(l book.Loss) bool { return l.Event == offer && c.isUndone(l.Replacement, lost) }
-	return lost[offer.String()] || slices.ContainsFunc(must(c.Stock(dealer.Query{State: dealer.Sent})).Lines, waits) ||
+	return lost[offer.String()] || slices.ContainsFunc(must(c.Stock.List(stock.Query{State: stock.Sent})).Items, waits) ||
 		slices.ContainsFunc(must(c.Book.Losses()), replaced)
 }
 
@@ -189,7 +190,7 @@ func (c *computer) onLedger(queries ...client.ItemQuery) map[ledger.ItemID]uint6
 
 func (c *computer) checkStock() {
 	var inBook, onLedger []string
-	for _, l := range must(c.Stock(dealer.Query{})).Lines {
+	for _, l := range must(c.Stock.List(stock.Query{})).Items {
 		inBook = append(inBook, fmt.Sprint(l.ID, l.View.GetLastIndex()))
 	}
 	for item, entry := range c.onLedger(client.ItemQuery{Owner: &c.party}, client.ItemQuery{Holder: &c.party}) {
@@ -210,7 +211,7 @@ func (c *computer) checkDeclaration() {
 	c.outgrowSeen()
 	owned := c.onLedger(client.ItemQuery{Owner: &c.party})
 	d, err := c.Papers.Declare(c.ctx, papers.DeclareRequest{})
-	if len(owned) == 0 && fault.CodeOf(err) == dealer.NothingToDeclare {
+	if len(owned) == 0 && fault.CodeOf(err) == business.NothingToDeclare {
 		return
 	}
 	require(err == nil, "%s cannot declare its stock: %v", c.name, err)

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
@@ -66,7 +67,7 @@ func (c *computer) forge() error {
 		t.SetNote(book.Telephone, forged, fmt.Sprint(c.name, " ", c.next()))
 		return nil
 	}))
-	return c.BookSyncer().Sync(c.ctx)
+	return c.Syncer.BookSyncer().Sync(c.ctx)
 }
 
 func (c *computer) useReader() {
@@ -79,7 +80,7 @@ func (c *computer) useReader() {
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer edits the book: %v", err)
 	err = r.Mail.Put(r.ctx, forged, []byte(forged))
 	require(fault.CodeOf(err) == mail.ReadOnly, "a read-only computer writes to the backup: %v", err)
-	plan, err := r.Retail.PlanSale(r.ctx, dealer.Target{Item: c.goods()}, retail.Sale{})
+	plan, err := r.Retail.PlanSale(r.ctx, stock.Target{Item: c.goods()}, retail.Sale{})
 	if err == nil {
 		_, err = r.tryCommit(plan)
 	}
@@ -144,7 +145,7 @@ func (c *computer) hasKey() bool {
 
 	// A computer that has never reached the ledger cannot know that it was admitted. Its refusal names both causes.
 	wasNeverUsed := must(c.Book.Synced()) == 0 && errors.Is(err, &client.Refused{Reason: client.ReasonLoginInvalid})
-	if !dealer.IsKeyLost(err) && !wasNeverUsed {
+	if !syncing.IsKeyLost(err) && !wasNeverUsed {
 		noError(err)
 	}
 	return err == nil

@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/node/backup"
@@ -62,7 +62,7 @@ func (c *computer) outage() {
 		each.sellFromMemo(item)
 		pick(c.world, []func(){each.pay, each.pay, each.cancelSale})()
 	}
-	_, err := c.Retail.PlanSale(c.ctx, dealer.Target{Item: own}, retail.Sale{})
+	_, err := c.Retail.PlanSale(c.ctx, stock.Target{Item: own}, retail.Sale{})
 	require(errors.Is(err, client.ErrUnreachable), "a sale without a node gives %v", err)
 	c.quitAll()
 	c.host.start()

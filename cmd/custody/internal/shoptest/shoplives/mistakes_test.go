@@ -22,7 +22,7 @@ var mistakes = []struct {
 		{File: "cmd/custody/internal/shop/retail/waitingsale.go", Old: "rand.Read(waiting.id[:])", New: "waiting.id = offer; _ = rand.Read"},
 	}},
 	{"a book misses a loss without a record", "members", `reported as lost: false|differ:`, []mistaketest.Edit{{
-		File: "cmd/custody/internal/dealer/lossfind.go",
+		File: "cmd/custody/internal/dealer/syncing/lossfind.go",
 		Old:  "changed := !intact || len(lost) > 0 || synced > next.Size", New: "changed := len(lost) < 0",
 	}}},
 	{"goods from a large lot have no proof", "members", `cannot declare|leaves out`, []mistaketest.Edit{

@@ -9,7 +9,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -29,7 +30,7 @@ var badNews = []action{
 	{"pass a question on, and take the replies in any order", 1, (*computer).relayQuestion},
 }
 
-func (c *computer) forgeReport(t dealer.Target) {
+func (c *computer) forgeReport(t stock.Target) {
 	sum := sha256.Sum256(contentOf(fmt.Sprint("report ", c.next())))
 	filed := c.commit(c.Documents.PlanDocument(c.ctx, t, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:],
@@ -40,7 +41,7 @@ func (c *computer) forgeReport(t dealer.Target) {
 	}))
 }
 
-func (c *computer) loseDispute(t dealer.Target) {
+func (c *computer) loseDispute(t stock.Target) {
 	opened := c.commit(c.Oversight.PlanDispute(c.ctx, t, oversight.Dispute{Ground: custodyv1.DisputeGround_DISPUTE_GROUND_ORIGIN}))
 	c.uphold(t.Item, opened.Receipt.Event[:])
 }
@@ -69,21 +70,21 @@ func (c *computer) ruleAgain(item ledger.ItemID) {
 }
 
 // tradeStopped splits, sets and sells goods that have a stop, which must stay before and after each sync.
-func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
+func (c *computer) tradeStopped(stop summary.Code, raise func(stock.Target)) {
 	buyer := c.partner()
 	c.outgrowSeen()
 	buyer.outgrowSeen()
 	requireStop := func(at *computer, items ...ledger.ItemID) {
 		for _, when := range []string{"before", "after"} {
 			for _, item := range items {
-				l := must(at.Item(item))
+				l := must(at.Stock.Item(item))
 				require(l.Concerns.Has(stop), "%s a sync, %s has lost the stop %s: %s", when, l.Label, stop, l.Standing())
 			}
 			at.look()
 		}
 	}
 	parcel := c.register(100)
-	raise(dealer.Target{Item: parcel})
+	raise(stock.Target{Item: parcel})
 	requireStop(c.look(), parcel)
 	parts := c.commit(c.Workshop.PlanTake(c.ctx, parcel, &custodyv1.Portion{Count: 5}, c.newLabel())).Made()
 	requireStop(c, parts...)
@@ -95,8 +96,8 @@ func (c *computer) tradeStopped(stop summary.Code, raise func(dealer.Target)) {
 	requireStop(buyer.look(), ring)
 	buyer.acceptAll()
 	buyer.sellBy(func(terms retail.Sale) {
-		sold := buyer.commit(buyer.Retail.PlanSale(buyer.ctx, dealer.Target{Item: ring}, terms))
-		require(fault.CodeOf(buyer.Strict(sold.Concerns)) == dealer.GoodsStopped, "the sale has the concerns %v", sold.Concerns)
+		sold := buyer.commit(buyer.Retail.PlanSale(buyer.ctx, stock.Target{Item: ring}, terms))
+		require(fault.CodeOf(buyer.Planner.Strict(sold.Concerns)) == planning.GoodsStopped, "the sale has the concerns %v", sold.Concerns)
 	})
 	requireStop(buyer, ring)
 }
@@ -106,14 +107,14 @@ func (c *computer) checkSummaries() {
 	if c.Client.FinalSeen() > c.host.running.Replica().Size() { // see outgrowSeen
 		return
 	}
-	cached := map[ledger.ItemID]*dealer.Line{}
-	for _, l := range must(c.look().Stock(dealer.Query{})).Lines {
-		if l.State == dealer.InStock || l.State == dealer.Out {
-			noError(c.Describe(l))
+	cached := map[ledger.ItemID]*stock.Item{}
+	for _, l := range must(c.look().Stock.List(stock.Query{})).Items {
+		if l.State == stock.InStock || l.State == stock.Out {
+			noError(c.Stock.Describe(l))
 			cached[l.ID] = l
 		}
 	}
-	fresh, omitted, err := c.FreshSummaries(c.ctx, nil, slices.Collect(maps.Keys(cached))...)
+	fresh, omitted, err := c.Records.FreshSummaries(c.ctx, nil, slices.Collect(maps.Keys(cached))...)
 	for item, r := range fresh {
 		l := cached[item]
 		got, want := must(json.Marshal(l.Summary.Summary)), must(json.Marshal(r.Summary))

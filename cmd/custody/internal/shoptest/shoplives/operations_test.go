@@ -9,7 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
@@ -64,8 +65,8 @@ func (c *computer) register(count uint32) ledger.ItemID {
 }
 
 // newLabel leaves room for the numbers that received goods get.
-func (c *computer) newLabel() dealer.Label {
-	return dealer.Label{Stock: fmt.Sprintf("%s-%d00", c.letter, c.next())}
+func (c *computer) newLabel() business.Label {
+	return business.Label{Stock: fmt.Sprintf("%s-%d00", c.letter, c.next())}
 }
 
 func (c *computer) importList() {
@@ -97,7 +98,7 @@ func (c *computer) makeRings(count int) {
 	number := must(c.Book.PrivateOf(parcel)).Stock
 	var ring ledger.ItemID
 	for range count {
-		rest := must(c.look().ResolveItem(c.ctx, number))
+		rest := must(c.look().Stock.ResolveItem(c.ctx, number))
 		ring = must(c.tryCommit(must(c.Workshop.PlanTransform(c.ctx, workshop.Transformation{
 			Process: custodyv1.Process_PROCESS_ASSEMBLE, Items: []ledger.ItemID{rest}, Add: []string{"gold 18k 4g"},
 			Take: map[ledger.ItemID]*custodyv1.Portion{rest: {Count: 5}}, Label: c.newLabel(),
@@ -110,9 +111,9 @@ func (c *computer) makeRings(count int) {
 }
 
 // unsold returns the goods in a state, except those whose sale waits or is lost.
-func (c *computer) unsold(state dealer.State) []*dealer.Line {
+func (c *computer) unsold(state stock.State) []*stock.Item {
 	sales := c.look().listSales()
-	return filter(must(c.Stock(dealer.Query{State: state})).Lines, func(l *dealer.Line) bool {
+	return filter(must(c.Stock.List(stock.Query{State: state})).Items, func(l *stock.Item) bool {
 		return !slices.ContainsFunc(sales, func(s retail.SaleRecord) bool { return s.Item == l.ID.String() && s.Party == "" })
 	})
 }
@@ -120,7 +121,7 @@ func (c *computer) unsold(state dealer.State) []*dealer.Line {
 // goods returns an item in stock.
 func (c *computer) goods() ledger.ItemID {
 	c.syncBook() // a later merge could bring a sale of it
-	if lines := c.unsold(dealer.InStock); len(lines) > 0 {
+	if lines := c.unsold(stock.InStock); len(lines) > 0 {
 		return pick(c.world, lines).ID
 	}
 	return c.register(1)
@@ -129,12 +130,12 @@ func (c *computer) goods() ledger.ItemID {
 // memoGoods returns an item that the shop holds on memo.
 func (c *computer) memoGoods() ledger.ItemID {
 	c.syncBook()
-	for len(c.unsold(dealer.Borrowed)) == 0 {
+	for len(c.unsold(stock.Borrowed)) == 0 {
 		owner := c.partner()
 		owner.ship(shipping.MemoShipment, c, owner.goods(), owner.register(1))
 		c.acceptAll()
 	}
-	return pick(c.world, c.unsold(dealer.Borrowed)).ID
+	return pick(c.world, c.unsold(stock.Borrowed)).ID
 }
 
 func (c *computer) ship(kind shipping.ShipmentKind, to *computer, items ...ledger.ItemID) {
@@ -216,7 +217,7 @@ func (c *computer) agree() {
 
 func (c *computer) sell() {
 	item := c.goods()
-	c.sellBy(func(terms retail.Sale) { c.commit(c.Retail.PlanSale(c.ctx, dealer.Target{Item: item}, terms)) })
+	c.sellBy(func(terms retail.Sale) { c.commit(c.Retail.PlanSale(c.ctx, stock.Target{Item: item}, terms)) })
 }
 
 func (c *computer) sellFromMemo(item ledger.ItemID) {
@@ -226,7 +227,7 @@ func (c *computer) sellFromMemo(item ledger.ItemID) {
 // completeMemoSale has a sale recorded, while it still waits on the other computer.
 func (c *computer) completeMemoSale() {
 	item := c.memoGoods()
-	owner := c.shopOf(must(c.Item(item)).With)
+	owner := c.shopOf(must(c.Stock.Item(item)).With)
 	c.sellFromMemo(item)
 	other := c.sibling()
 	other.syncBook()
@@ -293,7 +294,7 @@ func (c *computer) fileDocument() {
 	file := book.File{Name: name, Data: contentOf(name)}
 	sum := sha256.Sum256(file.Data)
 	c.files[name] = attempted
-	c.commit(c.Documents.PlanDocument(c.ctx, dealer.Target{Item: item}, origin.Document{
+	c.commit(c.Documents.PlanDocument(c.ctx, stock.Target{Item: item}, origin.Document{
 		Kind: custodyv1.DocumentKind_DOCUMENT_KIND_INVOICE, SHA256: sum[:], File: &file,
 		Claims: []string{"origin"}, Countries: "BW", Issuer: "Example Issuer", Number: fmt.Sprint(c.serial),
 	}))
@@ -337,7 +338,7 @@ func (c *computer) recordLoss(l lostentries.Loss) bool {
 	refused, ok := errors.AsType[*client.Refused](err)
 	byRules := ok && slices.Contains(ledger.Reasons, refused.Reason)
 	lockedOut := ok && c.Mail.KeyLog().LockedOut()
-	if code := fault.CodeOf(err); byRules || lockedOut || code == lostentries.LossWaits || code == dealer.SoldAlready {
+	if code := fault.CodeOf(err); byRules || lockedOut || code == lostentries.LossWaits || code == stock.SoldAlready {
 		return false
 	}
 	noError(err)

@@ -81,6 +81,6 @@ func (c *computer) relayQuestion() {
 			size = now
 		}
 	}
-	s := must(buyer.look().Summaries(item))[item]
+	s := must(buyer.look().Records.Summaries(item))[item]
 	require(s.Parts[0].Origins[0].Countries == "BW" && s.Concerns.Adverse() == nil, "the buyer has %+v and %v", s.Parts[0].Origins, s.Concerns)
 }

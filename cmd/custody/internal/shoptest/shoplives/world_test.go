@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -203,7 +205,7 @@ func (c *computer) syncBook() {
 	c.open()
 	noError(c.SyncBook(c.ctx))
 	if must(c.Book.Unsent()) && c != c.reader {
-		noError(c.BookSyncer().Sync(c.ctx))
+		noError(c.Syncer.BookSyncer().Sync(c.ctx))
 	}
 }
 
@@ -224,24 +226,24 @@ func (c *computer) request(send func()) {
 	}()
 	if send(); c.online() {
 		c.Service.CopyWrites(c.ctx)
-		c.BackUp(c.ctx)
+		c.Syncer.BackUp(c.ctx)
 	}
 }
 
-func (c *computer) tryCommit(p *dealer.Plan) ([]*dealer.Result, error) {
-	done, err := c.Execute(c.ctx, dealer.Operation{Plan: dealer.Planned(p), Decide: dealer.AcceptAll, LedgerJudges: true})
+func (c *computer) tryCommit(p *planning.Plan) ([]*outbox.Result, error) {
+	done, err := c.Outbox.Execute(c.ctx, outbox.Operation{Plan: planning.Planned(p), Decide: outbox.AcceptAll, LedgerJudges: true})
 	return done.Results, err
 }
 
-func (c *computer) commit(p *dealer.Plan, err error) (result *dealer.Result) {
+func (c *computer) commit(p *planning.Plan, err error) (result *outbox.Result) {
 	c.log("%s", must(p, err).Question)
 	c.request(func() { result = must(c.tryCommit(p))[0] })
 	return result
 }
 
-func (c *computer) commitShipment(p *shipping.ShipmentPlan, err error) (result dealer.Outcome) {
+func (c *computer) commitShipment(p *shipping.ShipmentPlan, err error) (result outbox.Outcome) {
 	c.log("%s", must(p, err).Question)
-	plan := func() (*dealer.Batch, error) { return shipping.OfShipment(p, nil) }
-	c.request(func() { result = must(c.Execute(c.ctx, dealer.Operation{Plan: plan, Decide: dealer.AcceptAll})) })
+	plan := func() (*planning.Batch, error) { return shipping.OfShipment(p, nil) }
+	c.request(func() { result = must(c.Outbox.Execute(c.ctx, outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})) })
 	return result
 }

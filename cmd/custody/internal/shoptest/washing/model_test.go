@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -17,7 +17,7 @@ import (
 type lot struct {
 	*kind
 	item     ledger.ItemID // as registered
-	recorder *business
+	recorder *trader
 	number   int    // in the names of its supplier, producer and report
 	country  string // as registered; "" for unknown
 	answer   string // the action that undoes its supplier's last answer
@@ -34,9 +34,9 @@ type goods struct {
 	past
 	item   ledger.ItemID
 	name   string
-	owner  *business // or the shop that sold it to a customer
-	holder *business // on memo
-	parts  []*goods  // that are set in it
+	owner  *trader  // or the shop that sold it to a customer
+	holder *trader  // on memo
+	parts  []*goods // that are set in it
 	set    bool
 	sold   bool   // to a customer
 	back   bool   // the customer has traded it in
@@ -49,9 +49,9 @@ type past struct {
 	lots    []*lot
 	sources []ledger.ItemID // the items that it was made of or taken from
 	taints  []string
-	holders []*business // former ones, including owners
-	blended bool        // it has been through a melt of several lots
-	doubted bool        // a warning on it may be right
+	holders []*trader // former ones, including owners
+	blended bool      // it has been through a melt of several lots
+	doubted bool      // a warning on it may be right
 }
 
 func pastOf(all ...*goods) (p past) {
@@ -78,7 +78,7 @@ func (p past) isReported() bool {
 
 func (p past) has(l *lot) bool { return slices.Contains(p.lots, l) }
 
-func (p past) hasRecorder(b *business) bool {
+func (p past) hasRecorder(b *trader) bool {
 	return slices.ContainsFunc(p.lots, func(l *lot) bool { return l.recorder == b })
 }
 
@@ -134,25 +134,25 @@ func (w *world) check(all []*goods) {
 		if len(own) == 0 {
 			continue
 		}
-		listed := map[ledger.ItemID]*dealer.Line{}
-		for _, l := range Must(b.Fresh().Stock(dealer.Query{Past: true})).Lines {
+		listed := map[ledger.ItemID]*stock.Item{}
+		for _, l := range Must(b.Fresh().Stock.List(stock.Query{Past: true})).Items {
 			listed[l.ID] = l
 		}
 		with := Must(b.Screening.Screener(screening.ScreenOptions{}))
 		for _, g := range own {
 			l := listed[g.item]
-			if l == nil || (l.State == dealer.Gone) != g.sold {
+			if l == nil || (l.State == stock.Gone) != g.sold {
 				panic(fmt.Sprintf("the model has lost track of %s at the %s", g, b))
 			}
 			if p := pastOf(g); !p.isReported() && (len(p.taints) > 0 || p.isHonest()) {
-				Must(0, b.Describe(l))
+				Must(0, b.Stock.Describe(l))
 				w.judge(g, l, Must(b.Screening.ScreenItem(w.ctx, with, g.item, false)))
 			}
 		}
 	}
 }
 
-func (w *world) judge(g *goods, l *dealer.Line, r *screen.Report) {
+func (w *world) judge(g *goods, l *stock.Item, r *screen.Report) {
 	var listed, screened []summary.Code
 	for _, c := range l.Problems() {
 		listed = append(listed, c.Code)

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -76,7 +77,7 @@ func (w *world) takeFrom(g *goods, parts uint32) *goods {
 	if g.kind == stone {
 		return g
 	}
-	g.owner.commit(g.owner.Workshop.PlanTake(w.ctx, g.item, g.portion(parts), dealer.Label{}))
+	g.owner.commit(g.owner.Workshop.PlanTake(w.ctx, g.item, g.portion(parts), business.Label{}))
 	made := w.follow(g.owner, g)
 	for _, part := range made {
 		part.original = g.original
@@ -202,8 +203,8 @@ func (w *world) replaceStone() {
 	w.say(g, "The %s sets %s in %s.", g.owner, fresh, g)
 }
 
-func (w *world) partnerOf(b *business) *business {
-	return pick(w, filter(w.traders, func(other *business) bool { return other != b }))
+func (w *world) partnerOf(b *trader) *trader {
+	return pick(w, filter(w.traders, func(other *trader) bool { return other != b }))
 }
 
 const (
@@ -213,7 +214,7 @@ const (
 )
 
 // ship offers goods, or a part of them, and has them accepted.
-func (w *world) ship(mode custodyv1.Mode, from, to *business, g *goods, part *custodyv1.Portion) {
+func (w *world) ship(mode custodyv1.Mode, from, to *trader, g *goods, part *custodyv1.Portion) {
 	terms := client.OfferTerms{To: to.Book.Party, Mode: mode, Part: part}
 	if mode == memo {
 		terms.Until = from.Now().AddDate(0, 0, 30)
@@ -223,8 +224,8 @@ func (w *world) ship(mode custodyv1.Mode, from, to *business, g *goods, part *cu
 	g.action = ""
 }
 
-func (g *goods) passTo(buyer *business) {
-	g.holders = union(g.holders, []*business{g.owner})
+func (g *goods) passTo(buyer *trader) {
+	g.holders = union(g.holders, []*trader{g.owner})
 	g.owner, g.original = buyer, false
 	for _, part := range g.parts {
 		part.passTo(buyer)
@@ -246,7 +247,7 @@ func (w *world) sellPart(g *goods) {
 	buyer := w.partnerOf(g.owner)
 	w.ship(sale, g.owner, buyer, g, g.portion(4))
 	sold := w.follow(buyer, g)[0]
-	sold.holders = union(sold.holders, []*business{g.owner})
+	sold.holders = union(sold.holders, []*trader{g.owner})
 	rest := g
 	if made := w.follow(g.owner, g); made != nil {
 		rest = made[0]
@@ -267,7 +268,7 @@ func (w *world) giveBack() {
 	g := w.choose(func(g *goods) bool { return g.holder != nil })
 	w.ship(giveBack, g.holder, g.owner, g, nil)
 	w.say(g, "The %s returns %s.", g.holder, g)
-	g.holders = union(g.holders, []*business{g.holder})
+	g.holders = union(g.holders, []*trader{g.holder})
 	g.holder = nil
 }
 
@@ -293,7 +294,7 @@ func (w *world) tradeIn() {
 	})
 	b := pick(w, w.traders)
 	describe := func(g *goods) string {
-		m := Must(old.owner.Item(g.item)).View.Matter
+		m := Must(old.owner.Stock.Item(g.item)).View.Matter
 		return g.is + " " + amount(m.Micrograms, m.Count) + " origin=CA"
 	}
 	fields := typedgoods.Fields{"is": old.is, "acquired": "trade-in", "earlier": old.item.String()}
@@ -349,7 +350,7 @@ func (w *world) goodAnswer() {
 func (w *world) withdraw() {
 	f := pick(w, w.filings)
 	w.filings = filter(w.filings, func(other filing) bool { return other.event != f.event })
-	f.by.commit(f.by.Documents.PlanDocumentWithdrawal(w.ctx, dealer.Target{Item: f.item}, origin.DocumentWithdrawal{
+	f.by.commit(f.by.Documents.PlanDocumentWithdrawal(w.ctx, stock.Target{Item: f.item}, origin.DocumentWithdrawal{
 		Attestation: f.event, Reason: custodyv1.AttestWithdrawReason_ATTEST_WITHDRAW_REASON_MISTAKE,
 	}))
 	for _, l := range f.lots {
@@ -402,7 +403,7 @@ func (w *world) undoAnswer() {
 	w.tell([]*lot{l}, "The %s undoes the last answer of %s.", l.recorder, l.supplier())
 }
 
-func (w *world) reverse(b *business, action string) {
+func (w *world) reverse(b *trader, action string) {
 	r := try(b.Fresh().Undo.Plan(w.ctx, action))
 	err := b.Undo.Commit(w.ctx, r, true)
 	if r.Count(undo.Undone) == 0 {
@@ -431,15 +432,15 @@ func (w *world) honest(fits func(*goods) bool) *goods {
 	return w.choose(func(g *goods) bool { return g.kind != piece && !g.set && g.isHonest() && fits(g) })
 }
 
-func (g *goods) isStranger(b *business) bool {
+func (g *goods) isStranger(b *trader) bool {
 	return b != g.owner && b != g.holder && !g.hasRecorder(b)
 }
 
 // accuse files a stranger's bad news on an item, which must not count for the goods.
-func (w *world) accuse(by *business, g *goods, item ledger.ItemID) {
+func (w *world) accuse(by *trader, g *goods, item ledger.ItemID) {
 	d := w.document(declaration, "origin", g.kind)
 	d.Countries = g.banned
-	p := try(by.Documents.PlanDocument(w.ctx, dealer.Target{Item: item}, d))
+	p := try(by.Documents.PlanDocument(w.ctx, stock.Target{Item: item}, d))
 	if w.random.IntN(2) == 0 {
 		addStop(p)
 	}

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -131,7 +132,7 @@ func (w *world) answer(l *lot, reply inquiry.Reply) {
 
 // filing is a document that its filer may withdraw.
 type filing struct {
-	by    *business
+	by    *trader
 	item  ledger.ItemID
 	event ledger.EventID
 	lots  []*lot
@@ -146,8 +147,8 @@ func (w *world) document(k custodyv1.DocumentKind, claim string, about *kind) or
 }
 
 // file records a document. The laboratory withdraws none, since that would rightly clear the goods.
-func (w *world) file(by *business, item ledger.ItemID, d origin.Document, lots []*lot, edits ...func(*dealer.Plan)) {
-	p := try(by.Documents.PlanDocument(w.ctx, dealer.Target{Item: item}, d))
+func (w *world) file(by *trader, item ledger.ItemID, d origin.Document, lots []*lot, edits ...func(*planning.Plan)) {
+	p := try(by.Documents.PlanDocument(w.ctx, stock.Target{Item: item}, d))
 	for _, edit := range edits {
 		edit(p)
 	}
@@ -157,11 +158,11 @@ func (w *world) file(by *business, item ledger.ItemID, d origin.Document, lots [
 }
 
 // addStop gives a planned declaration the past that an import of recalled goods files.
-func addStop(p *dealer.Plan) {
+func addStop(p *planning.Plan) {
 	p.Body().(*custodyv1.Attest).Past = &custodyv1.Past{Concerns: []*custodyv1.PastConcern{{Code: "recalled"}}}
 }
 
-func (w *world) declareBanned(by *business, item ledger.ItemID, k *kind, lots []*lot) {
+func (w *world) declareBanned(by *trader, item ledger.ItemID, k *kind, lots []*lot) {
 	d := w.document(declaration, "origin", k)
 	d.Countries = k.banned
 	w.file(by, item, d, lots)

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
@@ -58,12 +60,12 @@ var (
 	piece    = &kind{noun: "piece", is: "form=piece"}                               // made at the bench
 )
 
-type business struct {
+type trader struct {
 	*Shop
 	name string
 }
 
-func (b *business) String() string { return b.name }
+func (b *trader) String() string { return b.name }
 
 // world is one ledger with its businesses, and the model of their goods.
 type world struct {
@@ -73,9 +75,9 @@ type world struct {
 	random *rand.Rand
 	ledger string // in words
 
-	traders           []*business // on a self-kept ledger, only the shop
-	rival, laboratory *business   // nil on a self-kept ledger
-	first, second     *Shop       // associations; likewise
+	traders           []*trader // on a self-kept ledger, only the shop
+	rival, laboratory *trader   // nil on a self-kept ledger
+	first, second     *Shop     // associations; likewise
 
 	lots    []*lot
 	goods   []*goods
@@ -106,12 +108,12 @@ func newWorld(t *testing.T, seed uint64) *world {
 		w.ledger, m = "an open", NewMarket(t, ledgertest.OnVersion4)
 	}
 	for _, name := range names {
-		b := &business{m.Open(m.Dealer()), name}
+		b := &trader{m.Open(m.Dealer()), name}
 		Must(0, b.Watchlists.SetRules(watchlist.Rules{Name: "lenient", Text: lenientRules}))
 		w.traders = append(w.traders, b)
 	}
 	if len(w.traders) > 1 {
-		w.rival, w.laboratory = &business{m.Open(m.Dealer()), "rival"}, &business{m.Open(m.Dealer()), "laboratory"}
+		w.rival, w.laboratory = &trader{m.Open(m.Dealer()), "rival"}, &trader{m.Open(m.Dealer()), "laboratory"}
 		w.first, w.second = m.Open(m.Association(0)), m.Open(m.Association(1))
 		w.first.Jointly(Must(w.first.Oversight.PlanAccreditation(w.ctx, oversight.Accreditation{
 			Party: w.laboratory.Book.Party, Name: "Example Laboratory", Second: w.second.Book.Party,
@@ -130,7 +132,7 @@ func (l *lot) supplier() string { return fmt.Sprintf("supplier%03d.example.org",
 func (l *lot) producer() string { return fmt.Sprintf("mine%03d.example.org", l.number) }
 
 // anyRecorder is mostly the first trader, so that lots meet.
-func (w *world) anyRecorder() *business {
+func (w *world) anyRecorder() *trader {
 	if len(w.traders) > 1 && w.random.IntN(5) == 0 {
 		return w.traders[1]
 	}
@@ -138,7 +140,7 @@ func (w *world) anyRecorder() *business {
 }
 
 // register records a new lot from a supplier of its own. One with a country names its producer too.
-func (w *world) register(by *business, k *kind, country string) *lot {
+func (w *world) register(by *trader, k *kind, country string) *lot {
 	l := &lot{kind: k, recorder: by, number: w.next(), country: country, spared: w.random.IntN(4) == 0}
 	source := ""
 	if country != "" {
@@ -169,7 +171,7 @@ func (w *world) record(l *lot, source string) *goods {
 	return g
 }
 
-func (w *world) add(owner *business, k *kind, item ledger.ItemID, p past) *goods {
+func (w *world) add(owner *trader, k *kind, item ledger.ItemID, p past) *goods {
 	g := &goods{kind: k, past: p, item: item, owner: owner, name: fmt.Sprint(k.noun, "-", w.next())}
 	w.seen[item] = true
 	w.goods = append(w.goods, g)
@@ -182,26 +184,26 @@ func (w *world) remove(g *goods) {
 }
 
 // arrivals returns the items that are new in a business's stock, the lightest first.
-func (w *world) arrivals(b *business) []*dealer.Line {
-	lines := filter(Must(b.Fresh().Lines(book.In(book.Shelf, book.Busy))), func(l *dealer.Line) bool { return !w.seen[l.ID] })
+func (w *world) arrivals(b *trader) []*stock.Item {
+	lines := filter(Must(b.Fresh().Stock.Items(book.In(book.Shelf, book.Busy))), func(l *stock.Item) bool { return !w.seen[l.ID] })
 	for _, l := range lines {
 		w.seen[l.ID] = true
 	}
-	slices.SortFunc(lines, func(a, b *dealer.Line) int {
+	slices.SortFunc(lines, func(a, b *stock.Item) int {
 		return cmp.Or(cmp.Compare(a.View.Matter.Micrograms, b.View.Matter.Micrograms), cmp.Compare(a.View.Matter.Count, b.View.Matter.Count))
 	})
 	return lines
 }
 
 // follow takes all that is new in a business's stock as made of the inputs, and forgets the inputs that are gone.
-func (w *world) follow(b *business, inputs ...*goods) (made []*goods) {
+func (w *world) follow(b *trader, inputs ...*goods) (made []*goods) {
 	p := pastOf(inputs...)
 	p.sources = union(p.sources, itemsOf(inputs))
 	for _, l := range w.arrivals(b) {
 		made = append(made, w.add(b, inputs[0].kind, l.ID, p))
 	}
 	for _, g := range inputs {
-		if g.owner == b && Must(b.Item(g.item)).State == dealer.Gone {
+		if g.owner == b && Must(b.Stock.Item(g.item)).State == stock.Gone {
 			w.remove(g)
 		}
 	}
@@ -216,24 +218,24 @@ func (w *world) choose(fits func(*goods) bool) *goods {
 }
 
 // atHand picks goods of some kinds that a business, or for nil any, can work on.
-func (w *world) atHand(owner *business, kinds ...*kind) *goods {
+func (w *world) atHand(owner *trader, kinds ...*kind) *goods {
 	return w.choose(func(g *goods) bool {
 		return g.isAtHand() && (owner == nil || g.owner == owner) && (kinds == nil || slices.Contains(kinds, g.kind))
 	})
 }
 
-func (g *goods) target() dealer.Target { return dealer.Target{Item: g.item} }
+func (g *goods) target() stock.Target { return stock.Target{Item: g.item} }
 
-func (g *goods) matter() *custodyv1.MatterView { return Must(g.owner.Item(g.item)).View.Matter }
+func (g *goods) matter() *custodyv1.MatterView { return Must(g.owner.Stock.Item(g.item)).View.Matter }
 
 // commit records a plan, or skips the step.
-func (b *business) commit(p *dealer.Plan, err error) *dealer.Result {
+func (b *trader) commit(p *planning.Plan, err error) *outbox.Result {
 	return try(b.Commit(context.Background(), "", try(p, err)))[0]
 }
 
-func (b *business) execute(batch *dealer.Batch, err error) dealer.Outcome {
-	plan := func() (*dealer.Batch, error) { return batch, err }
-	return try(b.Execute(context.Background(), dealer.Operation{Plan: plan, Decide: dealer.AcceptAll}))
+func (b *trader) execute(batch *planning.Batch, err error) outbox.Outcome {
+	plan := func() (*planning.Batch, error) { return batch, err }
+	return try(b.Outbox.Execute(context.Background(), outbox.Operation{Plan: plan, Decide: outbox.AcceptAll}))
 }
 
 // sentence is a line of the story, with the lots that it is about.

@@ -3,7 +3,7 @@ package api
 import (
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
 
@@ -21,7 +21,7 @@ func takeAnswerFile(c *call, in AnswerRequest) (r AnswerResult, err error) {
 		r, err = takeSeveral(c, contents, in)
 	}
 	for _, notice := range contents.Notices() {
-		r.Warnings = append(r.Warnings, c.warnings([]dealer.Warning{{Code: transfer.NotImported, Routine: true, Message: notice}})...)
+		r.Warnings = append(r.Warnings, c.warnings([]business.Warning{{Code: transfer.NotImported, Routine: true, Message: notice}})...)
 	}
 	return r, err
 }

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -73,7 +74,7 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 	}
 	r = Declaration{Fingerprint: d.Fingerprint, Concerns: []Concern{}}
 	for _, concern := range d.AllConcerns[:min(len(d.AllConcerns), concernsMax)] {
-		r.Concerns = append(r.Concerns, newConcern(dealer.NewItemConcern(concern.Item, concern.Concern.Concern)))
+		r.Concerns = append(r.Concerns, newConcern(stock.NewItemConcern(concern.Item, concern.Concern.Concern)))
 	}
 	r.Paper, err = c.keepPaper("declarations", namesOthers, len(d.Items), declaration.Files, d.Proof.Write)
 	r.Warnings = c.warnings(doubts)
@@ -83,10 +84,10 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 // isGone reports whether an item's record may show who bought it.
 func (c *call) isGone(item ledger.ItemID) bool {
 	l, err := c.shop.Item(item)
-	return err != nil || l.State == dealer.Gone
+	return err != nil || l.State == stock.Gone
 }
 
-func declarationWarnings(d *papers.Declared) []dealer.Warning {
+func declarationWarnings(d *papers.Declared) []business.Warning {
 	all := concernWarnings(mapped(d.AllConcerns, func(c telling.ItemConcern) telling.Concern { return c.Concern }))
 	isConcern := map[summary.Code]bool{}
 	for _, c := range d.AllConcerns {
@@ -94,14 +95,14 @@ func declarationWarnings(d *papers.Declared) []dealer.Warning {
 	}
 	for _, a := range d.Advice {
 		if !isConcern[summary.Code(a.Concern)] { // a point against a statement is no concern of the goods
-			all = append(all, dealer.Warning{Code: a.Code, Routine: a.Rank < summary.Warning, Message: a.Text})
+			all = append(all, business.Warning{Code: a.Code, Routine: a.Rank < summary.Warning, Message: a.Text})
 		}
 	}
 	for _, note := range d.Notes {
-		all = append(all, dealer.Warning{Code: PaperNote, Routine: true, Message: note})
+		all = append(all, business.Warning{Code: PaperNote, Routine: true, Message: note})
 	}
 	if d.Omitted != nil {
-		all = append(all, dealer.Warning{Code: GoodsOmitted, Message: strings.Join(d.Omitted.Notes(), " ")})
+		all = append(all, business.Warning{Code: GoodsOmitted, Message: strings.Join(d.Omitted.Notes(), " ")})
 	}
 	return all
 }

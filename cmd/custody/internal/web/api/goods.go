@@ -10,7 +10,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -109,11 +111,11 @@ type Label struct {
 	Price string `json:"price,omitempty" maxLength:"60" example:"4500 USD" doc:"The asking price. Needs the scope prices."`
 }
 
-func (c *call) label(p *parser, l Label) dealer.Label {
+func (c *call) label(p *parser, l Label) business.Label {
 	if l.Price != "" {
 		p.err = cmp.Or(p.err, c.need(Prices, "a price"))
 	}
-	return dealer.Label{Stock: l.Stock, Name: l.Name, Price: parsed(p, "price", l.Price, money.Parse)}
+	return business.Label{Stock: l.Stock, Name: l.Name, Price: parsed(p, "price", l.Price, money.Parse)}
 }
 
 // RegisterRequest registers goods that the business holds and owns.
@@ -173,7 +175,7 @@ func registerItem(c *call, in RegisterRequest) (Result, error) {
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (*dealer.Batch, error) { return dealer.One(c.shop.Registry.PlanRegistration(c.ctx, r)) })
+	return c.execute(func() (*planning.Batch, error) { return planning.One(c.shop.Registry.PlanRegistration(c.ctx, r)) })
 }
 
 // Input is goods that go into a transformation.
@@ -206,7 +208,7 @@ func transform(c *call, in TransformRequest) (Result, error) {
 	if err := t.Check(); err != nil || p.err != nil {
 		return Result{}, cmp.Or(p.err, invalid(fieldOf(err), err))
 	}
-	return c.execute(func() (_ *dealer.Batch, err error) {
+	return c.execute(func() (_ *planning.Batch, err error) {
 		if t.Items, err = c.items(mapped(in.Inputs, func(i Input) string { return i.Item })); err != nil {
 			return nil, err
 		}
@@ -218,7 +220,7 @@ func transform(c *call, in TransformRequest) (Result, error) {
 		if t.Remove, err = c.items(in.Remove); err != nil {
 			return nil, err
 		}
-		return dealer.One(c.shop.Workshop.PlanTransform(c.ctx, t))
+		return planning.One(c.shop.Workshop.PlanTransform(c.ctx, t))
 	})
 }
 
@@ -257,11 +259,11 @@ func fileDocument(c *call, in DocumentRequest) (Result, error) {
 	if _, err := d.ParseClaims(); err != nil || p.err != nil {
 		return Result{}, cmp.Or(p.err, invalid("claims", err))
 	}
-	return c.execute(func() (*dealer.Batch, error) {
+	return c.execute(func() (*planning.Batch, error) {
 		item, err := c.item(in.Item)
 		if err != nil {
 			return nil, err
 		}
-		return dealer.One(c.shop.Documents.PlanDocument(c.ctx, dealer.Target{Item: item}, d))
+		return planning.One(c.shop.Documents.PlanDocument(c.ctx, stock.Target{Item: item}, d))
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 )
 
@@ -58,7 +58,7 @@ type call struct {
 	http  *http.Request
 
 	// These fields are of a write.
-	key     dealer.RequestKey
+	key     planning.RequestKey
 	accept  []string
 	lookups []lookup
 }

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -125,9 +126,9 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 		r.LeftOut[at].Text = "" // it quotes cells
 	}
 	if slices.ContainsFunc(done.Claims, func(claim format.Claim) bool { return claim.Stolen }) {
-		r.Warnings = append(r.Warnings, Warning{Code: string(dealer.StolenNumber)})
+		r.Warnings = append(r.Warnings, Warning{Code: string(planning.StolenNumber)})
 	} else if len(done.Claims) > 0 {
-		r.Warnings = append(r.Warnings, Warning{Code: string(dealer.DuplicateNumber)})
+		r.Warnings = append(r.Warnings, Warning{Code: string(planning.DuplicateNumber)})
 	}
 	return r, err
 }
@@ -159,16 +160,16 @@ func (c *call) readList(a *account.Account, in ImportRequest) (*stockimport.Impo
 	return i, err
 }
 
-func (c *call) importWarnings(i *stockimport.Import) (all []dealer.Warning) {
+func (c *call) importWarnings(i *stockimport.Import) (all []business.Warning) {
 	for _, w := range i.List.Preview.Warnings {
 		places := mapped(w.Examples, func(e stocklist.Example) string { return e.Place.String() })
-		all = append(all, dealer.Warning{Code: cmp.Or(w.Code, ListRemark), Routine: true, Message: w.Text + words.After("; see ", strings.Join(places, ", "))})
+		all = append(all, business.Warning{Code: cmp.Or(w.Code, ListRemark), Routine: true, Message: w.Text + words.After("; see ", strings.Join(places, ", "))})
 	}
 	for _, text := range i.Voided {
-		all = append(all, dealer.Warning{Code: registry.VoidedBefore, Message: text})
+		all = append(all, business.Warning{Code: registry.VoidedBefore, Message: text})
 	}
 	for _, claim := range c.shop.Intake.CheckThefts(c.ctx, i).Claims {
-		all = append(all, dealer.Warning{Code: dealer.StolenNumber, Message: fmt.Sprintf("line %d: %s is reported stolen", claim.Line, claim.Number)})
+		all = append(all, business.Warning{Code: planning.StolenNumber, Message: fmt.Sprintf("line %d: %s is reported stolen", claim.Line, claim.Number)})
 	}
 	return all
 }

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -20,23 +22,23 @@ import (
 
 // Item is goods as the business's book has them.
 type Item struct {
-	Item        string              `json:"item" doc:"The id."`
-	Stock       string              `json:"stock,omitempty"`
-	Name        string              `json:"name,omitempty" doc:"The business's own."`
-	Description string              `json:"description"`
-	Report      string              `json:"report,omitempty"`
-	Count       uint32              `json:"count,omitempty" doc:"Of a lot."`
-	Micrograms  uint64              `json:"micrograms,omitempty" doc:"Of all of it."`
-	State       dealer.State        `json:"state" doc:"in-stock, waiting, sent, out, borrowed, repair or gone."`
-	Due         time.Time           `json:"due,omitzero" doc:"Of an answer or a return."`
-	Parts       []dealer.PartDetail `json:"parts" doc:"One for loose goods, or one for each part of a piece."`
-	Treatments  string              `json:"treatments,omitempty"`
-	Route       summary.Route       `json:"route"`
-	Concerns    []Concern           `json:"concerns" doc:"The most serious first."`
-	Listed      string              `json:"listed,omitempty" doc:"What the import rules that the business follows have against a country or name that was stated for it. Trade then stops with goods-listed."`
-	Status      string              `json:"status,omitempty" doc:"Where it is, in words. Needs the scope prices."`
-	Price       string              `json:"price,omitempty" doc:"The asking price. Needs the scope prices."`
-	Details     map[string]string   `json:"details,omitempty" doc:"Notes, and other cells of its row in a list. Needs the scope prices."`
+	Item        string             `json:"item" doc:"The id."`
+	Stock       string             `json:"stock,omitempty"`
+	Name        string             `json:"name,omitempty" doc:"The business's own."`
+	Description string             `json:"description"`
+	Report      string             `json:"report,omitempty"`
+	Count       uint32             `json:"count,omitempty" doc:"Of a lot."`
+	Micrograms  uint64             `json:"micrograms,omitempty" doc:"Of all of it."`
+	State       stock.State        `json:"state" doc:"in-stock, waiting, sent, out, borrowed, repair or gone."`
+	Due         time.Time          `json:"due,omitzero" doc:"Of an answer or a return."`
+	Parts       []stock.PartDetail `json:"parts" doc:"One for loose goods, or one for each part of a piece."`
+	Treatments  string             `json:"treatments,omitempty"`
+	Route       summary.Route      `json:"route"`
+	Concerns    []Concern          `json:"concerns" doc:"The most serious first."`
+	Listed      string             `json:"listed,omitempty" doc:"What the import rules that the business follows have against a country or name that was stated for it. Trade then stops with goods-listed."`
+	Status      string             `json:"status,omitempty" doc:"Where it is, in words. Needs the scope prices."`
+	Price       string             `json:"price,omitempty" doc:"The asking price. Needs the scope prices."`
+	Details     map[string]string  `json:"details,omitempty" doc:"Notes, and other cells of its row in a list. Needs the scope prices."`
 }
 
 // Concern is something that speaks against goods, or that a careful reader should know.
@@ -49,12 +51,12 @@ type Concern struct {
 	Private bool   `json:"private,omitempty" doc:"Only this business knows it."`
 }
 
-func newConcern(c dealer.ItemConcern) Concern {
+func newConcern(c stock.ItemConcern) Concern {
 	return Concern{c.Item, string(c.Code), c.Rank.String(), c.Part, c.Text, c.Private()}
 }
 
 // newItem takes a described line.
-func (c *call) newItem(l *dealer.Line, watch dealer.Watch) Item {
+func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 	if !c.isCurrent() {
 		l.MarkUnchecked()
 	}
@@ -62,7 +64,7 @@ func (c *call) newItem(l *dealer.Line, watch dealer.Watch) Item {
 	item := Item{
 		Item: l.ID.String(), Stock: l.Stock, Name: l.Name, Description: l.Specs(), Report: l.Report,
 		Count: s.Matter.Count, Micrograms: s.Matter.Mass, State: l.State, Due: l.Due.UTC(),
-		Parts: dealer.PartDetails(s), Treatments: l.Treatments, Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
+		Parts: stock.PartDetails(s), Treatments: l.Treatments, Route: l.Route, Concerns: mapped(l.ItemConcerns(), newConcern),
 		Listed: watch.Goods(l.Summary.WithAnswers(l.Concerns)), Status: private(c, l.Status), Price: private(c, l.Price.String()),
 	}
 	for i := 0; i < len(item.Concerns) && len(s.Parts) != len(l.Summary.Parts); i++ {
@@ -111,10 +113,10 @@ func listItems(c *call, in *itemQuery) (list ItemList, err error) {
 	if err != nil {
 		return list, err
 	}
-	state := dealer.State(in.State)
-	lines, err := c.shop.Matching(dealer.Query{
+	state := stock.State(in.State)
+	lines, err := c.shop.Matching(stock.Query{
 		Text: in.Search, InTrades: true, After: &after, Limit: in.Limit + 1,
-		State: state, Past: state == dealer.Gone || state == dealer.Waiting || state == dealer.InRepair,
+		State: state, Past: state == stock.Gone || state == stock.Waiting || state == stock.InRepair,
 	})
 	if len(lines) > in.Limit {
 		lines = lines[:in.Limit]
@@ -127,7 +129,7 @@ func listItems(c *call, in *itemQuery) (list ItemList, err error) {
 		return list, err
 	}
 	watch := c.shop.Watch()
-	list.Items = mapped(lines, func(l *dealer.Line) Item { return c.newItem(l, watch) })
+	list.Items = mapped(lines, func(l *stock.Item) Item { return c.newItem(l, watch) })
 	return list, nil
 }
 
@@ -151,7 +153,7 @@ func getItem(c *call, in *itemPath) (Item, error) {
 }
 
 // item takes an id or a stock number, and none of the other names that a person may type.
-func (c *call) item(name string, prefer ...dealer.State) (ledger.ItemID, error) {
+func (c *call) item(name string, prefer ...stock.State) (ledger.ItemID, error) {
 	if id, err := ledger.ParseItemID(name); err == nil {
 		return id, nil
 	}
@@ -160,11 +162,11 @@ func (c *call) item(name string, prefer ...dealer.State) (ledger.ItemID, error) 
 		c.lookups = append(c.lookups, lookup{name, prefer, id})
 		return id, nil
 	}
-	if code := fault.CodeOf(err); code != "" && code != dealer.SeveralDeliveries {
+	if code := fault.CodeOf(err); code != "" && code != business.SeveralDeliveries {
 		return id, err
 	}
-	lines, _ := c.shop.Matching(dealer.Query{Text: name, Past: true}) // err says that the book fails
-	if lines = slices.DeleteFunc(lines, func(l *dealer.Line) bool { return !strings.EqualFold(l.Stock, name) }); len(lines) < 2 {
+	lines, _ := c.shop.Matching(stock.Query{Text: name, Past: true}) // err says that the book fails
+	if lines = slices.DeleteFunc(lines, func(l *stock.Item) bool { return !strings.EqualFold(l.Stock, name) }); len(lines) < 2 {
 		return id, err
 	}
 	p := newProblem(http.StatusUnprocessableEntity, cmp.Or(fault.CodeOf(err), SeveralItems),
@@ -185,7 +187,7 @@ func exactly(code fault.Code, field, written, found string) error {
 	return fault.New(code, field, "nobody is named %q; write the whole name, such as %q", written, found)
 }
 
-func (c *call) items(names []string, prefer ...dealer.State) (ids []ledger.ItemID, err error) {
+func (c *call) items(names []string, prefer ...stock.State) (ids []ledger.ItemID, err error) {
 	ids = make([]ledger.ItemID, len(names))
 	for i := 0; i < len(names) && err == nil; i++ {
 		ids[i], err = c.item(names[i], prefer...)
@@ -234,7 +236,7 @@ func listOrigins(c *call, in *originQuery) (list ProductList, err error) {
 	list.Products = mapped(found.Products, func(p papers.ProductOrigin) Product {
 		return Product{p.SKU, p.Item, p.Name, p.Text, p.Treatments, p.Route, c.concernsOf(p.Item, p.Concerns), p.Link}
 	})
-	list.Omitted = mapped(found.Omitted, func(o dealer.Omitted) string { return o.Item })
+	list.Omitted = mapped(found.Omitted, func(o records.Omitted) string { return o.Item })
 	if found.Next != nil {
 		list.NextCursor = found.Next.String()
 	}
@@ -243,9 +245,9 @@ func listOrigins(c *call, in *originQuery) (list ProductList, err error) {
 
 func (c *call) concernsOf(item string, all []telling.Concern) []Concern {
 	if !c.isCurrent() {
-		var unchecked dealer.Line
+		var unchecked stock.Item
 		unchecked.MarkUnchecked()
 		all = slices.Concat(all, telling.Concerns(unchecked.Concerns))
 	}
-	return mapped(all, func(c telling.Concern) Concern { return newConcern(dealer.NewItemConcern(item, c.Concern)) })
+	return mapped(all, func(c telling.Concern) Concern { return newConcern(stock.NewItemConcern(item, c.Concern)) })
 }

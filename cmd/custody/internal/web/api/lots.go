@@ -3,7 +3,8 @@ package api
 import (
 	"net/http"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -13,7 +14,7 @@ const attemptsMax = 3
 // lookup is a stock number that a request has used, with the item that had the number then.
 type lookup struct {
 	number string
-	prefer []dealer.State
+	prefer []stock.State
 	item   ledger.ItemID
 }
 
@@ -30,7 +31,7 @@ func (c *call) followLots(run func() error) error {
 			return err
 		}
 	}
-	return newProblem(http.StatusServiceUnavailable, dealer.ItemChanged, "other programs keep taking parts of this lot; send this again")
+	return newProblem(http.StatusServiceUnavailable, planning.ItemChanged, "other programs keep taking parts of this lot; send this again")
 }
 
 // hasStaleLookup reports whether a stock number of the request now names another item.

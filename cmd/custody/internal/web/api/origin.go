@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -160,18 +160,18 @@ func fileFindings(c *call, t origin.TypedAnswer, in AnswerRequest) (AnswerResult
 
 // takeAnswer records a planned answer, unless it has a warning that the caller has not accepted.
 func takeAnswer(c *call, answer *origin.Answer, in AnswerRequest) (_ AnswerResult, err error) {
-	var doubts []dealer.Warning
+	var doubts []business.Warning
 	if doubt := answer.CuttingDoubt(); doubt != "" {
-		doubts = append(doubts, dealer.Warning{Code: CuttingCountry, Message: doubt})
+		doubts = append(doubts, business.Warning{Code: CuttingCountry, Message: doubt})
 	}
 	for _, g := range answer.WarningGroups() {
-		doubts = append(doubts, dealer.Warning{Code: g.Code, Message: telling.Capital(g.String()) + "."})
+		doubts = append(doubts, business.Warning{Code: g.Code, Message: telling.Capital(g.String()) + "."})
 	}
 	if err = c.decide(doubts); err == nil {
 		err = c.shop.Supplier.CommitAnswer(c.ctx, answer, in.SkipBadRows)
 	}
 	if text := answer.LotReach(); text != "" {
-		doubts = append(doubts, dealer.Warning{Code: registry.OwnersTold, Routine: true, Message: text})
+		doubts = append(doubts, business.Warning{Code: registry.OwnersTold, Routine: true, Message: text})
 	}
 	return AnswerResult{
 		Outcome: Outcome{Warnings: c.warnings(doubts)}, Recorded: len(answer.Changes), Unchanged: answer.Unchanged, Sold: answer.Sold,
@@ -213,11 +213,11 @@ func takeDeclaration(c *call, d *transfer.Declaration, in AnswerRequest) (r Answ
 	doubts := concernWarnings(concerns)
 	for _, l := range p.Lines {
 		for _, conflict := range l.Conflicts {
-			doubts = append(doubts, dealer.Warning{Code: origin.ContraryFinding, Message: l.Numbers() + ": " + conflict})
+			doubts = append(doubts, business.Warning{Code: origin.ContraryFinding, Message: l.Numbers() + ": " + conflict})
 		}
 	}
 	if p.OtherSigner && p.IsReply {
-		doubts = append(doubts, dealer.Warning{Code: transfer.OtherSigner, Message: "The supplier's earlier declarations came from another ledger or signer."})
+		doubts = append(doubts, business.Warning{Code: transfer.OtherSigner, Message: "The supplier's earlier declarations came from another ledger or signer."})
 	}
 	if err = c.decide(doubts); err == nil {
 		err = c.shop.Received.Commit(c.ctx, p, in.SkipBadRows)
@@ -345,7 +345,7 @@ func reply(c *call, in ReplyRequest) (r Paper, err error) {
 	if err != nil {
 		return r, err
 	}
-	notes := mapped(planned.Warnings, func(text string) dealer.Warning { return dealer.Warning{Code: PaperNote, Message: text} })
+	notes := mapped(planned.Warnings, func(text string) business.Warning { return business.Warning{Code: PaperNote, Message: text} })
 	if err := c.decide(notes); err != nil {
 		return r, err
 	}

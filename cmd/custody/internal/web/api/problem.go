@@ -14,7 +14,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/feed"
@@ -142,8 +144,8 @@ func is(targets ...error) func(error) bool {
 }
 
 var statuses = map[fault.Code]int{
-	dealer.UnknownItem: 404, shipping.UnknownShipment: 404, feed.Missed: 410,
-	dealer.ItemPending: 503, dealer.ItemChanged: 503, proof.NoSummary: 503,
+	business.UnknownItem: 404, shipping.UnknownShipment: 404, feed.Missed: 410,
+	planning.ItemPending: 503, planning.ItemChanged: 503, proof.NoSummary: 503,
 }
 
 // fields has the API's names for the fields that the services name otherwise.
@@ -194,7 +196,7 @@ func (c *call) problemOf(err error) *Problem {
 	if p.Field = fieldOf(err); isRefused {
 		p.Reason = refused.Reason
 	}
-	if p.Field == "cursor" || p.Code == dealer.RequestIDReused {
+	if p.Field == "cursor" || p.Code == outbox.RequestIDReused {
 		p.Detail = err.Error()
 	}
 	return p

@@ -5,7 +5,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -57,23 +59,23 @@ func sell(c *call, in SaleRequest) (Result, error) {
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (*dealer.Batch, error) {
+	return c.execute(func() (*planning.Batch, error) {
 		item, err := c.item(in.Item)
-		if item.String() != in.Item && (err == nil || c.problemOf(err).Code == dealer.SeveralDeliveries) {
+		if item.String() != in.Item && (err == nil || c.problemOf(err).Code == business.SeveralDeliveries) {
 			byNumber := sale
 			byNumber.Number = "stock:" + in.Item
 			if plans, err := c.shop.Retail.PlanByNumber(c.ctx, reason, byNumber); plans != nil || err != nil {
-				return dealer.Several(plans, err)
+				return planning.Several(plans, err)
 			}
 		}
 		if err != nil {
 			return nil, err
 		}
-		plan, err := c.shop.Retail.PlanRelease(c.ctx, dealer.Target{Item: item}, reason, sale)
+		plan, err := c.shop.Retail.PlanRelease(c.ctx, stock.Target{Item: item}, reason, sale)
 		if fieldOf(err) == "count" && in.Count <= 1 && !in.All {
 			err = invalid("all", errors.New("these goods are not equal pieces; set all to sell the whole, or split them first"))
 		}
-		return dealer.One(plan, err)
+		return planning.One(plan, err)
 	})
 }
 
@@ -84,11 +86,11 @@ type ReturnRequest struct {
 }
 
 func takeBack(c *call, in ReturnRequest) (Result, error) {
-	return c.execute(func() (*dealer.Batch, error) {
-		item, err := c.item(in.Item, dealer.Gone, dealer.Out)
+	return c.execute(func() (*planning.Batch, error) {
+		item, err := c.item(in.Item, stock.Gone, stock.Out)
 		if err != nil {
 			return nil, err
 		}
-		return dealer.One(c.shop.Retail.PlanTakeBack(c.ctx, dealer.Target{Item: item}, retail.TakingIn{}))
+		return planning.One(c.shop.Retail.PlanTakeBack(c.ctx, stock.Target{Item: item}, retail.TakingIn{}))
 	})
 }

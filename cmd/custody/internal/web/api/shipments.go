@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -161,15 +163,15 @@ func sendShipment(c *call, in ShipmentRequest) (Result, error) {
 	if p.err != nil {
 		return Result{}, p.err
 	}
-	return c.execute(func() (_ *dealer.Batch, err error) {
+	return c.execute(func() (_ *planning.Batch, err error) {
 		if in.To != "" {
 			if r.To, err = ledger.ParsePartyID(in.To); err != nil {
 				r.To, err = c.shop.AddressBook.ResolveParty(strings.ReplaceAll(in.To, "=", " ")) // NAME=ID would change the address book
-				err = cmp.Or(fault.At("to", err), exactly(dealer.UnknownPartner, "to", in.To, c.shop.Contacts()[r.To]))
+				err = cmp.Or(fault.At("to", err), exactly(business.UnknownPartner, "to", in.To, c.shop.Contacts()[r.To]))
 			}
 		}
 		for i := 0; i < len(r.Lines) && err == nil; i++ {
-			r.Lines[i].Item, err = c.item(in.Lines[i].Item, dealer.InStock, dealer.Borrowed)
+			r.Lines[i].Item, err = c.item(in.Lines[i].Item, stock.InStock, stock.Borrowed)
 		}
 		if err != nil {
 			return nil, err
@@ -194,7 +196,7 @@ func answerShipment(c *call, in ShipmentAnswer) (Result, error) {
 	if p.err != nil || (in.Take == "listed") != (len(in.Items) > 0) {
 		return Result{}, cmp.Or(p.err, invalid("items", errors.New("give items with the value listed, and only then")))
 	}
-	r, err := c.execute(func() (*dealer.Batch, error) {
+	r, err := c.execute(func() (*planning.Batch, error) {
 		if err := c.shop.SyncCopy(c.ctx); err != nil {
 			return nil, err
 		}

@@ -12,7 +12,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -96,7 +99,7 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 	}
 	*e = Envelope{}
 	request, _ := json.Marshal(body) // it was JSON
-	if c.key, err = dealer.NewRequestKey("api:"+c.token.Name+":"+key, c.http.URL.Path, string(request)); err != nil {
+	if c.key, err = planning.NewRequestKey("api:"+c.token.Name+":"+key, c.http.URL.Path, string(request)); err != nil {
 		return err
 	}
 	select {
@@ -124,16 +127,16 @@ func (c *call) write(key string, body interface{ envelope() *Envelope }, run fun
 }
 
 // execute records the plans of a request, or returns the result of its first run.
-func (c *call) execute(plan func() (*dealer.Batch, error)) (Result, error) {
-	var decided *dealer.Batch
-	planAfterSync := func() (*dealer.Batch, error) {
+func (c *call) execute(plan func() (*planning.Batch, error)) (Result, error) {
+	var decided *planning.Batch
+	planAfterSync := func() (*planning.Batch, error) {
 		// A command may have taken a part of a lot while this request waited, and the rest of the lot has a new id.
 		if err := c.shop.SyncLedger(c.ctx); err != nil {
 			return nil, err
 		}
 		return plan()
 	}
-	done, err := c.shop.Execute(c.ctx, dealer.Operation{Key: c.key, Plan: planAfterSync, TakesPart: true, Decide: func(b *dealer.Batch) error {
+	done, err := c.shop.Execute(c.ctx, outbox.Operation{Key: c.key, Plan: planAfterSync, TakesPart: true, Decide: func(b *planning.Batch) error {
 		decided = b
 		return c.decide(b.Warnings)
 	}})
@@ -191,16 +194,16 @@ func once[In, Out any](handle func(*call, In) (Out, error)) func(*call, In) (Out
 
 // againstGoods are the routine warnings that a script goes past, and a caller of the API does not.
 var againstGoods = []fault.Code{
-	dealer.GoodsInDoubt, dealer.GoodsListed, screening.GoodsFlagged, screening.GoodsUndecided, screening.GoodsNotScreened,
+	planning.GoodsInDoubt, stock.GoodsListed, screening.GoodsFlagged, screening.GoodsUndecided, screening.GoodsNotScreened,
 	origin.SupplierPublished, registry.VoidedBefore,
 }
 
-func newWarning(w dealer.CodedWarning) Warning {
+func newWarning(w business.CodedWarning) Warning {
 	return Warning{Code: cmp.Or(string(w.Concern), string(w.Code)), Stops: !w.Routine || slices.Contains(againstGoods, w.Code)}
 }
 
-func (c *call) warnings(all []dealer.Warning) []Warning {
-	return mapped(all, func(w dealer.Warning) Warning {
+func (c *call) warnings(all []business.Warning) []Warning {
+	return mapped(all, func(w business.Warning) Warning {
 		worded := newWarning(w.Coded())
 		worded.Text = private(c, w.Message)
 		return worded
@@ -208,17 +211,17 @@ func (c *call) warnings(all []dealer.Warning) []Warning {
 }
 
 // concernWarnings returns a warning for each kind of stop and warning among concerns.
-func concernWarnings(concerns []telling.Concern) (all []dealer.Warning) {
+func concernWarnings(concerns []telling.Concern) (all []business.Warning) {
 	for _, c := range concerns {
-		if c.Rank >= summary.Warning && !slices.ContainsFunc(all, func(w dealer.Warning) bool { return w.Concern.Code == c.Code }) {
-			all = append(all, dealer.Warning{Code: dealer.GoodsInDoubt, Concern: &c.Concern, Message: c.Text})
+		if c.Rank >= summary.Warning && !slices.ContainsFunc(all, func(w business.Warning) bool { return w.Concern.Code == c.Code }) {
+			all = append(all, business.Warning{Code: planning.GoodsInDoubt, Concern: &c.Concern, Message: c.Text})
 		}
 	}
 	return all
 }
 
 // decide returns a problem unless the caller has accepted each warning that stops. A dry run only lists them.
-func (c *call) decide(all []dealer.Warning) error {
+func (c *call) decide(all []business.Warning) error {
 	open := slices.DeleteFunc(c.warnings(all), func(w Warning) bool { return !w.Stops || slices.Contains(c.accept, w.Code) })
 	if len(open) == 0 || c.shop.DryRun {
 		return nil

@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
@@ -142,7 +145,7 @@ func (t *task) second() (ledger.PartyID, error) {
 }
 
 // decide shows a plan with what r says of its subject, and signs it once that is confirmed.
-func (t *task) decide(back site.BackLink, r site.Review, planWith func(second ledger.PartyID) (*dealer.Plan, error)) error {
+func (t *task) decide(back site.BackLink, r site.Review, planWith func(second ledger.PartyID) (*planning.Plan, error)) error {
 	t.Back = back
 	if !t.desk.signs {
 		return errReadOnly
@@ -161,7 +164,7 @@ func (t *task) decide(back site.BackLink, r site.Review, planWith func(second le
 	if plan.NeedsDraft() {
 		r.Button = "Sign and send"
 	}
-	outcome, err := t.Office().Submit(t.Ctx, func(*dealer.Batch) error { return t.AgreeToSign(r) }, plan)
+	outcome, err := t.Office().Submit(t.Ctx, func(*planning.Batch) error { return t.AgreeToSign(r) }, plan)
 	if err == nil {
 		t.Report(outcome)
 	}
@@ -181,7 +184,7 @@ func (t *task) aboutMember(party ledger.PartyID) (r site.Review) {
 
 func suspendMember(t *task) error {
 	party := site.Parsed(t, "party", ledger.ParsePartyID)
-	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToMembers, t.aboutMember(party), func(ledger.PartyID) (*planning.Plan, error) {
 		return t.Dealer.Oversight.PlanSuspension(t.Ctx,
 			oversight.Suspension{Party: party, Reason: chosen[custodyv1.SuspendReason](t, "reason")})
 	})
@@ -189,7 +192,7 @@ func suspendMember(t *task) error {
 
 func sponsorMember(t *task) error {
 	party, err := ledger.ParsePartyID(words.Unspaced(t.Values["member"]))
-	if cards := dealer.Cards(t.Values["member"]); len(cards) == 1 {
+	if cards := business.Cards(t.Values["member"]); len(cards) == 1 {
 		party = cards[0].Party
 	} else if err != nil {
 		return fault.At("member", err)
@@ -208,7 +211,7 @@ func sponsorMember(t *task) error {
 	r.Facts.Add("Role", words.Of(found.Party.GetRole()))
 	r.Facts.Add("Country", telling.Country(found.Party.GetCountry()))
 	r.Facts.Add("Its id", party.String())
-	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*dealer.Plan, error) { return plan, nil }); err != nil {
+	if err := t.decide(backToMembers, r, func(ledger.PartyID) (*planning.Plan, error) { return plan, nil }); err != nil {
 		return err
 	}
 	return t.Dealer.Settings.NameMember(party, name)
@@ -227,7 +230,7 @@ func accreditMember(t *task) error {
 		}
 		a.Kinds = append(a.Kinds, kind)
 	}
-	return t.decide(backToAccreditations, t.aboutMember(party), func(second ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToAccreditations, t.aboutMember(party), func(second ledger.PartyID) (*planning.Plan, error) {
 		a.Second = second
 		return t.Dealer.Oversight.PlanAccreditation(t.Ctx, a)
 	})
@@ -235,7 +238,7 @@ func accreditMember(t *task) error {
 
 func revokeAccreditation(t *task) error {
 	end := oversight.AccreditationEnd{Party: site.Parsed(t, "party", ledger.ParsePartyID), ForCause: t.Values["cause"] == "true"}
-	return t.decide(backToAccreditations, t.aboutMember(end.Party), func(ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToAccreditations, t.aboutMember(end.Party), func(ledger.PartyID) (*planning.Plan, error) {
 		return t.Dealer.Oversight.PlanAccreditationEnd(t.Ctx, end)
 	})
 }
@@ -266,7 +269,7 @@ func addCase(r *site.Review, c office.Case) {
 
 // describeSubject adds the case that a draft would end, or a warning if the node does not list it. It names the case in
 // the sentence of a dismissal.
-func (t *task) describeSubject(r *site.Review, d *dealer.PostedDraft) {
+func (t *task) describeSubject(r *site.Review, d *outbox.PostedDraft) {
 	var event ledger.EventID
 	kinds := []office.CaseKind{office.Disputes}
 	switch body := d.Received.Event.Body.(type) {
@@ -309,9 +312,9 @@ func ruleOnDispute(t *task) error {
 	r := site.Review{Lead: "Rule that " + strings.ToLower(t.Values["outcome"]) + "?", Lines: site.RulingEffects(ruling.Outcome, false)}
 	r.Lines = append(r.Lines, "The ledger keeps this for good.")
 	addCase(&r, c)
-	return t.decide(backToCases, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToCases, r, func(second ledger.PartyID) (*planning.Plan, error) {
 		ruling.Second = second
-		return t.Dealer.Oversight.PlanRuling(t.Ctx, dealer.Target{Item: c.Item}, ruling)
+		return t.Dealer.Oversight.PlanRuling(t.Ctx, stock.Target{Item: c.Item}, ruling)
 	})
 }
 
@@ -324,7 +327,7 @@ func liftCase(kind office.CaseKind, back site.BackLink) func(*task) error {
 		}
 		r := site.Review{Lead: "End the warning of this " + c.Kind + "?"}
 		addCase(&r, c)
-		return t.decide(back, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+		return t.decide(back, r, func(second ledger.PartyID) (*planning.Plan, error) {
 			return t.Dealer.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: c.Event, Second: second})
 		})
 	}
@@ -348,7 +351,7 @@ func dismissDocument(t *task) error {
 			return fault.New(fault.Invalid, "event", "that event is no document")
 		}
 	}
-	return t.decide(backToCases, site.Review{Lead: "Dismiss this document?"}, func(second ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToCases, site.Review{Lead: "Dismiss this document?"}, func(second ledger.PartyID) (*planning.Plan, error) {
 		return t.Dealer.Oversight.PlanDismissal(t.Ctx, oversight.Dismissal{Event: id, Item: item, Second: second})
 	})
 }
@@ -367,7 +370,7 @@ func recallGoods(t *task) (err error) {
 		recall.DocumentSHA256 = sum[:]
 		r.Facts.Add("File", t.Values["file"])
 	}
-	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*dealer.Plan, error) {
+	return t.decide(backToRecalls, r, func(second ledger.PartyID) (*planning.Plan, error) {
 		recall.Second = second
 		return t.Dealer.Oversight.PlanRecall(t.Ctx, recall)
 	})

@@ -1,7 +1,7 @@
 package association
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
@@ -27,7 +27,7 @@ func countersign(t *task) error { return t.Countersign(t.describeDraft) }
 
 func closeDraft(t *task) error { return t.CloseDraft(t.describeDraft) }
 
-func (t *task) describeDraft(r *site.Review, d *dealer.PostedDraft) {
+func (t *task) describeDraft(r *site.Review, d *outbox.PostedDraft) {
 	t.Back = site.BackLink{Address: "signatures", Text: "Back to what is to sign"}
 	t.describeSubject(r, d)
 }

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
@@ -54,12 +54,12 @@ func (v *visit) showForm() error {
 
 // logInOffice renews the login. An association's key is not kept open.
 func logInOffice(t *task) error {
-	_, err := t.RetryPassphrase(func() (dealer.Signer, error) {
+	_, err := t.RetryPassphrase(func() (business.Signer, error) {
 		key, err := t.Account.OpenKey()
 		if err == nil {
 			_, _, err = t.Account.Login(t.Dealer.Client.LedgerID(), key)
 		}
-		return dealer.Signer{}, err
+		return business.Signer{}, err
 	})()
 	if err == nil {
 		t.Text = "This page can read the ledger again."

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -113,7 +113,7 @@ func inboxSections(in *office.Inbox) []*inboxSection {
 	toSign := &inboxSection{Title: "To sign", Address: "signatures", Waits: true}
 	others := &inboxSection{Title: "Sent for signature", Address: "signatures"}
 	for _, d := range in.Drafts {
-		if d.State == dealer.DraftToSign {
+		if d.State == outbox.DraftToSign {
 			toSign.add(d.ID, site.DraftArrival(d))
 		} else {
 			others.add(d.ID, site.DraftSubject(d)+": "+d.Status)

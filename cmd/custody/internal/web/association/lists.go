@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -156,7 +156,7 @@ func (v *visit) trace(kind, text string) (_ []oversight.Traced, err error) {
 	case fromProducer:
 		from.Producer = text
 	case fromMember:
-		if strings.Contains(text, "=") || dealer.Cards(text) != nil { // these would write to the address book
+		if strings.Contains(text, "=") || business.Cards(text) != nil { // these would write to the address book
 			return nil, fault.New(fault.Invalid, "from", "give the member's name or id")
 		}
 		from.Party, err = v.Dealer.AddressBook.ResolveParty(text)

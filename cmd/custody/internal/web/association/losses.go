@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -71,7 +71,7 @@ func decideAgain(t *task) error {
 	if l.Joint {
 		r.Lines = []string{"The other association must sign it again. You can follow that under To sign."}
 	}
-	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*dealer.Plan, error) {
+	err = t.decide(site.BackLink{}, r, func(ledger.PartyID) (*planning.Plan, error) {
 		return t.Dealer.Recovery.PlanJointAgain(t.Ctx, l.Event)
 	})
 	if err != nil || !l.Joint {

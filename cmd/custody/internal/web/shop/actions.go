@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -22,7 +22,7 @@ type family struct {
 // families returns those of an item, with the forms that fit it, the likeliest first.
 func (p *itemPage) families() (prints, bench, away, papers family) {
 	prints.title, bench.title, away.title, papers.title = "Print", "Bench work", "Return or scrap", "Add a document or border crossing"
-	isAnothers := (p.State == dealer.Borrowed || p.State == dealer.Waiting) && !p.Repair
+	isAnothers := (p.State == stock.Borrowed || p.State == stock.Waiting) && !p.Repair
 	if p.Missing == "" && (len(p.Holders) > 0 || !isAnothers) {
 		prints.forms = []string{"certificate", "label", "share", "transfer", "warranty"}
 		if len(p.Holders) > 0 {
@@ -32,7 +32,7 @@ func (p *itemPage) families() (prints, bench, away, papers family) {
 			prints.forms = append(prints.forms, "us-grandfathered")
 		}
 	}
-	if p.State == dealer.InStock {
+	if p.State == stock.InStock {
 		away.forms = []string{"to-vendor", "to-refiner"}
 	}
 	if !p.isInBusiness() {
@@ -44,14 +44,14 @@ func (p *itemPage) families() (prints, bench, away, papers family) {
 	if at := slices.Index(bench.forms, "size"); at > 0 {
 		bench.forms = slices.Insert(slices.Delete(bench.forms, at, at+1), 0, "size")
 	}
-	if papers.forms = []string{"document"}; p.State != dealer.Out {
+	if papers.forms = []string{"document"}; p.State != stock.Out {
 		papers.forms = append(papers.forms, "border")
 	}
 	return prints, bench, away, papers
 }
 
 func (p *itemPage) isInBusiness() bool {
-	return slices.Contains([]dealer.State{dealer.InStock, dealer.Borrowed, dealer.Out, dealer.Sent, dealer.InRepair}, p.State)
+	return slices.Contains([]stock.State{stock.InStock, stock.Borrowed, stock.Out, stock.Sent, stock.InRepair}, p.State)
 }
 
 // links leads to those of the forms that are offered.
@@ -89,14 +89,14 @@ func asOne(title string, links []site.Tab) []site.Tab {
 // actions returns at most 11; "Fix a mistake" stands beside them.
 func (p *itemPage) actions(o offer) (a itemActions) {
 	var usual, corrections []string
-	for _, f := range actionsFor(p.Line) {
+	for _, f := range actionsFor(p.Item) {
 		if slices.Contains([]string{"void", "edit-sale", "void-sale"}, f.Name) {
 			corrections = append(corrections, f.Name)
 		} else {
 			usual = append(usual, f.Name)
 		}
 	}
-	inStock := p.State == dealer.InStock
+	inStock := p.State == stock.InStock
 	if p.MayVoid && inStock && !slices.Contains(corrections, "void") {
 		corrections = append(corrections, "void")
 	}
@@ -119,7 +119,7 @@ func (p *itemPage) actions(o offer) (a itemActions) {
 	}
 	edit := p.links(o, "edit")
 	for i := range edit {
-		if edit[i].Text = "Change name, price or photo"; p.State == dealer.Gone || p.SaleWaits {
+		if edit[i].Text = "Change name, price or photo"; p.State == stock.Gone || p.SaleWaits {
 			edit[i].Text = "Change name or photo"
 		}
 	}
@@ -135,7 +135,7 @@ func (v *visit) formTabs(f filled) (tabs []site.Tab, err error) {
 	if f.Line == nil {
 		return nil, nil
 	}
-	p := &itemPage{Line: f.Line}
+	p := &itemPage{Item: f.Line}
 	if f.form.paper || f.Name == "share" { // only its record says what can be printed
 		if p, err = v.readItem(f.Line); err != nil {
 			return nil, err

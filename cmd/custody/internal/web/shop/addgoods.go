@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -91,7 +92,7 @@ func kindTabs(current string) (tabs []site.Tab) {
 	return tabs
 }
 
-func planNewGoods(t *task, none dealer.Target) (*dealer.Plan, error) {
+func planNewGoods(t *task, none stock.Target) (*planning.Plan, error) {
 	if t.Values["earlier"] != "" && t.Values["acquired"] != "trade-in" {
 		return nil, fault.New(fault.Invalid, "earlier", "only a trade-in has an earlier certificate; choose trade-in above, or leave this empty")
 	}

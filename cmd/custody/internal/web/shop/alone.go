@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -119,5 +119,5 @@ func (v *visit) ownBackupText(status backup.Status) string {
 
 type ownBackupPage struct {
 	backup.Status
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 }

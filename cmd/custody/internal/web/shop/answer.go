@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
@@ -18,7 +19,7 @@ import (
 // answerReview is a supplier's answer as the person decides on it.
 type answerReview struct {
 	*origin.Answer
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 	Errors   site.Excerpt[origin.RowError]
 	Remarks  site.Excerpt[string]
 }
@@ -43,8 +44,8 @@ func (t *task) takeSeveral(contents transfer.Contents, field string) error {
 	var failed []string
 	for n, e := range contents.Enclosures {
 		title := contents.Title(n)
-		t.Ctx, _ = dealer.NewAction(whole) // Each answer is undone by itself.
-		t.Text, t.Mails = "", nil          // The replies that were offered so far would lack this answer.
+		t.Ctx, _ = planning.NewAction(whole) // Each answer is undone by itself.
+		t.Text, t.Mails = "", nil            // The replies that were offered so far would lack this answer.
 		if err := t.takeEnclosure(e, field); err != nil {
 			failed = append(failed, title)
 			t.Text = site.Sentence(err.Error())
@@ -146,10 +147,10 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 		Answer: answer, Errors: site.FirstOf(answer.Errors, listedMax), Remarks: site.FirstOf(answer.Remarks, listedMax),
 	}
 	for _, g := range answer.WarningGroups() {
-		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: "warning for " + g.String()})
+		review.Warnings = append(review.Warnings, business.Warning{Code: g.Code, Message: "warning for " + g.String()})
 	}
 	for _, g := range answer.WithheldGroups() {
-		review.Warnings = append(review.Warnings, dealer.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
+		review.Warnings = append(review.Warnings, business.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
 	}
 	decision, err := t.ask(t.Ctx, prompt{Answer: review})
 	if err != nil {
@@ -174,7 +175,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	}
 	for _, g := range answer.WithheldGroups() {
 		if g.Code == origin.Refused {
-			t.Notices = words.AppendOnce(t.Notices, site.Advised(dealer.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()}))
+			t.Notices = words.AppendOnce(t.Notices, site.Advised(business.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()}))
 		}
 	}
 	t.offerReplies()

@@ -3,7 +3,9 @@ package shop
 import (
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
@@ -78,7 +80,7 @@ func (v *visit) showBackup() (err error) {
 	if keeper := v.Dealer.OwnBackup; keeper != nil {
 		return v.Render("own-backup", "Backup", ownBackupPage{keeper.Inspect(), v.Dealer.OwnBackupWarnings()})
 	}
-	p := backupPage{Reading: v.backup.Read(), Nodes: dealer.NodeAddresses(v.Dealer.Client.Members())}
+	p := backupPage{Reading: v.backup.Read(), Nodes: business.NodeAddresses(v.Dealer.Client.Members())}
 	if p.SyncStatus, err = v.Dealer.BookStatus(); err != nil {
 		return err
 	}
@@ -88,7 +90,7 @@ func (v *visit) showBackup() (err error) {
 	return v.Render("backup", "Backup", p)
 }
 
-func planAgain(t *task, _ dealer.Target) (*dealer.Plan, error) {
+func planAgain(t *task, _ stock.Target) (*planning.Plan, error) {
 	t.ToBackup = true
 	return t.Dealer.Recovery.PlanAgain(t.Ctx, site.Parsed(t, "event", ledger.ParseEventID))
 }

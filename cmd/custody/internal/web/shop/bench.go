@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -54,23 +56,23 @@ var benchForms = []*form{
 	{Name: "hand-back", Title: "Hand back to the customer", Button: "Sign", plan: planRepair(true), scope: anItem, Note: "You sign that your customer has it again."},
 }
 
-func planTake(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planTake(t *task, item stock.Target) (*planning.Plan, error) {
 	part := site.Parsed(t, "take", workshop.ParseTake)
 	if t.Invalid != nil {
 		return nil, t.Invalid
 	}
-	plan, err := t.Dealer.Workshop.PlanTake(t.Ctx, item.Item, part, dealer.Label{Stock: t.Values["part-stock"]})
+	plan, err := t.Dealer.Workshop.PlanTake(t.Ctx, item.Item, part, business.Label{Stock: t.Values["part-stock"]})
 	if err == nil {
 		plan.Warnings = append(plan.Warnings, permanent)
 	}
 	return plan, err
 }
 
-func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planOutwork(t *task, item stock.Target) (*planning.Plan, error) {
 	to := retail.Sale{
 		Customer: t.Values["to"], Country: site.Parsed(t, "country", typedgoods.CountryCode), Due: site.Parsed(t, "until", retail.ParseDue),
 	}
-	with, err := t.itemsOf("with", dealer.InStock)
+	with, err := t.itemsOf("with", stock.InStock)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +80,7 @@ func planOutwork(t *task, item dealer.Target) (*dealer.Plan, error) {
 }
 
 // itemsOf resolves the stock numbers in a field.
-func (t *task) itemsOf(field string, prefer dealer.State) (items []ledger.ItemID, err error) {
+func (t *task) itemsOf(field string, prefer stock.State) (items []ledger.ItemID, err error) {
 	for _, name := range site.SplitList(t.Values[field], ",;") {
 		item, err := t.Dealer.ResolveItem(t.Ctx, strings.TrimSpace(name), prefer)
 		if err != nil {
@@ -89,11 +91,11 @@ func (t *task) itemsOf(field string, prefer dealer.State) (items []ledger.ItemID
 	return items, nil
 }
 
-func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) {
+func planSetOutside(t *task, item stock.Target) (plan *planning.Plan, err error) {
 	in := t.takingIn()
 	in.Label = t.label()
 	in.Add = site.SplitList(t.Values["add"], ";")
-	if in.With, err = t.itemsOf("with", dealer.Out); err != nil {
+	if in.With, err = t.itemsOf("with", stock.Out); err != nil {
 		return nil, err
 	}
 	if len(in.With)+len(in.Add) == 0 {
@@ -103,7 +105,7 @@ func planSetOutside(t *task, item dealer.Target) (plan *dealer.Plan, err error) 
 }
 
 func planRepair(handBack bool) planner {
-	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return func(t *task, item stock.Target) (*planning.Plan, error) {
 		return t.Dealer.Workshop.PlanRepair(t.Ctx, item, workshop.Repair{HandBack: handBack})
 	}
 }
@@ -112,7 +114,7 @@ func planRepair(handBack bool) planner {
 func (p *itemPage) BenchWork() (fitting []*form) {
 	m := p.View.GetMatter()
 	isPiece := m.GetForm() == custodyv1.Form_FORM_PIECE
-	atBench := isPiece && (p.MayWork() || p.State == dealer.InRepair)
+	atBench := isPiece && (p.MayWork() || p.State == stock.InRepair)
 	hasStones := len(m.GetChildren()) > 0 ||
 		slices.ContainsFunc(m.GetBill(), func(line *custodyv1.BillLine) bool { return telling.IsStone(line.Material) })
 	for _, choice := range []struct {
@@ -127,8 +129,8 @@ func (p *itemPage) BenchWork() (fitting []*form) {
 		{"cut-length", p.MayWork() && workshop.MayCut(m)},
 		{"melt", p.MayWork() && (isPiece || workshop.IsMetal(m.GetMaterial()))},
 		{"take", p.MayWork() && (m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK || m.GetMaterial() == custodyv1.Material_MATERIAL_METAL)},
-		{"to-setter", p.State == dealer.InStock},
-		{"reweigh", p.State == dealer.InStock && m.GetMicrograms() > 0},
+		{"to-setter", p.State == stock.InStock},
+		{"reweigh", p.State == stock.InStock && m.GetMicrograms() > 0},
 	} {
 		if choice.fits {
 			fitting = append(fitting, formNamed(choice.name))

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -99,7 +100,7 @@ func fitToGoods(v *visit, f *filled) error {
 	return nil
 }
 
-func (v *visit) offerComponents(field *site.Field, piece *dealer.Line, fits func(custodyv1.Material) bool) {
+func (v *visit) offerComponents(field *site.Field, piece *stock.Item, fits func(custodyv1.Material) bool) {
 	all := v.Dealer.Workshop.Components(v.Dealer.WithParts(piece.Copy, 0), fits)
 	if len(all) != 1 {
 		field.Choices = []string{""}
@@ -153,8 +154,8 @@ func (t *task) foundValues() (lines []string) {
 	return lines
 }
 
-func withSupplies(plan func(*task, dealer.Target, workshop.Supplies) (*dealer.Plan, error)) planner {
-	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+func withSupplies(plan func(*task, stock.Target, workshop.Supplies) (*planning.Plan, error)) planner {
+	return func(t *task, item stock.Target) (*planning.Plan, error) {
 		with, err := t.supplies()
 		if err != nil {
 			return nil, err
@@ -168,7 +169,7 @@ func withSupplies(plan func(*task, dealer.Target, workshop.Supplies) (*dealer.Pl
 }
 
 // withOwn puts the form's own item before the picked ones.
-func (t *task) withOwn(item dealer.Target, with workshop.Supplies) workshop.Supplies {
+func (t *task) withOwn(item stock.Target, with workshop.Supplies) workshop.Supplies {
 	own := workshop.Pick{Item: item.Item, Take: site.Parsed(t, ownAmount.Name, workshop.ParseTake)}
 	with.Picks = slices.Insert(with.Picks, 0, own)
 	return with
@@ -178,48 +179,48 @@ func (t *task) weighed(field string) *custodyv1.Mass {
 	return site.Parsed(t, field, typedgoods.Weighed)
 }
 
-func planAssembly(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
+func planAssembly(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanRun(t.Ctx, workshop.Run{
 		Count:    max(site.Parsed(t, "count", workshop.ParseCount), 1),
 		Supplies: t.withOwn(item, with), Country: t.Values["country"], Label: t.label(),
 	})
 }
 
-func planReplacement(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
+func planReplacement(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanReplacement(t.Ctx, item, workshop.Replacement{
 		Stone: t.Values["stone"], Count: site.Parsed(t, "count", workshop.ParseStones), Mass: t.weighed("mass"),
 		Old: workshop.Fate(t.Values["old"]), Supplies: with,
 	})
 }
 
-func planSizing(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
+func planSizing(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanSizing(t.Ctx, item, workshop.Sizing{
 		Size: t.Values["size"], Mass: t.weighed("mass"), Less: t.weighed("less"), Metal: t.Values["metal"], Supplies: with,
 	})
 }
 
-func planAddition(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
+func planAddition(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanAddition(t.Ctx, item, with)
 }
 
-func planTakingApart(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planTakingApart(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanTakingApart(t.Ctx, item, t.foundValues())
 }
 
-func planCut(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planCut(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanCut(t.Ctx, item, workshop.Cut{
 		Length: site.Parsed(t, "length", workshop.ParseLength), Spool: site.Parsed(t, "spool", workshop.ParseLength),
 		Mass: t.weighed("mass"), Found: t.foundValues(),
 	}, t.label())
 }
 
-func planMelting(t *task, item dealer.Target, with workshop.Supplies) (*dealer.Plan, error) {
+func planMelting(t *task, item stock.Target, with workshop.Supplies) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanMelting(t.Ctx, workshop.Melting{
 		Supplies: t.withOwn(item, with), Mass: t.weighed("mass"), Found: t.foundValues(), Label: t.label(),
 	})
 }
 
-func planMetal(t *task, _ dealer.Target) (*dealer.Plan, error) {
+func planMetal(t *task, _ stock.Target) (*planning.Plan, error) {
 	fields := typedgoods.Fields(maps.Clone(t.Values))
 	if origin := site.Parsed(t, "origin", typedgoods.ParseOrigin); origin != nil {
 		kind := words.Of(origin.Kind)

@@ -3,7 +3,8 @@ package shop
 import (
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -14,8 +15,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-func (t *task) label() dealer.Label {
-	label := dealer.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: site.Parsed(t, "price", t.parsePrice), Picture: t.Uploads["photo"]}
+func (t *task) label() business.Label {
+	label := business.Label{Stock: t.Values["stock"], Name: t.Values["name"], Price: site.Parsed(t, "price", t.parsePrice), Picture: t.Uploads["photo"]}
 	if note := t.Values["note"]; note != "" {
 		label.Details = map[string]string{"note": note}
 	}
@@ -44,8 +45,8 @@ func savePayment(t *task) error {
 	}
 	r := retail.PaymentRequest{Item: t.Line.ID, Sale: t.Values["sale"], Payment: payment, Key: t.requestKey()}
 	result, err := t.Dealer.Retail.Pay(t.Ctx, r)
-	if code := fault.CodeOf(err); code == dealer.PaymentMismatch {
-		if err := t.confirm(question, dealer.Warning{Code: code, Message: err.Error()}); err != nil {
+	if code := fault.CodeOf(err); code == planning.PaymentMismatch {
+		if err := t.confirm(question, business.Warning{Code: code, Message: err.Error()}); err != nil {
 			return err
 		}
 		r.Accepted = []fault.Code{code}
@@ -86,7 +87,7 @@ func saveLetterhead(t *task) error {
 }
 
 func saveContacts(t *task) error {
-	cards := dealer.Cards(t.Values["card"])
+	cards := business.Cards(t.Values["card"])
 	if len(cards) == 0 {
 		return fault.New(fault.Invalid, "card", "this is not a card; paste the dealer's whole line")
 	}

@@ -3,7 +3,8 @@ package shop
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -24,7 +25,7 @@ var borderForms = []*form{
 		Fields: append(slices.Clone(borderFields), shipmentID)},
 }
 
-func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planBorder(t *task, item stock.Target) (*planning.Plan, error) {
 	if err := t.Dealer.SyncCopy(t.Ctx); err != nil {
 		return nil, err
 	}
@@ -38,9 +39,9 @@ func planBorder(t *task, item dealer.Target) (*dealer.Plan, error) {
 	})
 }
 
-func (t *task) consignment(item dealer.Target) (goods registry.Consignment, err error) {
+func (t *task) consignment(item stock.Target) (goods registry.Consignment, err error) {
 	if t.form.scope != noItem {
-		with, err := t.itemsOf("with", dealer.InStock)
+		with, err := t.itemsOf("with", stock.InStock)
 		return registry.Consignment{Items: slices.Insert(with, 0, item.Item)}, err
 	}
 	sh, err := t.Dealer.Shipping.Shipment(t.Values[shipmentID.Name])

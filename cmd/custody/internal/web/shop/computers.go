@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -124,7 +124,7 @@ func removeComputer(t *task) error {
 	}
 	approval := enroll.Accept(enroll.BookNotMerged)
 	approval.Compromised = t.Values["misuse"] == "true"
-	links := dealer.Warning{Message: "This affects what it printed or shared. " + format.LinksOfSalesRemain}
+	links := business.Warning{Message: "This affects what it printed or shared. " + format.LinksOfSalesRemain}
 	if approval.Compromised {
 		links.Message = "This affects what it printed or shared. " + format.AllLinksEnd
 	}

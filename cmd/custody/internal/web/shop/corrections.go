@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -70,7 +73,7 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
-	fixable, err := v.Dealer.Registry.Fixable(v.R.Context(), dealer.Target{Item: f.Line.ID}, addedPartsMax)
+	fixable, err := v.Dealer.Registry.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
 	if err != nil {
 		return err
 	}
@@ -215,10 +218,10 @@ func fixMistake(t *task) error {
 		return undoLastWork(t, fix.Values)
 	}
 	var toDo []string
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Key:  t.requestKey(),
-		Plan: func() (*dealer.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) },
-		Decide: func(b *dealer.Batch) error {
+		Plan: func() (*planning.Batch, error) { return t.Dealer.Registry.PlanFix(t.Ctx, t.target(), fix) },
+		Decide: func(b *planning.Batch) error {
 			for _, w := range b.Warnings {
 				if w.Code == registry.TellBuyer || w.Code == registry.LotNotFixed || w.Code == registry.NewID {
 					toDo = append(toDo, w.Message)
@@ -232,7 +235,7 @@ func fixMistake(t *task) error {
 	}
 	t.Text = done.Text
 	t.Notices = append(t.Notices, toDo...)
-	if slices.ContainsFunc(done.Warnings, func(w dealer.CodedWarning) bool { return w.Code == registry.NewID }) {
+	if slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == registry.NewID }) {
 		t.item = done.Results[1].Item
 	}
 	return nil
@@ -244,10 +247,10 @@ func settleMisread(t *task) error {
 		request.Items = []ledger.ItemID{t.Line.ID}
 	}
 	var toDo []string
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Key:  t.requestKey(),
-		Plan: func() (*dealer.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) },
-		Decide: func(b *dealer.Batch) error {
+		Plan: func() (*planning.Batch, error) { return t.Dealer.Registry.PlanMisread(t.Ctx, request) },
+		Decide: func(b *planning.Batch) error {
 			for _, w := range b.Warnings {
 				if w.Code == registry.TellBuyer || w.Code == registry.OriginUnsure || w.Code == registry.OriginWaits {
 					toDo = append(toDo, w.Message)
@@ -263,6 +266,6 @@ func settleMisread(t *task) error {
 	return err
 }
 
-func planReweigh(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planReweigh(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Workshop.PlanReweigh(t.Ctx, item, workshop.Weighing{Mass: site.Parsed(t, "mass", typedgoods.Weighed)})
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -16,7 +16,7 @@ import (
 )
 
 func returnForCredit(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
 		r, err := t.creditRequest()
 		if err != nil {
 			return nil, nil, err
@@ -28,7 +28,7 @@ func returnForCredit(t *task) error {
 		for _, l := range plan.Lines {
 			plan.Question += "\n" + words.Join(", ", l.Label, l.Goods, t.Dealer.Locale().Price(l.Price))
 		}
-		return plan, append(plan.Warnings, dealer.Warning{Routine: true, Message: "Until they accept it, you can undo this."}), nil
+		return plan, append(plan.Warnings, business.Warning{Routine: true, Message: "Until they accept it, you can undo this."}), nil
 	})
 }
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -25,7 +25,7 @@ type shopDrafts struct {
 	mu      sync.Mutex
 	reading bool // guarded by mu, as are the fields below
 	readAt  time.Time
-	toSign  []*dealer.PostedDraft
+	toSign  []*outbox.PostedDraft
 }
 
 func (s *server) refreshDrafts() {
@@ -43,12 +43,12 @@ func (s *server) refreshDrafts() {
 		d.reading = false
 		d.readAt = time.Now()
 		if err == nil { // else the last ones stay
-			d.toSign = slices.DeleteFunc(drafts, func(d *dealer.PostedDraft) bool { return d.State != dealer.DraftToSign })
+			d.toSign = slices.DeleteFunc(drafts, func(d *outbox.PostedDraft) bool { return d.State != outbox.DraftToSign })
 		}
 	})
 }
 
-func (d *shopDrafts) waiting() []*dealer.PostedDraft {
+func (d *shopDrafts) waiting() []*outbox.PostedDraft {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.toSign
@@ -57,7 +57,7 @@ func (d *shopDrafts) waiting() []*dealer.PostedDraft {
 func (d *shopDrafts) remove(id ledger.EventID) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.toSign = slices.DeleteFunc(slices.Clone(d.toSign), func(d *dealer.PostedDraft) bool { return d.ID == id })
+	d.toSign = slices.DeleteFunc(slices.Clone(d.toSign), func(d *outbox.PostedDraft) bool { return d.ID == id })
 }
 
 func (d *shopDrafts) topics() map[string]site.Topic {

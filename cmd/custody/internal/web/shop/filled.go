@@ -4,7 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -20,7 +21,7 @@ type filled struct {
 // subject is the operation of a filled form, and its goods.
 type subject struct {
 	form     *form
-	Line     *dealer.Line // nil if the form is about no item
+	Line     *stock.Item // nil if the form is about no item
 	Shipping []shippingRow
 }
 
@@ -55,7 +56,7 @@ func (v *visit) blank(name, item string) (f filled, err error) {
 	return f, f.suggest(v.Dealer.Data)
 }
 
-func (f *filled) suggest(d dealer.Data) error {
+func (f *filled) suggest(d business.Data) error {
 	switch f.Name {
 	case "set-outside": // the piece is a new item
 		clear(f.Values)
@@ -64,7 +65,7 @@ func (f *filled) suggest(d dealer.Data) error {
 		f.Values = map[string]string{"name": own.Name, "address": own.Address, "telephone": own.Telephone}
 		return err
 	case "certificate":
-		buyer, err := d.Records.Buyer(f.Line.ID)
+		buyer, err := d.Lookups.Buyer(f.Line.ID)
 		f.Values["to"] = buyer
 		return err
 	}

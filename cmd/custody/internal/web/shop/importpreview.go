@@ -3,7 +3,7 @@ package shop
 import (
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -71,7 +71,7 @@ func newImportPreview(i *stockimport.Import) *importPreview {
 		p.offer(warning.Remedy)
 	}
 	if err := i.Refusal(); err != nil {
-		p.Refusal = site.Advised(dealer.Warning{Code: fault.CodeOf(err), Message: err.Error()})
+		p.Refusal = site.Advised(business.Warning{Code: fault.CodeOf(err), Message: err.Error()})
 		p.MaySkip = !p.Blocked && p.Good > 0
 	} else {
 		p.addPlan(i)

@@ -12,7 +12,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -36,7 +39,7 @@ import (
 
 // itemPage is the page of one stone or piece.
 type itemPage struct {
-	*dealer.Line
+	*stock.Item
 	Facts, Notes look.Facts
 	Deliveries   int    // that it may be from, if it was sold by stock number
 	Tag          string // the scanned code that led here
@@ -66,7 +69,7 @@ func (p *itemPage) DisplayName() string { return cmp.Or(p.Name, p.Heading, p.Wha
 // WhoIsSeller returns the footnote of Origin, if it needs one.
 func (p itemPage) WhoIsSeller() string { return telling.SellerNoteFor(p.Origin) }
 
-func (v *visit) line(text string) (*dealer.Line, error) {
+func (v *visit) line(text string) (*stock.Item, error) {
 	id, err := ledger.ParseItemID(text)
 	if err != nil {
 		return nil, site.ErrNoPage
@@ -92,11 +95,11 @@ func (v *visit) showItem() error {
 	return v.Render("item", l.Title(), p)
 }
 
-func (v *visit) readItem(l *dealer.Line) (*itemPage, error) {
+func (v *visit) readItem(l *stock.Item) (*itemPage, error) {
 	if err := v.Dealer.Describe(l); err != nil {
 		return nil, err
 	}
-	p := &itemPage{Line: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
+	p := &itemPage{Item: l, Facts: describe(l), Notes: notes(l), Tag: tagIn(v.R.FormValue("tag"))}
 	deliveries, err := v.Dealer.Retail.Deliveries()
 	if err != nil {
 		return nil, err
@@ -120,11 +123,11 @@ func (v *visit) readItem(l *dealer.Line) (*itemPage, error) {
 		p.Missing = "Unlock your key to see its history."
 	case fault.CodeOf(err) == proof.OwnersProve, errors.Is(err, &client.Refused{Reason: contract.ReasonNotPermitted}):
 		p.Missing = "Only its owner can see its history and print its printouts."
-	case dealer.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
+	case records.IsUnavailable(err), fault.CodeOf(err) == proof.NoSummary:
 		p.Missing = "Its history and any ruling against it cannot be shown, because the records cannot be read just now."
 	default:
 		err = v.Dealer.ExplainLoss(l.ID, err)
-		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != dealer.LostInRecovery {
+		if p.Missing = v.Explain(err).String(); fault.CodeOf(err) != business.LostInRecovery {
 			p.Missing = "Its history could not be verified. " + p.Missing
 		}
 	}
@@ -135,22 +138,22 @@ func (v *visit) readItem(l *dealer.Line) (*itemPage, error) {
 const originTerm = "Origin"
 
 // describe gives what the book's copy says, which for discreet goods is more than the ledger does.
-func describe(l *dealer.Line) (facts look.Facts) {
+func describe(l *stock.Item) (facts look.Facts) {
 	for _, fact := range format.Facts {
 		switch {
 		case l.Goods == nil, fact.Name == "carat" && l.Micrograms == 0:
 		case fact.Name == "treatment":
 			facts.Add("Treatment", l.Treatments)
 		case fact.Name == "origin":
-			facts.Add(originTerm, fact.Of(dealer.NamedGoods(&l.Row)))
+			facts.Add(originTerm, fact.Of(stock.NamedGoods(&l.Row)))
 		default:
-			facts.Add(telling.Capital(strings.Replace(fact.Name, "colour", "color", 1)), fact.Of(dealer.NamedGoods(&l.Row)))
+			facts.Add(telling.Capital(strings.Replace(fact.Name, "colour", "color", 1)), fact.Of(stock.NamedGoods(&l.Row)))
 		}
 	}
 	return facts
 }
 
-func notes(l *dealer.Line) (facts look.Facts) {
+func notes(l *stock.Item) (facts look.Facts) {
 	var details map[string]string
 	_ = json.Unmarshal([]byte(l.Details), &details) // most items have none
 	for _, key := range slices.Sorted(maps.Keys(details)) {
@@ -162,13 +165,13 @@ func notes(l *dealer.Line) (facts look.Facts) {
 
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	told := *r.Summary.WithAnswers(p.Concerns)
-	if !slices.ContainsFunc(p.Concerns, dealer.IsFlag) {
+	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
 		p.Listed = v.Dealer.Watch().Goods(&told)
 	}
 	if p.Concerns.Has(summary.AnswerUnrecorded) {
 		p.Contradictor, _ = v.Dealer.Supplier.WhoContradicts(p.ID) // without a name, the page offers no button
 	}
-	dealer.ApplyCorrections(&told, p.Concerns.Filter(summary.Concern.Corrects))
+	unrecorded.ApplyCorrections(&told, p.Concerns.Filter(summary.Concern.Corrects))
 	s, _ := v.Dealer.GemNames(p.Copy).Summary(&told)
 	isPiece := s.Matter.Form == custodyv1.Form_FORM_PIECE
 	if s.Description != nil || !isPiece && s.Parts[0].Description != nil || p.Goods.GetDescription() == nil {
@@ -178,7 +181,7 @@ func (p *itemPage) addSummary(v *visit, r *proof.Summarized) {
 	p.Facts = slices.DeleteFunc(p.Facts, func(f struct{ Term, Value string }) bool { return f.Term == originTerm })
 	if isPiece {
 		p.Heading = telling.NameOf(s, format.PaperName(p.Name, &told))
-		p.Facts.Add("Weight and parts", telling.Capital(v.Dealer.StoneIn(p.Line, v.InUnit())))
+		p.Facts.Add("Weight and parts", telling.Capital(v.Dealer.StoneIn(p.Item, v.InUnit())))
 	}
 	p.Origin = telling.OriginOf(s)
 	p.Origins = v.InUnit().OriginRows(s)
@@ -255,7 +258,7 @@ func (v *visit) sendSummary() error {
 	return v.Download("goods"+signed.Extension, "application/octet-stream", file)
 }
 
-func pictureOf(l *dealer.Line) look.Picture {
+func pictureOf(l *stock.Item) look.Picture {
 	if l.HasPicture {
 		return look.Picture{Photo: template.URL("photo/" + l.ID.String())}
 	}
@@ -279,43 +282,43 @@ func (v *visit) sendPhoto() error {
 
 // prevOf is the last event on an item that the page knows of. A form carries it, so that nobody
 // signs for terms that have changed since they were shown.
-func prevOf(l *dealer.Line) string { return hex.EncodeToString(l.View.GetPrev()) }
+func prevOf(l *stock.Item) string { return hex.EncodeToString(l.View.GetPrev()) }
 
 // actionsFor gives the forms that fit an item, the likeliest first.
-func actionsFor(l *dealer.Line) (fitting []*form) {
+func actionsFor(l *stock.Item) (fitting []*form) {
 	var names string
 	switch outside := l.View.GetCustody().GetOutside(); {
-	case l.State == dealer.Waiting:
+	case l.State == stock.Waiting:
 		names = "receive decline"
-	case l.State == dealer.Sent:
+	case l.State == stock.Sent:
 		names = "withdraw"
-	case summary.OfView(l.View).Has(summary.Lost, summary.Stolen) && (l.State != dealer.Gone || outside != nil):
+	case summary.OfView(l.View).Has(summary.Lost, summary.Stolen) && (l.State != stock.Gone || outside != nil):
 		names = "found"
 	case l.SaleWaits && l.Queued > 0:
 		names = "pay record-sale cancel-sale"
 	case l.Queued > 0:
 		names = "sell record-sale"
-	case l.SaleWaits && l.State != dealer.Gone:
+	case l.SaleWaits && l.State != stock.Gone:
 		names = "pay cancel-sale"
-	case l.State == dealer.InRepair:
+	case l.State == stock.InRepair:
 		names = "hand-back"
 	case l.Repair: // a customer's piece is neither sold nor returned to a dealer
-	case l.State == dealer.Borrowed:
+	case l.State == stock.Borrowed:
 		names = "return"
 		if l.OnMemo() {
 			names = "return sell-memo"
 		}
-	case l.State == dealer.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
+	case l.State == stock.InStock && l.View.GetRegistration() != nil && l.View.LastIndex == l.View.RegisteredIndex:
 		names = "sell memo send void"
-	case l.State == dealer.InStock:
+	case l.State == stock.InStock:
 		names = "sell memo send"
-	case l.State == dealer.Out && outside == nil:
+	case l.State == stock.Out && outside == nil:
 		names = "memo-sold"
-	case l.State == dealer.Out && outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE:
+	case l.State == stock.Out && outside.Reason == custodyv1.OutsideReason_OUTSIDE_REASON_SERVICE:
 		names = "come-back set-outside"
-	case l.State == dealer.Out && retail.OnOutsideMemo(l):
+	case l.State == stock.Out && retail.OnOutsideMemo(l):
 		names = "come-back memo-sold"
-	case l.State == dealer.Out:
+	case l.State == stock.Out:
 		names = "come-back sell"
 	case l.Outgoing != nil && l.Outgoing.Purpose == book.ForReturn:
 		names = "come-back"
@@ -325,7 +328,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 		names = "certificate pay edit-sale void-sale repair take-back missing"
 	}
 	for name := range strings.FieldsSeq(names) {
-		if dealer.Blocked(l.View, formUses[name]) == "" {
+		if records.Blocked(l.View, formUses[name]) == "" {
 			fitting = append(fitting, formNamed(name))
 		}
 	}
@@ -333,7 +336,7 @@ func actionsFor(l *dealer.Line) (fitting []*form) {
 }
 
 // formUses says what the forms that a hold or dispute can block do with the goods.
-var formUses = map[string]dealer.Use{
-	"sell": dealer.Selling, "sell-memo": dealer.Selling, "send": dealer.Selling, "memo-sold": dealer.Selling,
-	"memo": dealer.Moving, "return": dealer.Moving, "hand-back": dealer.Moving, "void": dealer.Altering,
+var formUses = map[string]records.Use{
+	"sell": records.Selling, "sell-memo": records.Selling, "send": records.Selling, "memo-sold": records.Selling,
+	"memo": records.Moving, "return": records.Moving, "hand-back": records.Moving, "void": records.Altering,
 }

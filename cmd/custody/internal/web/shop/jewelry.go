@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -13,7 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 )
 
-func planJewelry(t *task, _ dealer.Target) (*dealer.Plan, error) {
+func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
 	word := func(key, value string) string { return words.After(key+"=", strings.Join(strings.Fields(value), "")) }
 	bill := []string{t.Values["metal"]}
 	if _, err := typedgoods.ParseBill("metal", bill); err != nil {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"maps"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -71,7 +71,7 @@ type prompt struct {
 // choice asks whether to go on despite warnings.
 type choice struct {
 	Question   string
-	Warnings   []dealer.Warning
+	Warnings   []business.Warning
 	ToDealer   bool // a sale to a dealer may be what was meant
 	Membership bool // the question is whether an unknown business is a member
 }

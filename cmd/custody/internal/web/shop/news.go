@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -55,11 +55,11 @@ func readTopics(shop *shop.Service) (map[string]site.Topic, error) {
 	for _, n := range loose {
 		what := cmp.Or(n.Stock, telling.Capital(n.What()))
 		switch n.Kind {
-		case dealer.Waiting:
+		case stock.Waiting:
 			topics[fmt.Sprint(n.ID, n.Offer)] = site.Topic{Waits: true, Came: telling.Capital(n.What()) + " waits for your answer."}
-		case dealer.Contested, dealer.ToCall, dealer.Remarked, dealer.Late:
-			topics[n.ID.String()+n.NewsKey()] = site.Topic{Waits: n.Kind != dealer.Remarked, Came: site.Sentence(what + ": " + n.Text)}
-		case dealer.Sent:
+		case stock.Contested, stock.ToCall, stock.Remarked, stock.Late:
+			topics[n.ID.String()+n.NewsKey()] = site.Topic{Waits: n.Kind != stock.Remarked, Came: site.Sentence(what + ": " + n.Text)}
+		case stock.Sent:
 			t := site.Topic{Went: what + " no longer waits for an answer."}
 			if slices.ContainsFunc(n.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetDeclined) {
 				t = site.Topic{Waits: true, Came: site.Sentence(what + ": " + n.Status)}

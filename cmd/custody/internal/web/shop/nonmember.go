@@ -4,7 +4,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -110,10 +112,10 @@ func (t *task) receiver() (member ledger.PartyID, _ *shipping.NonMember, err err
 		return member, nil, nil
 	}
 	member, err = t.Dealer.AddressBook.ResolveParty(name)
-	if errors.Is(err, dealer.ErrUnknown) {
+	if errors.Is(err, business.ErrUnknown) {
 		answer, askErr := t.ask(t.Ctx, prompt{Choice: &choice{
 			Question: "Is " + words.OneLine(name) + " a member of this ledger?", Membership: true,
-			Warnings: []dealer.Warning{{Routine: true, Message: site.Sentence(err.Error())}},
+			Warnings: []business.Warning{{Routine: true, Message: site.Sentence(err.Error())}},
 		}})
 		if answer.Get("choice") == notAMember || askErr != nil {
 			return member, other, askErr
@@ -133,7 +135,7 @@ func (t *task) outgoing(purpose book.Purpose) retail.Sale {
 }
 
 func planOutgoing(purpose book.Purpose) planner {
-	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return func(t *task, item stock.Target) (*planning.Plan, error) {
 		return t.Dealer.Retail.PlanOutgoing(t.Ctx, item, t.outgoing(purpose))
 	}
 }

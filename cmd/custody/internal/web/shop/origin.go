@@ -4,7 +4,9 @@ import (
 	"crypto/sha256"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
@@ -15,11 +17,11 @@ import (
 )
 
 var (
-	permanent = dealer.Warning{Code: dealer.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
-	notSealed = dealer.Warning{Code: dealer.PartlyExposed, Message: "This cannot be kept discreet: its descriptions and numbers go on the ledger for all its readers."}
+	permanent = business.Warning{Code: planning.Irreversible, Message: "The ledger keeps this for good.", Routine: true}
+	notSealed = business.Warning{Code: planning.PartlyExposed, Message: "This cannot be kept discreet: its descriptions and numbers go on the ledger for all its readers."}
 )
 
-func planDocument(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planDocument(t *task, item stock.Target) (*planning.Plan, error) {
 	if len(t.Upload) == 0 {
 		return nil, fault.New(fault.Invalid, "file", "this file is empty")
 	}

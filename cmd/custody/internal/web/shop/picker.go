@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -62,23 +62,23 @@ func (v *visit) sendParts() error {
 }
 
 // pickable returns the first goods that fit a picker, and counts the others.
-func (v *visit) pickable(kind string) (lines []*dealer.Line, more int, err error) {
-	state := dealer.InStock
-	q := dealer.TableQuery{Query: dealer.Query{Text: v.R.FormValue("q"), Workable: true, Limit: pickerRowsMax + 1}}
+func (v *visit) pickable(kind string) (lines []*stock.Item, more int, err error) {
+	state := stock.InStock
+	q := stock.TableQuery{Query: stock.Query{Text: v.R.FormValue("q"), Workable: true, Limit: pickerRowsMax + 1}}
 	switch kind {
 	case pickOut:
-		state, q.State, q.Workable = dealer.Out, dealer.Out, false
+		state, q.State, q.Workable = stock.Out, stock.Out, false
 	case pickStones:
-		q.Kind = dealer.LooseStones
+		q.Kind = stock.LooseStones
 	case pickScrap:
-		q.NotKind = dealer.LooseStones
+		q.NotKind = stock.LooseStones
 	case pickMetal:
-		q.Kind = dealer.Metal
+		q.Kind = stock.Metal
 	}
 	if key := v.R.FormValue("key"); key != "" {
 		id, _ := v.Dealer.ResolveItem(v.R.Context(), key, state)
 		if l, err := v.Dealer.Item(id); err == nil {
-			return []*dealer.Line{l}, 0, nil
+			return []*stock.Item{l}, 0, nil
 		}
 		return nil, 0, nil // the form says what is wrong with it
 	}
@@ -92,7 +92,7 @@ func (v *visit) pickable(kind string) (lines []*dealer.Line, more int, err error
 		if row.ID == own {
 			more--
 		} else if len(lines) < pickerRowsMax {
-			lines = append(lines, row.Line)
+			lines = append(lines, row.Item)
 		}
 	}
 	return lines, more - len(lines), nil
@@ -120,7 +120,7 @@ func (t *task) supplies() (with workshop.Supplies, err error) {
 	for _, text := range site.SplitList(t.Values["parts"], ";") {
 		name, amount, hasAmount := strings.Cut(text, "=")
 		var pick workshop.Pick
-		if pick.Item, err = t.Dealer.ResolveItem(t.Ctx, name, dealer.InStock); err == nil && hasAmount {
+		if pick.Item, err = t.Dealer.ResolveItem(t.Ctx, name, stock.InStock); err == nil && hasAmount {
 			pick.Take, err = workshop.ParseTake(strings.TrimSpace(amount))
 		}
 		if err != nil {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"io"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -35,7 +35,7 @@ func (t *task) linkFor(days int) papers.LinkTerms {
 	return papers.LinkTerms{Until: t.Dealer.Now().AddDate(0, 0, days)}
 }
 
-func (t *task) notify(warnings []dealer.Warning) {
+func (t *task) notify(warnings []business.Warning) {
 	for _, w := range warnings {
 		t.Notices = append(t.Notices, site.Advised(w))
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -58,7 +58,7 @@ func (p *tradesPage) turnTo(v *visit, count int) {
 // tradedGoods is the first cell of a row.
 type tradedGoods struct {
 	Item, Row, Name, Specs string
-	Line                   *dealer.Line // nil if the book cannot read it
+	Line                   *stock.Item // nil if the book cannot read it
 }
 
 // GoodsOf returns a row's goods. A record's title is kept where it tells of another quantity than the item has now.

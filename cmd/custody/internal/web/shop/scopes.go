@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -42,7 +43,7 @@ func checkForm(has ledger.Scopes, name string) error {
 	if has == ledger.ScopeRead && !forReaders(name) {
 		needed = ledger.ScopesAll
 	}
-	return dealer.CheckScopes(has, needed)
+	return business.CheckScopes(has, needed)
 }
 
 // forReaders reports whether a read-only computer may use a form.
@@ -69,7 +70,7 @@ func (s *server) offer() offer {
 
 func (o offer) check(form string) error {
 	if o.selfKept && slices.Contains(strings.Fields(formsWithOthers), form) {
-		return dealer.ErrSelfKept
+		return business.ErrSelfKept
 	}
 	if o.replaced && !forReaders(form) && form != "use-again" {
 		return fault.New(book.Replaced, "", "a restore has replaced these records")
@@ -84,7 +85,7 @@ func scopeFuncs(o offer) template.FuncMap {
 		"selfKept": func() bool { return o.selfKept },
 		"replaced": func() bool { return o.replaced },
 		"notice":   func() string { return selfkept.Notice },
-		"actions": func(l *dealer.Line) []*form {
+		"actions": func(l *stock.Item) []*form {
 			return slices.DeleteFunc(actionsFor(l), func(f *form) bool { return o.check(f.Name) != nil })
 		},
 	}

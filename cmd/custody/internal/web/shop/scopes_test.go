@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
 )
@@ -35,8 +35,8 @@ func TestReadOnlyComputerIsOfferedNoChange(t *testing.T) {
 }
 
 func TestSoldGoodsAreNotOfferedAgain(t *testing.T) {
-	for _, state := range []dealer.State{dealer.Borrowed, dealer.InStock} {
-		got := actionsFor(&dealer.Line{State: state, SaleWaits: true})
+	for _, state := range []stock.State{stock.Borrowed, stock.InStock} {
+		got := actionsFor(&stock.Item{State: state, SaleWaits: true})
 		if !slices.Equal(got, []*form{formNamed("pay"), formNamed("cancel-sale")}) {
 			t.Errorf("%s: %d actions, the first is %s", state, len(got), got[0].Name)
 		}

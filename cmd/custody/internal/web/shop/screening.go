@@ -5,7 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
@@ -100,7 +101,7 @@ const offerTimeout = 5 * time.Second
 
 // ScreenOffer returns nil unless the form receives goods.
 func (v *visit) ScreenOffer(f filled) *offerScreening {
-	if f.Name != "receive" || f.Line.State != dealer.Waiting {
+	if f.Name != "receive" || f.Line.State != stock.Waiting {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(v.R.Context(), offerTimeout)
@@ -125,7 +126,7 @@ func addList(t *task) error {
 		return err
 	}
 	added, err := t.Dealer.Watchlists.AddLists(lists, func(d sanctions.Drop) error {
-		return t.confirm("Load it anyway?", dealer.Warning{Code: watchlist.ListDropsNames, Message: telling.Capital(d.String()) +
+		return t.confirm("Load it anyway?", business.Warning{Code: watchlist.ListDropsNames, Message: telling.Capital(d.String()) +
 			". If the file may be cut off, download it again. If it is another list, give it a name of its own."})
 	})
 	if err != nil {

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
@@ -27,11 +29,11 @@ var tagField = site.Field{
 // fitSale asks for the tag of a restocked product, and proposes one piece of several.
 func fitSale(v *visit, f *filled) error {
 	shelf, err := v.Dealer.Retail.ShelfOf(f.Line.Stock)
-	if shelf != nil && f.Line.State == dealer.InStock {
+	if shelf != nil && f.Line.State == stock.InStock {
 		f.Fields = slices.Concat(f.Fields, []site.Field{tagField})
 	}
 	m := f.Line.View.GetMatter()
-	if f.Line.State == dealer.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && m.GetCount() > 1 && !workshop.MayCut(m) {
+	if f.Line.State == stock.InStock && m.GetForm() == custodyv1.Form_FORM_PIECE && m.GetCount() > 1 && !workshop.MayCut(m) {
 		f.Values["pieces"] = "1"
 		if f.Line.Price.Is(money.Total) { // of all pieces
 			f.Values["price"] = ""
@@ -66,8 +68,8 @@ func sell(t *task) error {
 
 // queueSale uses no request key, which would wait for the outbox while that waits for a node.
 func (t *task) queueSale(restocked bool) error {
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
-		Plan: func() (*dealer.Batch, error) {
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
+		Plan: func() (*planning.Batch, error) {
 			item, sale, err := t.soldGoods(restocked)
 			if err := cmp.Or(t.Invalid, err); err != nil {
 				return nil, err
@@ -75,7 +77,7 @@ func (t *task) queueSale(restocked bool) error {
 			b, err := t.Dealer.Retail.PlanQueuedSale(item.Item, sale)
 			return b, atPieces(err)
 		},
-		Decide: func(b *dealer.Batch) error {
+		Decide: func(b *planning.Batch) error {
 			return t.confirm(b.Action.Question, append(t.resubmission(), b.Warnings...)...)
 		},
 	})
@@ -83,7 +85,7 @@ func (t *task) queueSale(restocked bool) error {
 	return err
 }
 
-func planRecording(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planRecording(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Retail.PlanRecording(t.Ctx, item.Item, t.Values["waiting"])
 }
 
@@ -96,11 +98,11 @@ func atPieces(err error) error {
 }
 
 func (t *task) sellNow(restocked bool) error {
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Key: t.requestKey(),
-		Plan: func() (*dealer.Batch, error) {
+		Plan: func() (*planning.Batch, error) {
 			plans, err := t.planSale(restocked)
-			return dealer.Several(plans, cmp.Or(t.Invalid, atPieces(err)))
+			return planning.Several(plans, cmp.Or(t.Invalid, atPieces(err)))
 		},
 		Decide: t.confirmForm,
 	})
@@ -116,7 +118,7 @@ func (t *task) sellNow(restocked bool) error {
 }
 
 // soldGoods returns the form's sale, and the delivery that its tag names.
-func (t *task) soldGoods(restocked bool) (item dealer.Target, sale retail.Sale, err error) {
+func (t *task) soldGoods(restocked bool) (item stock.Target, sale retail.Sale, err error) {
 	if sale, err = t.sale(); err != nil {
 		return item, sale, err
 	}
@@ -129,7 +131,7 @@ func (t *task) soldGoods(restocked bool) (item dealer.Target, sale retail.Sale, 
 		if !book.IsNumberOf(l.Stock, t.Line.Stock) {
 			return item, sale, fault.New(fault.Invalid, tagField.Name, "this is the tag of %s; scan that of %s", l.Title(), t.Line.Label)
 		}
-		item = dealer.Target{Item: l.ID}
+		item = stock.Target{Item: l.ID}
 	} else if restocked {
 		sale.Number = t.Line.Stock
 		sale.Like = t.Line.ID
@@ -137,7 +139,7 @@ func (t *task) soldGoods(restocked bool) (item dealer.Target, sale retail.Sale, 
 	return item, sale, nil
 }
 
-func (t *task) planSale(restocked bool) ([]*dealer.Plan, error) {
+func (t *task) planSale(restocked bool) ([]*planning.Plan, error) {
 	item, sale, err := t.soldGoods(restocked)
 	if err != nil {
 		return nil, err
@@ -149,7 +151,7 @@ func (t *task) planSale(restocked bool) ([]*dealer.Plan, error) {
 		}
 	}
 	p, err := t.Dealer.Retail.PlanSale(t.Ctx, item, sale)
-	return []*dealer.Plan{p}, err
+	return []*planning.Plan{p}, err
 }
 
 // tagIn returns a search text if it is the code of a tag, or else "".

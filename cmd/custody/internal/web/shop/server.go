@@ -8,7 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -68,8 +69,8 @@ func warmUp(ctx context.Context, s *shop.Service) error {
 		ctx, cancel = context.WithTimeout(ctx, startTimeout)
 		defer cancel()
 	}
-	_ = s.Sync(ctx)                             // the page tries again, and says what is wrong
-	_, err = s.Matching(dealer.Query{Limit: 1}) // builds the listings
+	_ = s.Sync(ctx)                            // the page tries again, and says what is wrong
+	_, err = s.Matching(stock.Query{Limit: 1}) // builds the listings
 	return err
 }
 
@@ -120,5 +121,5 @@ func (s *server) record(ctx context.Context, id ledger.ItemID) (*proof.Summarize
 	if s.CopyState().Problem != "" {
 		return nil, client.ErrUnreachable
 	}
-	return s.Dealer.FreshSummary(ctx, dealer.WithEntries, id)
+	return s.Dealer.FreshSummary(ctx, records.WithEntries, id)
 }

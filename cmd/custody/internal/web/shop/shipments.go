@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/declaration"
@@ -39,7 +39,7 @@ func (v *visit) showShipments() error {
 // shipmentPage is one shipment, with what the business can do about it.
 type shipmentPage struct {
 	*shipping.Shipment
-	Warnings []dealer.Warning
+	Warnings []business.Warning
 	Problem  string // why origin and screening are missing
 	Reasons  site.Field
 }

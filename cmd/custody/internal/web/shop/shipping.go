@@ -9,7 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -87,7 +90,7 @@ var shipmentForms = []*form{
 
 // shippingRow is a line of the form that sends goods.
 type shippingRow struct {
-	*dealer.Line
+	*stock.Item
 	Part, Rate string
 	Divisible  bool
 	Problem    string // with what was typed
@@ -95,16 +98,16 @@ type shippingRow struct {
 	request shipping.LineRequest
 }
 
-func newShippingRow(l *dealer.Line) shippingRow {
+func newShippingRow(l *stock.Item) shippingRow {
 	m := l.View.GetMatter()
-	return shippingRow{Line: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+	return shippingRow{Item: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
 }
 
 // sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
 func (v *visit) sendShippingLine() error {
 	v.Sync(site.PagePatience)
 	l, err := v.Dealer.Scanned(v.R.FormValue("code"))
-	if err == nil && (l.State == dealer.Gone || l.State == dealer.Sent || l.State == dealer.Waiting) {
+	if err == nil && (l.State == stock.Gone || l.State == stock.Sent || l.State == stock.Waiting) {
 		err = fmt.Errorf("%s cannot be sent: %s", l.Title(), l.Status)
 	}
 	if err != nil {
@@ -124,7 +127,7 @@ func (row *shippingRow) read(kind shipping.ShipmentKind, currency string, locale
 	}
 	switch amount, perCarat := strings.CutSuffix(row.Rate, "/ct"); {
 	case row.Rate == row.Price.String() || kind == shipping.ServiceShipment || kind == "": // the service knows whether the asking price fits
-	case kind == shipping.ReturnShipment && row.State == dealer.Borrowed:
+	case kind == shipping.ReturnShipment && row.State == stock.Borrowed:
 	case row.Rate == "" && (kind == shipping.ReturnShipment || kind == shipping.ScrapShipment):
 	case row.Rate == "":
 		return fmt.Errorf("enter a price; your asking price is %s", row.Price)
@@ -175,7 +178,7 @@ func completeShipping(v *visit, f *filled) error {
 		}
 		f.Shipping = append(f.Shipping, row)
 	}
-	if f.Values["kind"] == "" && len(f.Shipping) > 0 && f.Shipping[0].State == dealer.Borrowed {
+	if f.Values["kind"] == "" && len(f.Shipping) > 0 && f.Shipping[0].State == stock.Borrowed {
 		f.Values["kind"] = string(shipping.ReturnShipment)
 	}
 	kind, currency := shipping.ShipmentKind(f.Values["kind"]), onlyCurrency(f.Shipping)
@@ -225,7 +228,7 @@ func (t *task) shipmentRequest() (r shipping.ShipmentRequest, err error) {
 
 // sendShipment shows the shipment as it will go, with its documents to tick, and then signs it.
 func sendShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
 		r, err := t.shipmentRequest()
 		if err != nil {
 			return nil, nil, err
@@ -252,7 +255,7 @@ func sendShipment(t *task) error {
 		}
 		unseen := unseenWarnings(plan.Warnings, warningMarks(shown.Warnings))
 		if plan.Question != shown.Question {
-			unseen = append(unseen, dealer.Warning{
+			unseen = append(unseen, business.Warning{
 				Code: shipping.PriceChanged, Message: "The goods or their prices have changed since they were shown.",
 			})
 		}
@@ -261,19 +264,19 @@ func sendShipment(t *task) error {
 }
 
 // shipmentPlanner returns a plan, and the warnings that the person has yet to confirm.
-type shipmentPlanner func() (*shipping.ShipmentPlan, []dealer.Warning, error)
+type shipmentPlanner func() (*shipping.ShipmentPlan, []business.Warning, error)
 
 // commitShipment executes what plan returns, and then shows the shipment.
 func (t *task) commitShipment(plan shipmentPlanner) error {
-	var unseen []dealer.Warning
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
+	var unseen []business.Warning
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
 		Key: t.requestKey(),
-		Plan: func() (*dealer.Batch, error) {
+		Plan: func() (*planning.Batch, error) {
 			p, warnings, err := plan()
 			unseen = warnings
 			return shipping.OfShipment(p, err)
 		},
-		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, unseen...) },
+		Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, unseen...) },
 	})
 	t.Text = done.Text
 	t.Shipment = cmp.Or(done.Shipment, t.Values["shipment"])
@@ -281,14 +284,14 @@ func (t *task) commitShipment(plan shipmentPlanner) error {
 }
 
 // warningMarks identify warnings in a form, so that those which the person has read are not asked again.
-func warningMarks(warnings []dealer.Warning) (marks []string) {
+func warningMarks(warnings []business.Warning) (marks []string) {
 	for _, w := range warnings {
 		marks = append(marks, fmt.Sprintf("%.8x", sha256.Sum256([]byte(w.Message))))
 	}
 	return marks
 }
 
-func unseenWarnings(warnings []dealer.Warning, seen []string) (unseen []dealer.Warning) {
+func unseenWarnings(warnings []business.Warning, seen []string) (unseen []business.Warning) {
 	for i, mark := range warningMarks(warnings) {
 		if !slices.Contains(seen, mark) {
 			unseen = append(unseen, warnings[i])
@@ -309,7 +312,7 @@ func (t *task) ticked() (items []ledger.ItemID, err error) {
 }
 
 func answerShipment(t *task) error {
-	return t.commitShipment(func() (_ *shipping.ShipmentPlan, _ []dealer.Warning, err error) {
+	return t.commitShipment(func() (_ *shipping.ShipmentPlan, _ []business.Warning, err error) {
 		a := shipping.ShipmentAnswer{
 			Shipment: t.Values["shipment"], Unpriced: t.Values["unpriced"] != "",
 			Reason: site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]),
@@ -325,18 +328,18 @@ func answerShipment(t *task) error {
 		}
 		unseen := unseenWarnings(plan.Warnings, t.Lines("seen"))
 		if len(a.Accept) == 0 {
-			unseen = append(unseen, dealer.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
+			unseen = append(unseen, business.Warning{Routine: true, Message: "The sender will have to send it anew if you change your mind."})
 		} else if plan.IsInvoice() {
-			unseen = append(unseen, dealer.Warning{Routine: true, Message: "You buy these goods."})
+			unseen = append(unseen, business.Warning{Routine: true, Message: "You buy these goods."})
 		} else if plan.Credit {
-			unseen = append(unseen, dealer.Warning{Routine: true, Message: "You take these goods back, and credit their price."})
+			unseen = append(unseen, business.Warning{Routine: true, Message: "You take these goods back, and credit their price."})
 		}
 		return plan, unseen, nil
 	})
 }
 
 func settleShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
 		sh, err := t.Dealer.Shipping.Shipment(t.Values["shipment"])
 		ticked, tickedErr := t.ticked()
 		if err := cmp.Or(err, tickedErr); err != nil {
@@ -365,12 +368,12 @@ func settleShipment(t *task) error {
 }
 
 func withdrawShipment(t *task) error {
-	return t.commitShipment(func() (*shipping.ShipmentPlan, []dealer.Warning, error) {
+	return t.commitShipment(func() (*shipping.ShipmentPlan, []business.Warning, error) {
 		plan, err := t.Dealer.Shipping.PlanShipmentWithdrawal(t.Ctx, t.Values["shipment"])
 		if err != nil {
 			return nil, nil, err
 		}
-		return plan, []dealer.Warning{{Routine: true, Message: "You sign that the goods are with you."}}, nil
+		return plan, []business.Warning{{Routine: true, Message: "You sign that the goods are with you."}}, nil
 	})
 }
 
@@ -387,11 +390,11 @@ func sellMemoGoods(t *task) error {
 	if err := cmp.Or(t.Invalid, err); err != nil {
 		return err
 	}
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{
-		Plan: func() (*dealer.Batch, error) {
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
+		Plan: func() (*planning.Batch, error) {
 			return shipping.OfShipment(t.Dealer.Shipping.PlanMemoSale(t.Ctx, t.Line.ID, sale))
 		},
-		Decide: func(b *dealer.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
+		Decide: func(b *planning.Batch) error { return t.confirm(b.Action.Question, b.Warnings...) },
 	})
 	t.Text = done.Text
 	return err

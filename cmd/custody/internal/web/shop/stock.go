@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -30,18 +30,18 @@ type option struct{ Value, Text string }
 
 var (
 	kindOptions = []option{
-		{"", "All goods"}, {string(dealer.Jewelry), "Jewelry"}, {string(dealer.LooseStones), "Loose stones and pearls"}, {string(dealer.Metal), "Metal and findings"},
+		{"", "All goods"}, {string(stock.Jewelry), "Jewelry"}, {string(stock.LooseStones), "Loose stones and pearls"}, {string(stock.Metal), "Metal and findings"},
 	}
 	stateOptions = []option{
-		{"", "Anywhere"}, {string(dealer.InStock), "In stock"}, {string(dealer.Out), "Out with others"}, {string(dealer.Borrowed), "Here on memo"},
-		{string(dealer.InRepair), "Here for repair"}, {string(dealer.Sent), "Sent, not answered"}, {string(dealer.Waiting), "Waiting for you"},
-		{string(dealer.Contested), "To check"}, {string(dealer.Gone), "Sold or gone"},
+		{"", "Anywhere"}, {string(stock.InStock), "In stock"}, {string(stock.Out), "Out with others"}, {string(stock.Borrowed), "Here on memo"},
+		{string(stock.InRepair), "Here for repair"}, {string(stock.Sent), "Sent, not answered"}, {string(stock.Waiting), "Waiting for you"},
+		{string(stock.Contested), "To check"}, {string(stock.Gone), "Sold or gone"},
 	}
 )
 
 // stockPage is the stock as a table.
 type stockPage struct {
-	*dealer.Table
+	*stock.Table
 	Parameters    url.Values // filters and order
 	Kinds, States []option
 	Pages         pager
@@ -52,7 +52,7 @@ type stockPage struct {
 }
 
 // Flags returns a line's concerns without those whose flag would repeat the one before.
-func (*stockPage) Flags(l *dealer.Line) summary.Concerns {
+func (*stockPage) Flags(l *stock.Item) summary.Concerns {
 	return slices.CompactFunc(slices.Clone(l.Shown()), func(a, b summary.Concern) bool {
 		return a.Code == b.Code && a.Rank == b.Rank && telling.Label(a) == telling.Label(b)
 	})
@@ -73,7 +73,7 @@ func (p *stockPage) Views() (views []site.Tab) {
 	filters := maps.Clone(p.Parameters)
 	filters.Del("sort")
 	filters.Del("down")
-	for _, o := range []option{{"", "All"}, {"origin=unknown", "Origin unknown"}, {"state=" + string(dealer.Contested), "Concerns"}} {
+	for _, o := range []option{{"", "All"}, {"origin=unknown", "Origin unknown"}, {"state=" + string(stock.Contested), "Concerns"}} {
 		views = append(views, site.Tab{Address: "stock?" + o.Value, Text: o.Text, Current: filters.Encode() == o.Value})
 	}
 	return views
@@ -91,7 +91,7 @@ func (p *stockPage) FilterTitle() string {
 func (v *visit) addSummaries(p *stockPage) error {
 	var rows []*book.Row
 	for _, row := range p.Rows {
-		if row.State != dealer.Gone {
+		if row.State != stock.Gone {
 			rows = append(rows, &row.Row)
 		}
 	}
@@ -159,32 +159,32 @@ func (v *visit) showStock() error {
 		return err
 	}
 	p.Pages = pageOf("stock?"+parameters.Encode()+"&from", q.Offset, tableRowsMax, table.Count)
-	if v.Search != "" && !slices.ContainsFunc(table.Rows, func(r dealer.TableRow) bool { return r.State != dealer.Gone }) {
+	if v.Search != "" && !slices.ContainsFunc(table.Rows, func(r stock.TableRow) bool { return r.State != stock.Gone }) {
 		p.Claims = v.claims(len(table.Rows) > 0)
 	}
 	return v.Render("stock", cmp.Or(v.Search, "Stock"), p)
 }
 
 // tableQuery reads an address. It also returns the parameters that filter and order the table.
-func tableQuery(all url.Values) (q dealer.TableQuery, parameters url.Values, err error) {
+func tableQuery(all url.Values) (q stock.TableQuery, parameters url.Values, err error) {
 	parameters = url.Values{}
 	for _, name := range []string{"q", "state", "kind", "supplier", "origin", "sort", "down"} {
 		if value := strings.TrimSpace(all.Get(name)); value != "" {
 			parameters.Set(name, value)
 		}
 	}
-	q = dealer.TableQuery{
-		Kind: dealer.GoodsKind(parameters.Get("kind")), Supplier: parameters.Get("supplier"),
+	q = stock.TableQuery{
+		Kind: stock.GoodsKind(parameters.Get("kind")), Supplier: parameters.Get("supplier"),
 		Sort: parameters.Get("sort"), Descending: parameters.Has("down"),
-		Query: dealer.Query{Text: parameters.Get("q"), Past: parameters.Has("q"), State: dealer.State(parameters.Get("state"))},
+		Query: stock.Query{Text: parameters.Get("q"), Past: parameters.Has("q"), State: stock.State(parameters.Get("state"))},
 	}
 	switch q.State {
-	case dealer.Contested:
+	case stock.Contested:
 		q.State, q.Contested = "", true
-	case dealer.ToCall:
-		q.State, q.Advised = dealer.Gone, true
+	case stock.ToCall:
+		q.State, q.Advised = stock.Gone, true
 		q.OrSold = true
-	case dealer.Remarked:
+	case stock.Remarked:
 		q.State, q.Advised, q.Past = "", true, true
 	}
 	q.Offset = offsetIn(all, "from")
@@ -199,7 +199,7 @@ func tableQuery(all url.Values) (q dealer.TableQuery, parameters url.Values, err
 }
 
 // useSelection acts on the selected rows, or on all that the filters leave.
-func (v *visit) useSelection(action string, q dealer.TableQuery, parameters url.Values) error {
+func (v *visit) useSelection(action string, q stock.TableQuery, parameters url.Values) error {
 	isFile := tableTypes[action] != ""
 	isAll := q.Items == nil && !slices.ContainsFunc([]string{"q", "state", "kind", "supplier"}, parameters.Has)
 	switch {
@@ -227,10 +227,10 @@ func (v *visit) useSelection(action string, q dealer.TableQuery, parameters url.
 	return v.Redirect(action + "?" + items.Encode())
 }
 
-func (v *visit) sendStock(table *dealer.Table, as string) error {
-	lines := make([]*dealer.Line, len(table.Rows))
+func (v *visit) sendStock(table *stock.Table, as string) error {
+	lines := make([]*stock.Item, len(table.Rows))
 	for i, row := range table.Rows {
-		lines[i] = row.Line
+		lines[i] = row.Item
 	}
 	export, err := v.Dealer.Papers.Export(v.Dealer.Party, v.Dealer.Contacts(), lines, as == "xlsx")
 	var file bytes.Buffer

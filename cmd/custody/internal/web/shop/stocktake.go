@@ -28,8 +28,8 @@ type scanPage struct {
 
 func (v *visit) readScans() (p scanPage, err error) {
 	var beganErr, countErr error
-	p.Began, beganErr = v.Dealer.Records.StockTakeBegan()
-	p.Count, countErr = v.Dealer.Records.ScansCount()
+	p.Began, beganErr = v.Dealer.Lookups.StockTakeBegan()
+	p.Count, countErr = v.Dealer.Lookups.ScansCount()
 	p.Latest, err = v.Dealer.Stocktake.Sightings(latestScansMax)
 	return p, cmp.Or(beganErr, countErr, err)
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -82,7 +82,7 @@ type suppliersPage struct {
 	IsMember, PassesOn bool
 	Open               string // the part that is not folded
 	Unsupplied         site.Excerpt[unsuppliedItem]
-	Concerns           site.Excerpt[dealer.ConcernGroup]
+	Concerns           site.Excerpt[stock.ConcernGroup]
 	Answers            []*undo.Action
 	Standing           []origin.StandingAnswer
 	Files              site.Excerpt[book.KeptFile] // the latest first

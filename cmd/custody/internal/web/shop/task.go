@@ -9,7 +9,10 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
@@ -39,13 +42,13 @@ func (w *work) Do(shared *site.Task) {
 	}
 	s.backUpSoon()
 	t.End()
-	_, _ = s.Dealer.Matching(dealer.Query{Limit: 1}) // builds the listings of an import while the person reads the result
+	_, _ = s.Dealer.Matching(stock.Query{Limit: 1}) // builds the listings of an import while the person reads the result
 }
 
 func (t *task) perform() error {
 	t.Dealer.Scopes = t.server.scopes()
 	var action *book.Action
-	t.Ctx, action = dealer.NewAction(t.Ctx)
+	t.Ctx, action = planning.NewAction(t.Ctx)
 	defer func() {
 		if t.Dealer.Undo.Reverses(action) {
 			t.Undoable = action.ID
@@ -61,11 +64,11 @@ func (t *task) ask(ctx context.Context, p prompt) (url.Values, error) {
 	return t.Ask(ctx, site.Prompt{Error: p.Error, Detail: p})
 }
 
-func (t *task) requestKey() dealer.RequestKey { return dealer.RequestKey{ID: "page-" + t.ID} }
+func (t *task) requestKey() planning.RequestKey { return planning.RequestKey{ID: "page-" + t.ID} }
 
 // commit plans the form's request, has its warnings accepted, and signs it once.
 func (t *task) commit() error {
-	done, err := t.Dealer.Execute(t.Ctx, dealer.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm})
+	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{Key: t.requestKey(), Plan: t.planForm, Decide: t.confirmForm})
 	if err != nil {
 		return err
 	}
@@ -88,19 +91,19 @@ func (t *task) commit() error {
 	return nil
 }
 
-func (t *task) planForm() (*dealer.Batch, error) {
+func (t *task) planForm() (*planning.Batch, error) {
 	plan, err := t.form.plan(t, t.target())
 	t.Outgoing = err == nil && plan != nil && plan.Change().Outgoing != nil
-	return dealer.One(plan, cmp.Or(t.Invalid, err))
+	return planning.One(plan, cmp.Or(t.Invalid, err))
 }
 
 // confirmForm refuses goods that have changed since the form showed them, and asks about the warnings.
-func (t *task) confirmForm(b *dealer.Batch) error {
+func (t *task) confirmForm(b *planning.Batch) error {
 	var question string
 	seen := t.target()
 	for _, p := range b.Plans {
-		otherDelivery := t.Name == "sell" && p.Line.ID != seen.Item
-		if t.form.scope == itemSeen && !otherDelivery && p.Line.View != nil && !bytes.Equal(p.Line.View.Prev, seen.Prev[:]) {
+		otherDelivery := t.Name == "sell" && p.Goods.ID != seen.Item
+		if t.form.scope == itemSeen && !otherDelivery && p.Goods.View != nil && !bytes.Equal(p.Goods.View.Prev, seen.Prev[:]) {
 			return &client.Refused{Reason: ledger.StalePrev}
 		}
 		question = words.Join(" ", question, p.Question)
@@ -109,7 +112,7 @@ func (t *task) confirmForm(b *dealer.Batch) error {
 }
 
 // resubmission warns if the form has made a record already: the person went back and changed a value.
-func (t *task) resubmission() []dealer.Warning {
+func (t *task) resubmission() []business.Warning {
 	if t.RequestID == "" {
 		return nil
 	}
@@ -124,10 +127,10 @@ func (t *task) resubmission() []dealer.Warning {
 		return nil
 	}
 	message := fmt.Sprintf("You have sent this form before. %s Going on makes a second record, and does not correct the first.", text)
-	return []dealer.Warning{{Code: dealer.RequestIDReused, Message: message}}
+	return []business.Warning{{Code: outbox.RequestIDReused, Message: message}}
 }
 
-func (t *task) target() (target dealer.Target) {
+func (t *task) target() (target stock.Target) {
 	if t.form.scope != noItem {
 		target.Item = t.Line.ID
 	}
@@ -138,11 +141,11 @@ func (t *task) target() (target dealer.Target) {
 	return target
 }
 
-func (t *task) confirm(question string, warnings ...dealer.Warning) error {
+func (t *task) confirm(question string, warnings ...business.Warning) error {
 	if len(warnings) == 0 {
 		return nil
 	}
-	toDealer := slices.ContainsFunc(warnings, func(w dealer.Warning) bool { return w.Code == dealer.BuyerIsMember && !w.Routine })
+	toDealer := slices.ContainsFunc(warnings, func(w business.Warning) bool { return w.Code == planning.BuyerIsMember && !w.Routine })
 	answer, err := t.ask(t.Ctx, prompt{Choice: &choice{Question: question, Warnings: warnings, ToDealer: toDealer}})
 	if answer.Get("choice") == "yes" {
 		return nil

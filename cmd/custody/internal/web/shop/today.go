@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/relay"
@@ -23,23 +24,23 @@ type section struct {
 	Title   string
 	Filter  string // of the stock page that shows all of it
 	Count   int
-	Notices []dealer.Notice
+	Notices []stock.Notice
 	Open    int // how many of them are not folded
 }
 
 // Halves returns the open notices and the folded ones.
-func (s *section) Halves() [2][]dealer.Notice {
-	return [2][]dealer.Notice{s.Notices[:s.Open], s.Notices[s.Open:]}
+func (s *section) Halves() [2][]stock.Notice {
+	return [2][]stock.Notice{s.Notices[:s.Open], s.Notices[s.Open:]}
 }
 
 // day is the first page: how much origin is known, the next step, what must be answered, and what is due.
 type day struct {
 	Jobs       []*site.Job // that wait for an answer
 	Working    []*site.Job
-	Drafts     []*dealer.PostedDraft
+	Drafts     []*outbox.PostedDraft
 	Unsettled  []string
 	Unanswered []origin.Unanswered
-	Arrivals   []dealer.Arrival
+	Arrivals   []stock.Arrival
 	Customers  []*relay.Customer
 	Shipments  []*shipping.Shipment                 // of several lines, which the sections leave out
 	Single     map[ledger.ItemID]*shipping.Shipment // the others, by their item
@@ -70,7 +71,7 @@ func (v *visit) readDay() (d day, err error) {
 	d.Jobs, d.Sections = v.Jobs.Asking(), sections(loose)
 	d.Working = v.Jobs.Working()
 	d.Drafts = v.drafts.waiting()
-	stock, err := v.Dealer.Stock(dealer.Query{State: dealer.InStock, Limit: 1})
+	stock, err := v.Dealer.List(stock.Query{State: stock.InStock, Limit: 1})
 	if err != nil {
 		return d, err
 	}
@@ -98,7 +99,7 @@ func (v *visit) readDay() (d day, err error) {
 }
 
 // groupShipments fills in the shipments, and returns the notices that none of them stands for.
-func (d *day) groupShipments(shop *shop.Service, notices []dealer.Notice) ([]dealer.Notice, error) {
+func (d *day) groupShipments(shop *shop.Service, notices []stock.Notice) ([]stock.Notice, error) {
 	open, err := shop.Shipping.OpenShipments(notices)
 	grouped := map[ledger.ItemID]bool{}
 	d.Single = map[ledger.ItemID]*shipping.Shipment{}
@@ -112,30 +113,30 @@ func (d *day) groupShipments(shop *shop.Service, notices []dealer.Notice) ([]dea
 			grouped[cmp.Or(l.Received, l.Item)] = l.State != shipping.LineDeclined
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(notices), func(n dealer.Notice) bool {
-		return grouped[n.ID] && slices.Contains([]dealer.Kind{dealer.Waiting, dealer.Sent, dealer.Out, dealer.Borrowed}, n.Kind)
+	return slices.DeleteFunc(slices.Clone(notices), func(n stock.Notice) bool {
+		return grouped[n.ID] && slices.Contains([]stock.Kind{stock.Waiting, stock.Sent, stock.Out, stock.Borrowed}, n.Kind)
 	}), err
 }
 
 // sections keeps the inbox's order, in which what is late comes before what is due.
-func sections(notices []dealer.Notice) []*section {
+func sections(notices []stock.Notice) []*section {
 	all := []*section{
-		{Title: "Waiting for you", Filter: string(dealer.Waiting)},
-		{Title: "Out with others", Filter: string(dealer.Out)},
-		{Title: "Please check", Filter: string(dealer.Contested)},
-		{Title: "Customers to call", Filter: string(dealer.ToCall)},
-		{Title: "Here on memo", Filter: string(dealer.Borrowed)},
-		{Title: "Here for repair", Filter: string(dealer.InRepair)},
-		{Title: "Sent, not answered", Filter: string(dealer.Sent)},
-		{Title: "For your information", Filter: string(dealer.Remarked)},
+		{Title: "Waiting for you", Filter: string(stock.Waiting)},
+		{Title: "Out with others", Filter: string(stock.Out)},
+		{Title: "Please check", Filter: string(stock.Contested)},
+		{Title: "Customers to call", Filter: string(stock.ToCall)},
+		{Title: "Here on memo", Filter: string(stock.Borrowed)},
+		{Title: "Here for repair", Filter: string(stock.InRepair)},
+		{Title: "Sent, not answered", Filter: string(stock.Sent)},
+		{Title: "For your information", Filter: string(stock.Remarked)},
 	}
 	for _, n := range notices {
 		state := n.State
 		switch {
-		case n.Kind == dealer.Contested || n.Kind == dealer.ToCall || n.Kind == dealer.Remarked:
+		case n.Kind == stock.Contested || n.Kind == stock.ToCall || n.Kind == stock.Remarked:
 			state = n.Kind
-		case state == dealer.InStock:
-			state = dealer.Contested
+		case state == stock.InStock:
+			state = stock.Contested
 		}
 		for _, s := range all {
 			if s.Filter != string(state) {

@@ -6,7 +6,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
@@ -22,15 +23,15 @@ import (
 )
 
 // planner fills a request from a form and plans it.
-type planner func(*task, dealer.Target) (*dealer.Plan, error)
+type planner func(*task, stock.Target) (*planning.Plan, error)
 
-func planReceipt(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planReceipt(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Shipping.PlanReceipt(t.Ctx, item, shipping.Receipt{
 		Label: t.label(), Cost: site.Parsed(t, "cost", money.Parse), Invoice: t.Values["invoice"],
 	})
 }
 
-func planDecline(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planDecline(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Shipping.PlanDecline(t.Ctx, item, site.Parsed(t, "reason", words.Parse[custodyv1.DeclineReason]))
 }
 
@@ -66,7 +67,7 @@ func (t *task) parsePrice(text string) (money.Price, error) {
 }
 
 func planOffer(mode custodyv1.Mode) planner {
-	return func(t *task, item dealer.Target) (*dealer.Plan, error) {
+	return func(t *task, item stock.Target) (*planning.Plan, error) {
 		to := t.outgoing(book.Purpose(words.Of(mode)))
 		if mode == custodyv1.Mode_MODE_MEMO_TO_SALE && retail.OnOutsideMemo(t.Line) {
 			return t.Dealer.Retail.PlanSaleToHolder(t.Ctx, item, to)
@@ -87,15 +88,15 @@ func planOffer(mode custodyv1.Mode) planner {
 	}
 }
 
-func planWithdrawal(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planWithdrawal(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Shipping.PlanWithdrawal(t.Ctx, item)
 }
 
-func planVoid(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planVoid(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Registry.PlanStrictVoid(t.Ctx, item, custodyv1.VoidReason_VOID_REASON_MISTAKE)
 }
 
-func planTakeBack(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planTakeBack(t *task, item stock.Target) (*planning.Plan, error) {
 	copy(item.Item[:], t.Line.View.GetWithin()) // a set stone comes back in its piece
 	return t.Dealer.Retail.PlanTakeBack(t.Ctx, item, t.takingIn())
 }
@@ -107,18 +108,18 @@ func (t *task) takingIn() retail.TakingIn {
 	}
 }
 
-func planIncident(t *task, item dealer.Target) (*dealer.Plan, error) {
+func planIncident(t *task, item stock.Target) (*planning.Plan, error) {
 	return t.Dealer.Registry.PlanIncident(t.Ctx, item, site.Parsed(t, "what", registry.ParseIncident))
 }
 
-func planRegistration(t *task, _ dealer.Target) (*dealer.Plan, error) {
+func planRegistration(t *task, _ stock.Target) (*planning.Plan, error) {
 	fields := typedgoods.Fields(maps.Clone(t.Values))
 	fields["origin"] = cmp.Or(site.Parsed(t, "cultivated", t.cultivatedOrigin), fields["origin"])
 	return t.planGoods(registry.ParseRegistration(fields))
 }
 
 // planGoods adds the form's label and purchase to parsed goods, and plans their registration.
-func (t *task) planGoods(r registry.Registration, err error) (*dealer.Plan, error) {
+func (t *task) planGoods(r registry.Registration, err error) (*planning.Plan, error) {
 	r.Label = t.label()
 	r.Purchase = registry.Purchase{Supplier: t.Values["supplier"], Invoice: t.Values["invoice"], Cost: site.Parsed(t, "cost", money.Parse)}
 	if file := t.file(invoiceFile.Name); file.Name != "" {

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
@@ -156,13 +157,13 @@ func editSale(t *task) error {
 	if t.Invalid != nil {
 		return t.Invalid
 	}
-	t.Text, err = t.Dealer.Retail.EditSale(t.Ctx, e, func(w dealer.Warning) error { return t.confirm("Save it all the same?", w) })
+	t.Text, err = t.Dealer.Retail.EditSale(t.Ctx, e, func(w business.Warning) error { return t.confirm("Save it all the same?", w) })
 	return err
 }
 
 // hideAskingPrice keeps the asking price of sold goods from being taken for the price of their sale.
 func hideAskingPrice(_ *visit, f *filled) error {
-	if f.Line.State == dealer.Gone || f.Line.SaleWaits {
+	if f.Line.State == stock.Gone || f.Line.SaleWaits {
 		f.Fields = withoutFields(f.Fields, "price")
 		f.Title = "Name and photo"
 		f.Note = "For the price or the customer, choose Change the sale under Sales. " + ownBook

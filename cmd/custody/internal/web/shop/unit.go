@@ -1,7 +1,7 @@
 package shop
 
 import (
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -14,4 +14,4 @@ func (v *visit) InUnit() telling.Tag {
 }
 
 // SpecsOf returns a line's Specs in the shop's unit.
-func (v *visit) SpecsOf(l *dealer.Line) string { return v.Dealer.SpecsIn(l, v.InUnit()) }
+func (v *visit) SpecsOf(l *stock.Item) string { return v.Dealer.SpecsIn(l, v.InUnit()) }

@@ -2,6 +2,9 @@ package site
 
 import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
@@ -42,22 +45,22 @@ var NextSteps = map[fault.Code]string{
 	enroll.KeyNotInstalled:           "The recovery is not finished, and no key was canceled. Try again; that is always safe.",
 	enroll.KeysNotRevoked:            "The new key is saved, but old keys may still work. Try again; that is always safe.",
 
-	dealer.DuplicateNumber:  checkTheStone,
-	retail.AllPiecesGo:      "To sell fewer, go back and say how many.",
-	dealer.PaymentMismatch:  "Check the amount.",
-	dealer.StolenNumber:     checkTheStone,
-	dealer.KeysToBeReplaced: "If that is wrong, you must object before that day. Call your association now.",
+	planning.DuplicateNumber: checkTheStone,
+	retail.AllPiecesGo:       "To sell fewer, go back and say how many.",
+	planning.PaymentMismatch: "Check the amount.",
+	planning.StolenNumber:    checkTheStone,
+	dealer.KeysToBeReplaced:  "If that is wrong, you must object before that day. Call your association now.",
 
-	dealer.ItemPending:      "It is sent again by itself. Try again when Today no longer lists it.",
-	dealer.ItemChanged:      "Send the form again if you still want this.",
-	dealer.UnknownItem:      "Look for it with Find.",
-	dealer.MistypedItem:     "Use its stock number.",
+	planning.ItemPending:    "It is sent again by itself. Try again when Today no longer lists it.",
+	planning.ItemChanged:    "Send the form again if you still want this.",
+	business.UnknownItem:    "Look for it with Find.",
+	business.MistypedItem:   "Use its stock number.",
 	retail.SaleHeld:         "Under Sales, choose Record the sale or Cancel the sale.",
-	dealer.UnknownPartner:   "Ask them for the line under My card on their page, and paste it here.",
+	business.UnknownPartner: "Ask them for the line under My card on their page, and paste it here.",
 	retail.NoSale:           "If another computer sold it, try again when you are online. A sale to a dealer counts once it is received.",
 	papers.AnswerNotFiled:   "Ask the supplier which is right. To get a link, file its answer as a finding on the item's page.",
 	origin.NoContraryAnswer: "Suppliers lists the answers that you have recorded.",
-	dealer.NoLetterhead:     "Enter them under Letterhead.",
+	business.NoLetterhead:   "Enter them under Letterhead.",
 	papers.UnusablePhoto:    "Choose a JPEG or PNG under Change name, price or photo.",
 	papers.LabelCount:       "Try other words.",
 
@@ -73,7 +76,7 @@ var NextSteps = map[fault.Code]string{
 	account.DatedAhead: "If the clock is wrong, set it. If it is right, choose Bring back my backup under Change business or recover, " +
 		"with today's date and a folder that has a backup from before the wrong date. " +
 		"Without such a backup, a new computer can still read the records: set its clock to the date of that entry while you bring them back.",
-	dealer.GoodsDatedAhead:   "If the clock is wrong, set it. If it is right, try again after that time; other goods can be sold and changed now.",
+	planning.GoodsDatedAhead: "If the clock is wrong, set it. If it is right, try again after that time; other goods can be sold and changed now.",
 	backup.Newer:             bringBackOrGoOn,
 	backup.BookOlder:         bringBackOrGoOn,
 	book.Missing:             bringBackOrGoOn,
@@ -85,13 +88,13 @@ var NextSteps = map[fault.Code]string{
 		"If you have none, quit, move the book's file away and keep it, and open the program again.",
 	dealer.SalesMissing: "Choose Change the sale on the page of each. To end this notice, choose Backup under Settings.",
 
-	dealer.TextReworded:   "Correct it where you entered it.",
-	dealer.BookIncomplete: "To go on with the book as it is, choose Backup under Settings.",
-	dealer.KeyRevived:     "Choose Backup under Settings now, and record the removal again.",
-	dealer.KeyLost:        "Choose Backup under Settings to record it again.",
-	dealer.AdmissionLost:  "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",
-	dealer.EntriesLost:    "Choose Backup under Settings to record them again.",
-	dealer.LostInRecovery: "Choose Backup under Settings to see your lost entries and record them again.",
+	business.TextReworded:   "Correct it where you entered it.",
+	dealer.BookIncomplete:   "To go on with the book as it is, choose Backup under Settings.",
+	syncing.KeyRevived:      "Choose Backup under Settings now, and record the removal again.",
+	syncing.KeyLost:         "Choose Backup under Settings to record it again.",
+	syncing.AdmissionLost:   "Ask your association to record it again, or for a new invitation. Use that under Change business or recover.",
+	business.EntriesLost:    "Choose Backup under Settings to record them again.",
+	business.LostInRecovery: "Choose Backup under Settings to see your lost entries and record them again.",
 
 	papers.ConcernDeclared: "It is printed on the document. Settle it, or leave these goods out; their own pages say more.",
 	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals still follow the record, which cannot be amended.",
@@ -114,33 +117,33 @@ var NextSteps = map[fault.Code]string{
 	papers.RecordDiffers:         "Check which is right.",
 	papers.StatementWaived:       "Check the code: diamonds for jewelry are 7102.31 or 7102.39.",
 
-	dealer.NothingToDeclare: "Add your goods first.",
-	declaration.Ended:       "Leave it out, or declare what was made of it.",
-	declaration.TooLarge:    "Declare the goods in several parts.",
+	business.NothingToDeclare: "Add your goods first.",
+	declaration.Ended:         "Leave it out, or declare what was made of it.",
+	declaration.TooLarge:      "Declare the goods in several parts.",
 
-	dealer.OfferEnded:     "Ask the sender to send it again.",
-	dealer.DueTooEarly:    "Choose a later day.",
-	dealer.DueTooLate:     "Choose an earlier day.",
-	dealer.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
+	business.OfferEnded:     "Ask the sender to send it again.",
+	business.DueTooEarly:    "Choose a later day.",
+	business.DueTooLate:     "Choose an earlier day.",
+	business.DueDatesDiffer: "Return them, and ask the owner to send them all with one due date.",
 
 	retail.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
 	retail.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
 	retail.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
 	registry.OwnEarlierItem: "For that, find it and choose Buy back or take a return.",
 
-	dealer.ItemMissing:       "If it has turned up, choose Report found on its page.",
-	dealer.OthersItemMissing: "Call its owner, who can report it found.",
-	dealer.ItemWaiting:       "Look at the terms under Today, and answer there.",
-	dealer.ItemSent:          "Wait for the answer, or choose Undo sending on its page.",
-	dealer.ItemReleased:      "If it has come back, say so on its page.",
-	dealer.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
-	dealer.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
-	dealer.ItemInRepair:      "It belongs to your customer.",
-	dealer.RepairOut:         "It belongs to your customer. Ask for it back.",
-	dealer.ItemSet:           "Use the page of the piece instead.",
-	shipping.GoodsBought:     "Open that invoice under Shipments, and return the goods for credit.",
-	dealer.ItemInStock:       "It is in your stock.",
-	dealer.ItemGone:          "Today shows what you have.",
+	business.ItemMissing:       "If it has turned up, choose Report found on its page.",
+	business.OthersItemMissing: "Call its owner, who can report it found.",
+	business.ItemWaiting:       "Look at the terms under Today, and answer there.",
+	business.ItemSent:          "Wait for the answer, or choose Undo sending on its page.",
+	business.ItemReleased:      "If it has come back, say so on its page.",
+	business.ItemOut:           "Ask for it back, or choose Sold to them on its page.",
+	business.ItemBorrowed:      "It is not yours. Ask the owner to sell it to you, or return it.",
+	business.ItemInRepair:      "It belongs to your customer.",
+	business.RepairOut:         "It belongs to your customer. Ask for it back.",
+	business.ItemSet:           "Use the page of the piece instead.",
+	shipping.GoodsBought:       "Open that invoice under Shipments, and return the goods for credit.",
+	business.ItemInStock:       "It is in your stock.",
+	business.ItemGone:          "Today shows what you have.",
 
 	origin.UnknownSupplier:  "Suppliers lists those that you have noted.",
 	origin.UnknownInvoice:   "Purchases lists your invoices.",
@@ -164,7 +167,7 @@ var NextSteps = map[fault.Code]string{
 	stockimport.ListUnconfirmed: "Choose the list again and answer for each group, or import the other lines.",
 	stockimport.ListHasErrors:   "Correct the file and choose it again.",
 	stockimport.ListUnclear:     "Choose the file again, and answer what is asked.",
-	dealer.StockChanged:         "Choose the file again to see what is left to do.",
+	business.StockChanged:       "Choose the file again to see what is left to do.",
 }
 
 // reasonTexts replaces the sentences that were written for the command line.

@@ -3,7 +3,7 @@ package site
 import (
 	"fmt"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -16,17 +16,17 @@ import (
 var DraftID = Field{Name: "draft", Type: "hidden", Required: true}
 
 // DraftArrival says who asks for which signature.
-func DraftArrival(d *dealer.PostedDraft) string {
+func DraftArrival(d *outbox.PostedDraft) string {
 	return fmt.Sprintf("%s asks you to sign %s.", d.From, draftKind(d))
 }
 
 // DraftSubject returns the heading of a draft.
-func DraftSubject(d *dealer.PostedDraft) string {
+func DraftSubject(d *outbox.PostedDraft) string {
 	return telling.Capital(draftKind(d)) + " from " + d.From
 }
 
 // draftKind names a draft without the past tense of its event, which has not happened yet.
-func draftKind(d *dealer.PostedDraft) string {
+func draftKind(d *outbox.PostedDraft) string {
 	switch body := d.Received.Event.Body.(type) {
 	case *custodyv1.Accredit:
 		return fmt.Sprintf("the accreditation of %q", words.OneLine(body.Name))
@@ -45,10 +45,10 @@ func draftKind(d *dealer.PostedDraft) string {
 }
 
 // Describer adds what a page knows about a draft to its review. It may be nil.
-type Describer func(*Review, *dealer.PostedDraft)
+type Describer func(*Review, *outbox.PostedDraft)
 
 // reviewDraft returns the form's draft, and a review with all that it says.
-func (t *Task) reviewDraft(describe Describer) (*dealer.PostedDraft, Review, error) {
+func (t *Task) reviewDraft(describe Describer) (*outbox.PostedDraft, Review, error) {
 	id := Parsed(t, "draft", ledger.ParseEventID)
 	if t.Invalid != nil {
 		return nil, Review{}, t.Invalid

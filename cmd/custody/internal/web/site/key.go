@@ -3,7 +3,7 @@ package site
 import (
 	"errors"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -14,8 +14,8 @@ func (t *Task) askPassphrase(string) ([]byte, error) {
 }
 
 // RetryPassphrase makes open ask again after a mistyped passphrase.
-func (t *Task) RetryPassphrase(open func() (dealer.Signer, error)) func() (dealer.Signer, error) {
-	return func() (dealer.Signer, error) {
+func (t *Task) RetryPassphrase(open func() (business.Signer, error)) func() (business.Signer, error) {
+	return func() (business.Signer, error) {
 		for t.passphraseError = ""; ; t.passphraseError = "That is not the passphrase. Try again." {
 			if signer, err := open(); !t.passphraseTyped || !errors.Is(err, keyfile.ErrPassphrase) {
 				return signer, err

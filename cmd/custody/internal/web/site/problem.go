@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -78,7 +78,7 @@ func ProblemOf(reader words.Reader, err error) Problem {
 	}
 	typed, isTyped := errors.AsType[*fault.Error](err)
 	refused, isRefused := errors.AsType[*client.Refused](err)
-	_, isExplained := errors.AsType[*dealer.Refusal](err)
+	_, isExplained := errors.AsType[*business.Refusal](err)
 	switch {
 	case isRefused && !isExplained:
 		return refusalProblem(reader, refused)
@@ -110,7 +110,9 @@ func refusalProblem(reader words.Reader, refused *client.Refused) Problem {
 }
 
 // Advised returns a warning with its next step.
-func Advised(w dealer.Warning) string { return words.Join(" ", Sentence(w.Message), NextSteps[w.Code]) }
+func Advised(w business.Warning) string {
+	return words.Join(" ", Sentence(w.Message), NextSteps[w.Code])
+}
 
 // Sentence gives text a capital letter and a period.
 func Sentence(text string) string {
@@ -121,7 +123,7 @@ func Sentence(text string) string {
 }
 
 // WarningTexts returns warnings as sentences, without next steps.
-func WarningTexts(warnings []dealer.Warning) (texts []string) {
+func WarningTexts(warnings []business.Warning) (texts []string) {
 	for _, w := range warnings {
 		texts = append(texts, Sentence(w.Message))
 	}

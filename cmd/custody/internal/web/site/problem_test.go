@@ -5,7 +5,8 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
@@ -15,7 +16,7 @@ import (
 
 func TestAdviceFitsItsReader(t *testing.T) {
 	problems := []error{client.ErrTampered, client.ErrOutcomeUnknown, client.ErrUnreachable}
-	for _, code := range []fault.Code{proof.NoSummary, dealer.NoSecret, dealer.UnknownItem, dealer.UnknownPartner} {
+	for _, code := range []fault.Code{proof.NoSummary, planning.NoSecret, business.UnknownItem, business.UnknownPartner} {
 		problems = append(problems, fault.New(code, "", "it failed"))
 	}
 	for _, reason := range []ledger.Reason{

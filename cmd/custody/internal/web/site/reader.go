@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -29,9 +30,9 @@ var unreachable = map[words.Reader]Problem{
 // clerkSteps and clerkReasons take the place of advice that names a screen of the shop's page.
 var (
 	clerkSteps = map[fault.Code]string{
-		account.OldRules:      "Leave that out, or propose the next rules under Votes.",
-		dealer.UnknownItem:    "Check its id or report number.",
-		dealer.UnknownPartner: "Members lists their names and ids.",
+		account.OldRules:        "Leave that out, or propose the next rules under Votes.",
+		business.UnknownItem:    "Check its id or report number.",
+		business.UnknownPartner: "Members lists their names and ids.",
 	}
 	clerkReasons = map[ledger.Reason]string{
 		client.ReasonOutcomeUnknown: "It is not confirmed yet. Look whether it is there before you go on. Do not enter it a second time.",
@@ -43,7 +44,7 @@ func nextStep(reader words.Reader, code fault.Code) string {
 	if step, ok := clerkSteps[code]; ok && reader == words.Clerk {
 		return step
 	}
-	if code == dealer.NoSecret || code == papers.NoSite {
+	if code == planning.NoSecret || code == papers.NoSite {
 		return whomToTell[reader]
 	}
 	return NextSteps[code]

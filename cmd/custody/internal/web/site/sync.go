@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
@@ -33,12 +33,12 @@ type ledgerCopy struct {
 
 // CopyState says how current the page's data is.
 type CopyState struct {
-	At          time.Time        // of the last sync that worked
-	Problem     string           // of the last sync
-	LoggedOut   bool             // the last sync failed for lack of a login
-	ClockJumped bool             // it failed because the date must be confirmed
-	Behind      bool             // a sync is taking long
-	Warnings    []dealer.Warning // about the business itself, as in the inbox
+	At          time.Time          // of the last sync that worked
+	Problem     string             // of the last sync
+	LoggedOut   bool               // the last sync failed for lack of a login
+	ClockJumped bool               // it failed because the date must be confirmed
+	Behind      bool               // a sync is taking long
+	Warnings    []business.Warning // about the business itself, as in the inbox
 }
 
 // SetProblem replaces the problem of the last sync.

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
@@ -39,7 +39,7 @@ func (v *Visit) ParseForm() error {
 func (v *Visit) ReadForm(f *Filled) (upload Uploads, err error) {
 	upload = Uploads{}
 	id := v.R.PostFormValue("request-id")
-	f.RequestID = strings.Clone(id[:min(len(id), dealer.RequestIDBytesMax)])
+	f.RequestID = strings.Clone(id[:min(len(id), planning.RequestIDBytesMax)])
 	f.Values = map[string]string{"prev": v.R.PostFormValue("prev")}
 	for _, field := range f.Fields {
 		value := words.OneLine(v.R.PostFormValue(field.Name))

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger/report/look"
 )
@@ -50,7 +50,7 @@ func (v *Visit) write(l format.Locale, name string, data any) error {
 }
 
 func (v *Visit) showError(err error) {
-	if errors.Is(err, ErrNoPage) || errors.Is(err, dealer.ErrUnknown) {
+	if errors.Is(err, ErrNoPage) || errors.Is(err, business.ErrUnknown) {
 		v.W.WriteHeader(http.StatusNotFound)
 	} else {
 		v.W.WriteHeader(http.StatusUnprocessableEntity)

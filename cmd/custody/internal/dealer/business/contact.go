@@ -1,0 +1,248 @@
+package business
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+)
+
+// Card is how a business introduces itself: one line that survives e-mail and shells.
+//
+//	custody-card:PARTY:North+Gems:%2B32+3+555+0100:LEDGER
+//
+// Like a printed card it proves nothing, so it never replaces a name that the book has.
+type Card struct {
+	Party           ledger.PartyID
+	Name, Telephone string
+	Ledger          string // the first 8 digits of its id; older cards have none
+}
+
+func (c Card) String() string {
+	return strings.TrimRight(fmt.Sprintf("custody-card:%s:%s:%s:%s", c.Party, url.QueryEscape(c.Name), url.QueryEscape(c.Telephone), c.Ledger), ":")
+}
+
+var cardInText = lazyregexp.New(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]*)(?::([0-9a-f]{8}))?)?`)
+
+// Cards returns the first intact card of each party in a text, such as an e-mail.
+func Cards(text string) (cards []Card) {
+	text = parse.EmailText([]byte(text))
+	seen := map[ledger.PartyID]bool{}
+	for _, m := range cardInText.FindAllStringSubmatch(text, -1) {
+		party, partyErr := ledger.ParsePartyID(m[1])
+		name, nameErr := url.QueryUnescape(m[2])
+		telephone, telephoneErr := url.QueryUnescape(m[3])
+		if cmp.Or(partyErr, nameErr, telephoneErr) == nil && !seen[party] {
+			seen[party] = true
+			cards = append(cards, Card{party, words.OneLine(name), words.OneLine(telephone), m[4]})
+		}
+	}
+	return cards
+}
+
+// AddressBook looks up and edits the names of other businesses.
+type AddressBook struct {
+	core *Business
+}
+
+// CardOfOtherLedger is the code of the error for the card of a business that is not on this ledger.
+const CardOfOtherLedger fault.Code = "card-of-other-ledger"
+
+func (s *AddressBook) ledgerMark() string { return fmt.Sprintf("%x", s.core.Book.Ledger[:4]) }
+
+// CheckCard returns an error if a card names another ledger.
+func (s *AddressBook) CheckCard(c Card) error {
+	if c.Ledger == "" && !s.core.IsSelfKept() || c.Ledger == s.ledgerMark() {
+		return nil
+	}
+	return fault.New(CardOfOtherLedger, "", "the card of %.60q is of another ledger; "+
+		"sell to that business as a non-member, and give it a declaration to import", c.Name)
+}
+
+// AddCard puts a card into the address book, unless that has a name for the party.
+func (s *AddressBook) AddCard(c Card) error {
+	if err := s.CheckCard(c); err != nil {
+		return err
+	}
+	if s.core.Contacts()[c.Party] == "" {
+		if err := s.AddContact(c.Party, c.Name); err != nil {
+			return err
+		}
+	}
+	if known, err := s.core.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" || s.core.DryRun {
+		return err
+	}
+	return s.core.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
+}
+
+const nameBytesMax = 256
+
+// AddContact names a party. It refuses the name of another one, whose goods might then go astray.
+func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
+	if name = words.OneLine(name); parse.Key(name) == "" || len(name) > nameBytesMax {
+		return fmt.Errorf("%.40q cannot be a name: expected letters or digits, at most %d", name, nameBytesMax)
+	}
+	for other, taken := range s.core.Contacts() {
+		if other != party && parse.Key(taken) == parse.Key(name) {
+			return fault.New(NameTaken, "", "your address book has another business called %q (%.8s, not %.8s); call them to find out which is right", taken, other, party)
+		}
+	}
+	if s.core.DryRun {
+		return nil
+	}
+	return s.core.Book.SetNote(book.PartyName, party.String(), name)
+}
+
+// ResolveParty finds the party that a person means: by its id, its name, the first words of its
+// name, or the start of its id. A card, or NAME=ID, also goes into the address book.
+func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
+	if cards := Cards(text); len(cards) == 1 {
+		return cards[0].Party, s.AddCard(cards[0])
+	}
+	at := strings.LastIndex(text, "=")
+	id, idErr := ledger.ParsePartyID(words.Unspaced(text[at+1:]))
+	switch {
+	case idErr == nil && at > 0:
+		return id, s.AddContact(id, text[:at])
+	case idErr == nil:
+		return id, nil
+	}
+	contacts := s.core.Contacts()
+	var choices []string
+	for party, name := range contacts {
+		if prefix := IDPrefix(text); fitsName(text, name) || prefix != "" && len(prefix) < NearlyID && strings.HasPrefix(party.String(), prefix) {
+			id, choices = party, append(choices, fmt.Sprintf("%q (%.8s)", name, party))
+		}
+	}
+	slices.Sort(choices)
+	switch exact := exactly(text, contacts); {
+	case len(exact) == 1:
+		return exact[0], nil
+	case len(choices) == 1:
+		return id, nil
+	case len(choices) > 1:
+		return id, fmt.Errorf("%.60q fits %d businesses; name one of them: %s", text, len(choices), words.Some(choices, 5, "or"))
+	case DamagedID(text[at+1:]):
+		return id, fault.New(UnknownPartner, "", "%w", idErr)
+	}
+	return id, fault.New(UnknownPartner, "", "%w: your address book has no %.60q%s",
+		ErrUnknown, text, words.Suggest(text, slices.Collect(maps.Values(contacts))))
+}
+
+func exactly(text string, contacts map[ledger.PartyID]string) (found []ledger.PartyID) {
+	for party, name := range contacts {
+		if name != "" && parse.Key(name) == parse.Key(text) {
+			found = append(found, party)
+		}
+	}
+	return found
+}
+
+var legalForms = strings.Fields("ab ag bv bvba co company corp corporation dmcc gmbh inc incorporated " +
+	"limited llc llp ltd nv plc pty pvtltd sa sarl sas spa srl")
+
+// withoutLegalForm returns the key of a name without endings such as "L.L.C." or "Co., Ltd.".
+func withoutLegalForm(name string) string {
+	parts := parse.Words(name)
+	for i := max(1, len(parts)-4); i < len(parts); i++ { // S.A.R.L. has four parts
+		if slices.Contains(legalForms, strings.Join(parts[i:], "")) {
+			return withoutLegalForm(strings.Join(parts[:i], " "))
+		}
+	}
+	return strings.Join(parts, "")
+}
+
+// SameBusiness reports whether two names differ at most in case, punctuation and legal form.
+func SameBusiness(a, b string) bool {
+	return parse.Key(a) != "" && (parse.Key(a) == parse.Key(b) || withoutLegalForm(a) == withoutLegalForm(b))
+}
+
+// fitsName accepts the first words of a name, and a name with a legal form added.
+func fitsName(typed, name string) bool {
+	key := parse.Key(typed)
+	if key == "" || name == "" {
+		return false
+	}
+	rest, longer := strings.CutPrefix(key, parse.Key(name))
+	return strings.HasPrefix(Fold(name), Fold(typed)) || longer && (rest == "" || slices.Contains(legalForms, rest))
+}
+
+// WhomToCall names associations, with their telephone numbers where the book has them.
+func (s *AddressBook) WhomToCall(associations ...[]byte) string {
+	var names []string
+	for _, id := range associations {
+		name := s.core.PartyName(wire.PartyID(id))
+		if telephone, _ := s.core.Book.Note(book.Telephone, wire.PartyID(id).String()); telephone != "" {
+			name += " (" + telephone + ")"
+		}
+		names = append(names, name)
+	}
+	return cmp.Or(telling.List(names, "or"), "your association")
+}
+
+// Contact is a line of the address book.
+type Contact struct {
+	Party     string `json:"party"`
+	Name      string `json:"name"`
+	Telephone string `json:"telephone,omitempty"`
+}
+
+// Line writes a contact for people, with its whole id or the start of it.
+func (c Contact) Line(wholeID bool) string {
+	if !wholeID {
+		c.Party = c.Party[:8]
+	}
+	return words.OneLine(words.Join(", ", cmp.Or(c.Name, "no name yet"), c.Telephone) + " (" + c.Party + ")")
+}
+
+// FindContacts searches the address book; empty text finds all.
+func (s *AddressBook) FindContacts(text string) []Contact {
+	found := []Contact{}
+	wanted, prefix := strings.TrimSuffix(Fold(text), " "), IDPrefix(text)
+	for party, name := range s.core.Contacts() {
+		fits := text == "" || len(wanted) > len(" f") && strings.Contains(Fold(name), wanted) || prefix != "" && strings.HasPrefix(party.String(), prefix)
+		if fits && party != s.core.Book.Party {
+			telephone, _ := s.core.Book.Note(book.Telephone, party.String())
+			found = append(found, Contact{party.String(), name, telephone})
+		}
+	}
+	slices.SortFunc(found, func(a, b Contact) int {
+		return cmp.Or(cmp.Compare(Fold(a.Name), Fold(b.Name)), cmp.Compare(a.Party, b.Party))
+	})
+	return found
+}
+
+// RemoveContact deletes a party's name, address and telephone number, and overwrites them in the book's file.
+func (s *AddressBook) RemoveContact(party ledger.PartyID) error {
+	return s.core.Book.ForgetContact(party)
+}
+
+// Names returns the names in the address book, the business's own included. If the book cannot be read it is empty.
+func (s *Business) Names() map[ledger.PartyID]string {
+	names, _ := s.Book.Contacts()
+	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
+	return names
+}
+
+// Card returns the business's own card.
+func (s *AddressBook) Card() (Card, error) {
+	if s.core.IsSelfKept() {
+		return Card{}, ErrSelfKept
+	}
+	own, err := s.core.Book.Business()
+	if err == nil && own.Name == "" {
+		err = fault.New(NoLetterhead, "", "your private book does not have your name and address yet")
+	}
+	return Card{Party: s.core.Book.Party, Name: own.Name, Telephone: own.Telephone, Ledger: s.ledgerMark()}, err
+}

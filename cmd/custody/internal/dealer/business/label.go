@@ -1,0 +1,74 @@
+package business
+
+import (
+	"encoding/json"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Label is what only the private book knows of an item. Empty fields change nothing.
+// The outbox stores it as JSON.
+type Label struct {
+	Stock   string            `json:"stock,omitzero"`
+	Name    string            `json:"name,omitzero"`
+	Price   money.Price       `json:"price,omitzero"`   // the asking price
+	Details map[string]string `json:"details,omitzero"` // such as size, model and note
+	Picture []byte            `json:"picture,omitzero"`
+}
+
+// Empty tells whether it says nothing.
+func (l Label) Empty() bool {
+	return l.Stock+l.Name+l.Price.String() == "" && len(l.Details)+len(l.Picture) == 0
+}
+
+// CheckLabel refuses a picture that is none, and the stock number of another item that the shop has.
+func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
+	if len(l.Picture) > 0 {
+		if err := book.CheckPicture(l.Picture); err != nil {
+			return fault.At("photo", err)
+		}
+	}
+	if l.Stock == "" {
+		return nil
+	}
+	rows, err := s.Book.Rows(book.WithStock(l.Stock))
+	for _, row := range rows {
+		if row.ID != item && row.Place != book.Gone && !AreDeliveries(s.Book, item, row.ID) {
+			return fault.New(fault.Invalid, "stock", "%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
+		}
+	}
+	return err
+}
+
+// SetLabel changes what the book says of an item. Nothing is signed or sent.
+func (s *Business) SetLabel(item ledger.ItemID, l Label) error {
+	if err := s.CheckLabel(item, l); err != nil || l.Empty() {
+		return err
+	}
+	return s.Book.Update(func(t *book.Tx) error {
+		l.Write(t, item)
+		return nil
+	})
+}
+
+func (l Label) Write(t *book.Tx, item ledger.ItemID) {
+	private := book.Private{Stock: l.Stock, Name: l.Name, Price: l.Price}
+	if len(l.Details) > 0 {
+		details, _ := json.Marshal(l.Details) // strings always encode
+		private.Details = string(details)
+	}
+	t.Add(book.Item{ID: item, Recorded: book.Recorded{State: book.Signed}})
+	t.SetPrivate(item, private)
+	if len(l.Picture) > 0 {
+		t.SetPicture(item, l.Picture)
+	}
+}
+
+// AreDeliveries reports whether two items are different deliveries of one product.
+func AreDeliveries(b *book.Book, x, y ledger.ItemID) bool {
+	all, err := b.Deliveries()
+	return err == nil && all.Product(x) == all.Product(y) && all.Of(x) != all.Of(y)
+}

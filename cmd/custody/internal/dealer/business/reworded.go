@@ -1,0 +1,113 @@
+package business
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// noneRewordedSetting is set once this computer has looked for such texts, and found none.
+const noneRewordedSetting book.Setting = "none reworded"
+
+// TextReworded is the code of a warning about a stored text that release 350d5ede may have changed. Its page reworded
+// all that it showed to a shop on its own, and saving a form stored the result.
+const TextReworded fault.Code = "text-reworded"
+
+// rewordings are the phrases that this page wrote, each with what it took the place of. It also deleted some
+// phrases, which leaves no trace.
+var rewordings = [][2]string{
+	{"ot recorded for certain yet", "ot confirmed yet"},
+	{"Ask a lawyer", "Ask your association or a lawyer"},
+	{"Ask your supplier about these goods.", "Ask your association about these goods."},
+	{"Check both records.", "Call your association about it."},
+	{"Find out why before you buy them.", "Call your association before you buy them."},
+	{"; find out why before you sell yours", "; call your association before you sell yours"},
+	{"; ask the shop for the full record", "; ask your association to screen the full record"},
+	{"The bundle is whole.", "The bundle verifies."},
+	{"The summary is whole.", "The summary verifies."},
+	{"the shop's own signature on its summary", "the associations' signatures on its summary"},
+	{"The shop's summary lists", "The associations' summary lists"},
+	{"The shop's own signature was checked", "The associations' signatures were checked"},
+	{"has your own summary of", "has what the associations signed of"},
+	{"later news", "recalls and other advisories of the associations"},
+	{"no accredited issuer vouches for the origin", "no accredited issuer has confirmed the origin"},
+	{"is NOT on record: no summary", "is NOT confirmed: no summary"},
+	{"is not on record as a document", "is not confirmed as a document"},
+	{"an earlier claim", "an earlier or confirmed claim"},
+	{"lists it until it is recorded", "lists it until it is confirmed"},
+	{"Whoever gets a proof still sees", "Every association still sees"},
+	{"whoever gets a proof can read its", "every association can read its"},
+	{"Every paper that you print for it warns", "Whoever scans its QR code is warned"},
+	{"its tag again", "its tag and QR codes again"},
+	{"so its record shows a warning", "so its QR code shows a warning"},
+	{"your records cannot be read just now", "too few associations answer just now"},
+	{"Your records are still opening", "The nodes have no leader at the moment"},
+	{"This computer has too much to do", "The node has too much to do"},
+	{"Your records are closing; try again", "The node is shutting down; ask another node"},
+	{"Your records did not answer in time", "The node did not answer in time"},
+	{"Your records could not be verified", "A node's answer could not be verified"},
+	{"your records could not be read, so", "no node answered, so"},
+	{"try again later", "try again when the node answers"},
+}
+
+// RewordedTexts warns of each text with such a phrase, in a book that the page may have changed: that of a shop on
+// its own, or one that its stock was carried to.
+func (s *Business) RewordedTexts() ([]Warning, error) {
+	checked, checkedErr := s.Book.Note(book.TextsChecked, "")
+	none, noneErr := s.Book.Setting(noneRewordedSetting)
+	carried, err := s.Book.Notes(book.CarriedFrom)
+	if err := cmp.Or(checkedErr, noneErr, err); err != nil || checked != "" || none != "" || !s.IsSelfKept() && len(carried) == 0 {
+		return nil, err
+	}
+	if slices.Contains(slices.Collect(maps.Values(carried)), "") { // the names are still being carried over
+		return nil, nil
+	}
+	all, err := s.Book.TypedTexts("* *")
+	if err != nil {
+		return nil, err
+	}
+	var warnings []Warning
+	places := map[string][]string{}
+	for _, t := range all {
+		at := slices.IndexFunc(rewordings, func(r [2]string) bool { return strings.Contains(t.Text, r[0]) })
+		if at < 0 {
+			continue
+		}
+		if places[t.Text] == nil {
+			before, after, _ := strings.Cut(t.Text, rewordings[at][0])
+			values := map[string]string{"text": t.Text, "typed": before + rewordings[at][1] + after}
+			if t.Item != (ledger.ItemID{}) {
+				values["item"] = t.Item.String()
+			}
+			warnings = append(warnings, Warning{Code: TextReworded, Values: values})
+		}
+		place := t.Field
+		if t.Item != (ledger.ItemID{}) {
+			place += " of " + s.ItemName(t.Item)
+		}
+		places[t.Text] = words.AppendOnce(places[t.Text], place)
+	}
+	for i, w := range warnings {
+		warnings[i].Message = fmt.Sprintf("An earlier version of this program may have changed your words in the %s: “%s”. You may have typed “%s”.",
+			words.Some(places[w.Values["text"]], rewordedPlacesShown, "and"), words.OneLine(w.Values["text"]), words.OneLine(w.Values["typed"]))
+	}
+	if len(warnings) == 0 {
+		_ = s.Book.UpdateCopy(func(t *book.Tx) error { // else the next call looks again
+			t.SetSetting(noneRewordedSetting, "true")
+			return nil
+		})
+	}
+	return warnings, nil
+}
+
+const rewordedPlacesShown = 10
+
+// DismissReworded ends the warnings with the code TextReworded, on all computers of the business.
+func (s *Business) DismissReworded() error { return s.Book.SetNote(book.TextsChecked, "", "true") }

@@ -1,0 +1,68 @@
+package business
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protopath"
+	"google.golang.org/protobuf/reflect/protorange"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+var serialOfVersion1 = lazyregexp.New(`^[A-Z0-9]*$`)
+
+// FitRules adapts an event body to the rules in force, or refuses what they cannot record.
+// It asks a node only if the version matters.
+func (s *Business) FitRules(ctx context.Context, body proto.Message) error {
+	return protorange.Range(body.ProtoReflect(), func(path protopath.Values) error {
+		part, ok := path.Index(-1).Value.Interface().(interface{ Interface() proto.Message })
+		if !ok {
+			return nil
+		}
+		switch part := part.Interface().(type) {
+		case *custodyv1.Treatments:
+			var err error
+			part.Codes = typedgoods.TreatmentCodes(part.Codes, func() (version uint32) {
+				version, err = s.rulesInForce(ctx, ledger.RulesVersion2)
+				return version
+			})
+			return err
+		case *custodyv1.Description:
+			if part.Grade != 0 {
+				return s.NeedRules(ctx, ledger.RulesVersion2, "the grade "+words.Of(part.Grade))
+			}
+		case *custodyv1.OutsideId:
+			if part.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && !serialOfVersion1.MatchString(part.Number) {
+				return s.NeedRules(ctx, ledger.RulesVersion2, "a serial with small letters or signs")
+			}
+		}
+		return nil
+	})
+}
+
+// NeedRules returns nil if the ledger follows at least the given rules version. Otherwise its
+// account.OldRules error says that what needs that version, and which votes are missing.
+func (s *Business) NeedRules(ctx context.Context, version uint32, what string) error {
+	inForce, err := s.rulesInForce(ctx, version)
+	if err != nil {
+		return err
+	}
+	return account.RequireRules(inForce, version, what)
+}
+
+// rulesInForce returns the rules version in force. If the client has proof of one that is
+// at least enough, it returns that one without asking a node.
+func (s *Business) rulesInForce(ctx context.Context, enough uint32) (uint32, error) {
+	known := s.Client.Members().RulesVersion()
+	if known >= enough {
+		return known, nil
+	}
+	status, err := s.Client.Status(ctx)
+	return max(known, status.GetRulesVersion()), err
+}

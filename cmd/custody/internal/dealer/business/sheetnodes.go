@@ -1,0 +1,61 @@
+package business
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+const (
+	// sheetNodes is the setting with the nodes' addresses as this computer saw them last, and sheetNodesChanged that
+	// with the day on which it saw a new one.
+	sheetNodes        book.Setting = "sheet nodes"
+	sheetNodesChanged book.Setting = "sheet nodes changed"
+
+	sheetNews = 30 * 24 * time.Hour
+)
+
+// NodeAddresses returns the addresses that a recovery sheet should have.
+func NodeAddresses(members client.Members) (addresses []string) {
+	for _, node := range members.InForce.Nodes {
+		addresses = append(addresses, node.ClientAddress)
+	}
+	return addresses
+}
+
+// NoteSheetNodes notes a new address. After a failure, the next sync does.
+func NoteSheetNodes(b *book.Book, members client.Members, now time.Time) {
+	seen, err := b.Setting(sheetNodes)
+	isNew := func(address string) bool { return !slices.Contains(strings.Fields(seen), address) }
+	if err != nil || !slices.ContainsFunc(NodeAddresses(members), isNew) {
+		return
+	}
+	changed := ""
+	if seen != "" {
+		changed = now.Format(time.DateOnly)
+	}
+	_ = saveSheetNodes(b, members, changed)
+}
+
+// NoteSheetPrinted records that the recovery sheet has the addresses of members, which ends the warning SheetOutdated.
+func (s Settings) NoteSheetPrinted(members client.Members) error {
+	return saveSheetNodes(s.book, members, "")
+}
+
+func saveSheetNodes(b *book.Book, members client.Members, changed string) error {
+	return b.Derive(func(t *book.Tx) error {
+		t.SetSetting(sheetNodes, strings.Join(NodeAddresses(members), " "))
+		t.SetSetting(sheetNodesChanged, changed)
+		return nil
+	})
+}
+
+func IsSheetOutdated(b *book.Book, members client.Members, now time.Time) bool {
+	NoteSheetNodes(b, members, now)
+	text, _ := b.Setting(sheetNodesChanged)
+	changed, err := time.Parse(time.DateOnly, text)
+	return err == nil && now.Sub(changed) < sheetNews
+}

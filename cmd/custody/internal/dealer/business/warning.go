@@ -1,0 +1,49 @@
+package business
+
+import (
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// CodedWarning is a warning for programs. It has no sentence: results are stored, and would keep a deleted name.
+type CodedWarning struct {
+	Code    fault.Code   `json:"code"`
+	Field   string       `json:"field,omitzero"`
+	Concern summary.Code `json:"concern,omitzero"`
+	Routine bool         `json:"routine"`
+}
+
+// Coded returns the warning for programs.
+func (w Warning) Coded() CodedWarning {
+	c := CodedWarning{Code: w.Code, Field: w.Field, Routine: w.Routine}
+	if w.Concern != nil {
+		c.Concern = w.Concern.Code
+	}
+	return c
+}
+
+// Err returns the error of a warning that was not accepted.
+func (w Warning) Err() error {
+	return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}
+}
+
+func CodedWarnings(warnings []Warning) (all []CodedWarning) {
+	for _, w := range warnings {
+		all = append(all, w.Coded())
+	}
+	return all
+}
+
+// Warning is something that a person must decide on before a plan is signed.
+type Warning struct {
+	Code    fault.Code
+	Field   string // of the request; may be empty
+	Message string
+	Values  map[string]string
+	Concern *summary.Concern `json:"-"` // that it is about, if any
+	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
+	// A script accepts it by making the request.
+	Routine bool
+}

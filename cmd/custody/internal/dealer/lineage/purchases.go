@@ -1,0 +1,91 @@
+package lineage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it came out of.
+// Such a trade keeps the Item that was bought, and its price is for all of that. It looks only among the given items,
+// if there are any.
+func (s *Tracer) InheritedPurchases(own map[ledger.ItemID]book.Trade, among ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
+	splits, err := s.Book.Descents()
+	if len(among) == 0 {
+		among = slices.Collect(maps.Keys(splits))
+	}
+	inherited := map[ledger.ItemID]book.Trade{}
+	for _, item := range among {
+		if _, has := own[item]; has {
+			continue
+		}
+		for _, split := range splits.Of(item) {
+			if p, ok := own[split.From]; ok && p.Entry < split.Entry {
+				inherited[item] = p
+				break
+			}
+		}
+	}
+	return inherited, err
+}
+
+// TradesBehind returns the trades of items and of all that they came out of, in the order of the ledger.
+func (s *Tracer) TradesBehind(items []ledger.ItemID) ([]book.Trade, error) {
+	splits, err := s.Book.Descents()
+	if err != nil {
+		return nil, err
+	}
+	all, seen := slices.Clone(items), business.SetOf(items)
+	for i := 0; i < len(all); i++ {
+		if split, ok := splits[all[i]]; ok && !seen[split.From] {
+			seen[split.From], all = true, append(all, split.From)
+		}
+	}
+	return s.Book.TradesAbout(all, book.AllTrades)
+}
+
+// LatestByItem returns the last of each item's trades.
+func LatestByItem(trades []book.Trade) map[ledger.ItemID]book.Trade {
+	latest := make(map[ledger.ItemID]book.Trade, len(trades))
+	for _, t := range trades {
+		latest[t.Item] = t
+	}
+	return latest
+}
+
+// InheritedPurchase returns the purchase of the goods that an item was split off; nil if there is none, or the item has its own.
+func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
+	splits, splitsErr := s.Book.Descents()
+	own, err := s.Book.TradesOf(item, book.Purchases)
+	if err := cmp.Or(splitsErr, err); err != nil || len(own) > 0 {
+		return nil, err
+	}
+	for _, split := range splits.Of(item) {
+		trades, err := s.TradesOf(split.From, book.Purchases)
+		if err != nil {
+			return nil, err
+		}
+		if p, ok := LatestByItem(trades)[split.From]; ok && p.Entry < split.Entry {
+			return &p, nil
+		}
+	}
+	return nil, nil
+}
+
+// SupplierOf returns the supplier and invoice of an item or of the goods that it came out of, or "".
+func (s *Tracer) SupplierOf(item ledger.ItemID) (string, error) {
+	own, ownErr := s.TradesOf(item, book.Purchases)
+	purchase, err := s.InheritedPurchase(item)
+	if len(own) > 0 {
+		purchase = &own[len(own)-1]
+	}
+	if err := cmp.Or(ownErr, err); err != nil || purchase == nil {
+		return "", err
+	}
+	return words.OneLine(words.Join(", ", purchase.Name, words.After("invoice ", purchase.Invoice))), nil
+}

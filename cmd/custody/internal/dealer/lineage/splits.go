@@ -1,0 +1,116 @@
+package lineage
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// HeirsOfLots is like HeirsOf, but begins at the lot that each source was split off. The rest of a lot keeps the lot's
+// number, so an answer that names the lot is kept on that rest. It is also about the parts that were sold or set earlier.
+func (s *Tracer) HeirsOfLots(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	lotOf := map[ledger.ItemID]ledger.ItemID{}
+	for _, source := range sources {
+		lotOf[source] = splits.LotOf(source)
+	}
+	ofLots, err := s.HeirsOf(slices.Collect(maps.Values(lotOf)))
+	if err != nil {
+		return nil, err
+	}
+	heirs := map[ledger.ItemID][]ledger.ItemID{}
+	for source, lot := range lotOf {
+		heirs[source] = ofLots[lot]
+	}
+	return heirs, nil
+}
+
+// KeepSplits notes the items that an entry parted from another: by a split, at the bench, or by the receipt of less than all.
+func KeepSplits(t *book.Tx, entry client.Entry) {
+	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
+		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)),
+			book.Split{From: wire.ItemID(from.GetItem()), Entry: entry.Index, Sent: sent})
+	}
+	switch body := entry.Event.Body.(type) {
+	case *custodyv1.Transform:
+		if body.Process == custodyv1.Process_PROCESS_SPLIT && len(body.Inputs) == 1 {
+			for i := range body.Outputs {
+				add(body.Inputs[0], i, 0)
+			}
+		}
+		meltsOne := body.Process == custodyv1.Process_PROCESS_MELT && len(body.Inputs) == 1 && len(body.Additions) == 0
+		for i, o := range body.Outputs {
+			if meltsOne || o.BillLine != 0 && len(body.Inputs) > 0 {
+				t.AddMadeFrom(ledger.NewItemID(entry.Event.ID, uint32(i)), wire.ItemID(body.Inputs[0].GetItem()), entry.Index)
+			}
+		}
+	case *custodyv1.Accept:
+		if body.Received != nil {
+			add(body.Item, 0, body.Received.Micrograms)
+		}
+	}
+}
+
+// TraceSplits returns the splits that led to an item. It first copies those that no sync has seen, because their
+// outputs were split again before it.
+func (s *Tracer) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.Split, error) {
+	for asked := (ledger.ItemID{}); ; {
+		splits, err := s.Book.Splits()
+		chain, top := splits.Of(item), item
+		if len(chain) > 0 {
+			top = chain[len(chain)-1].From
+		}
+		if err != nil || top == asked {
+			return chain, err
+		}
+		asked = top
+		for entry, err := range s.Client.History(ctx, top, client.Linearizable) {
+			if errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrPartial) { // it was another's
+				break
+			}
+			if err == nil {
+				err = s.Book.UpdateCopy(func(t *book.Tx) error {
+					KeepSplits(t, entry)
+					return nil
+				})
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+}
+
+// HeirsOf returns, for each source, itself and all that was split off it, made of it or set with it.
+func (s *Tracer) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	splits, splitsErr := s.Book.Splits()
+	heirs := map[ledger.ItemID][]ledger.ItemID{}
+	for _, source := range sources {
+		heirs[source] = []ledger.ItemID{source}
+	}
+	for item := range splits {
+		for _, split := range splits.Of(item) {
+			if heirs[split.From] != nil {
+				heirs[split.From] = append(heirs[split.From], item)
+			}
+		}
+	}
+	made, err := s.Book.MadeOf(slices.Concat(slices.Collect(maps.Values(heirs))...))
+	for source, parts := range heirs {
+		for _, part := range parts {
+			heirs[source] = append(heirs[source], made[part]...)
+		}
+	}
+	return heirs, cmp.Or(splitsErr, err)
+}

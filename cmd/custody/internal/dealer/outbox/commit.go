@@ -1,0 +1,82 @@
+package outbox
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// Result is a plan that the ledger has recorded. The book stores it as JSON.
+type Result struct {
+	planning.Summary
+	Receipt ledger.Receipt `json:"receipt"`
+	// Numbered has the stock numbers that the event gave, and the splits that prepared it.
+	Numbered []planning.Numbered `json:"numbered,omitzero"`
+	// BookOnly marks the result of an Action without events.
+	BookOnly bool `json:"book_only,omitzero"`
+	// Kept is the result of work that signs by itself; see KeepResult.
+	Kept json.RawMessage `json:"kept,omitzero"`
+	// Proof is nil unless the caller waited for it and it came in time.
+	Proof *client.Proof `json:"-"`
+}
+
+// commitPlans signs approved plans, and records all of them or none.
+func (s *Outbox) commitPlans(ctx context.Context, op Operation, plans []*planning.Plan) ([]*Result, error) {
+	results, err := s.signAndSend(ctx, op, plans)
+	if err != nil {
+		return results, err
+	}
+	s.hooks.AfterCommit(ctx, slices.ContainsFunc(plans, (*planning.Plan).MayQueueMail))
+	return results, nil
+}
+
+func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*planning.Plan) ([]*Result, error) {
+	if err := planning.CheckPlans(plans); err != nil {
+		return nil, err
+	}
+	signer, err := s.Signer() // before the lock: it may wait for a person
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if results, err := s.replay(ctx, op); results != nil || err != nil {
+		return results, err
+	}
+	if err := s.checkUnlocked(ctx, plans); err != nil {
+		return nil, err
+	}
+	if err := s.planner.CheckCurrent(ctx, plans); err != nil {
+		return nil, err
+	}
+	r, err := s.planner.Sign(ctx, signer, plans, op.OpeningsFile)
+	if err != nil {
+		return nil, err
+	}
+	r.Key = op.Key
+	s.Step("signed")
+	if err := s.enqueue(r); err != nil {
+		return nil, err
+	}
+	s.Step("stored")
+	results, err := s.send(ctx, r, op.WaitFinal)
+	return results, s.planner.ExplainFailure(ctx, plans, err)
+}
+
+// Made returns the items that a transformation made, or the Products of several steps.
+func (r *Result) Made() (items []ledger.ItemID) {
+	if r.Products != nil {
+		return r.Products
+	}
+	for i := range r.Outputs {
+		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
+	}
+	return items
+}

@@ -1,0 +1,185 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Operation is a request to sign for goods, with the caller's way of planning and deciding.
+type Operation struct {
+	// Plan reads the ledger and the book. It is not called for a repeated request.
+	Plan func() (*planning.Batch, error)
+	// Decide accepts a batch with all its warnings by returning nil. Without it, any warning is an error.
+	Decide func(*planning.Batch) error
+
+	Key planning.RequestKey
+	// Strict refuses goods that have a stop or could not be checked.
+	Strict bool
+	// LedgerJudges sends a plan despite its obstacle, so that a released script gets the ledger's own reason.
+	LedgerJudges bool
+	// TakesPart says that Plan looks up and splits a lot, whose rest gets a new id. Such operations take turns.
+	TakesPart bool
+	// Attended says that a person may be asked about warnings or for the passphrase. No lot is locked meanwhile.
+	Attended bool
+	// Cosign permits a plan that others sign too.
+	Cosign *Cosigning
+	// WaitFinal also waits for the proof that the events are final.
+	WaitFinal bool
+	// OpeningsFile, if set, receives a copy of the private values and their salts.
+	OpeningsFile string
+}
+
+// Cosigning says how a draft reaches its other signers.
+type Cosigning struct {
+	ByFile bool     // the caller passes Outcome.Draft on; otherwise it is posted
+	Keys   []string // ids of the other signers' keys; empty for the first that fit
+}
+
+// AcceptAll is the decision of a caller that has dealt with the warnings already.
+func AcceptAll(*planning.Batch) error { return nil }
+
+// Outcome is what became of an Operation.
+type Outcome struct {
+	Results  []*Result // one for each recorded plan
+	Text     string    // of the shipment, or else of the first result
+	Shipment string    // its id
+	Concerns []stock.ItemConcern
+	Warnings []business.CodedWarning
+	// Duplicate says that the request was carried out before.
+	Duplicate bool
+
+	Draft   *ledger.Draft   // signed, for the caller to pass on
+	Posted  *Posting        // signed and posted
+	Planned *planning.Batch // of a dry run, unless its request is a repeat
+}
+
+// Execute is the only way from a plan to the ledger. It answers a repeated request with the first outcome. Otherwise
+// it plans, checks obstacles, scopes and strictness, has the warnings decided, and signs unless s.DryRun is set.
+//
+// Up to PlansMax plans are recorded together or not at all. More go in several groups, unless the request has an id;
+// the outcome has the recorded ones even with an error.
+//
+// After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
+// or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
+func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
+	if first, err := s.repeat(ctx, op); first.Results != nil || first.Duplicate || err != nil {
+		return first, err
+	}
+	if err := s.OwnBackup.Check(); err != nil {
+		return Outcome{}, err
+	}
+	unlock, err := op.lockLots(ctx, s)
+	if err != nil {
+		return Outcome{}, err
+	}
+	defer unlock()
+	b, err := op.Plan()
+	if err == nil {
+		if op.Attended && len(b.Warnings) > 0 {
+			_ = unlock()
+		}
+		err = op.Approve(s, b)
+	}
+	if err != nil {
+		// The same request, running at the same time, may be what stands in the way.
+		if first, _ := s.repeat(ctx, op); first.Results != nil || first.Duplicate {
+			return first, nil
+		}
+		return Outcome{}, err
+	}
+	ctx = s.planner.JoinAction(ctx, b)
+	switch {
+	case op.Cosign != nil && b.NeedsDraft():
+		return op.Cosign.draft(ctx, s, b)
+	case s.DryRun:
+		return Outcome{Planned: b}, op.rehearse(ctx, s, b)
+	case b.Action != nil:
+		return s.commitAction(ctx, b, op)
+	}
+	var all []*Result
+	for _, group := range op.groups(b) {
+		results, err := s.commitPlans(ctx, op, group)
+		if all = append(all, results...); err != nil {
+			return outcomeOf(all), err
+		}
+	}
+	return outcomeOf(all), nil
+}
+
+func (op Operation) lockLots(ctx context.Context, s *Outbox) (unlock func() error, err error) {
+	if !op.TakesPart || op.Attended && (s.Secret == nil || s.Secret() == nil) {
+		return func() error { return nil }, nil
+	}
+	return s.Book.LockLots(ctx)
+}
+
+// Approve returns the first reason not to sign a batch.
+func (op Operation) Approve(s *Outbox, b *planning.Batch) error {
+	if err := s.planner.CheckPlansNotCarried(b.Plans); err != nil {
+		return err
+	}
+	if !op.LedgerJudges || op.Strict || s.DryRun {
+		var needed ledger.Scopes
+		for _, p := range b.Plans {
+			if p.Obstacle != nil {
+				return p.Obstacle
+			}
+			needed |= p.Scopes()
+		}
+		if err := s.CheckKey(needed); err != nil {
+			return err
+		}
+	}
+	if op.Strict {
+		if err := s.planner.Strict(b.Concerns); err != nil {
+			return err
+		}
+	}
+	if op.Decide != nil {
+		if err := op.Decide(b); err != nil {
+			return err
+		}
+	} else if len(b.Warnings) > 0 {
+		return b.Warnings[0].Err()
+	}
+	if b.Action != nil { // a question may have taken long
+		return b.Action.Recheck()
+	}
+	return nil
+}
+
+// groups divides a batch into commits. A request id or an action stands for one, which refuses too many plans.
+func (op Operation) groups(b *planning.Batch) [][]*planning.Plan {
+	size := planning.PlansMax
+	if op.Key.ID != "" || b.Action != nil {
+		size = max(size, len(b.Plans))
+	}
+	return slices.Collect(slices.Chunk(b.Plans, size))
+}
+
+func outcomeOf(results []*Result) Outcome {
+	if len(results) == 0 {
+		return Outcome{}
+	}
+	o := Outcome{Results: results, Text: results[0].Text, Shipment: results[0].Shipment}
+	for _, r := range results {
+		o.Concerns = append(o.Concerns, r.Concerns...)
+		o.Warnings = append(o.Warnings, r.Accepted...)
+	}
+	o.Duplicate = results[0].Receipt.Duplicate
+	if results[0].BookOnly {
+		o.Results = nil
+	}
+	if whole := results[0].Whole; whole != nil {
+		o.Shipment = cmp.Or(whole.Shipment, o.Shipment)
+		o.Text = cmp.Or(whole.Text, o.Text) // unless a name was deleted
+		o.Warnings = whole.Accepted
+	}
+	return o
+}

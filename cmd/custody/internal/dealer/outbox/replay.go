@@ -1,0 +1,137 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+)
+
+// RequestIDReused is the code of an id that was used for another request.
+const RequestIDReused fault.Code = "request-id-reused"
+
+// StoreResults keeps results for a repeat, if the key has an id.
+func StoreResults(tx *book.Tx, k planning.RequestKey, event ledger.EventID, results []*Result) error {
+	if k.ID == "" {
+		return nil
+	}
+	encoded, err := json.Marshal(results)
+	tx.SetResults(k.ID, k.Digest, event, encoded)
+	return err
+}
+
+// repeat returns the outcome of the earlier request with the operation's key, after finishing it if it is pending.
+// It has no results if there is none, or if that request failed.
+func (s *Outbox) repeat(ctx context.Context, op Operation) (Outcome, error) {
+	if op.Key == (planning.RequestKey{}) {
+		return Outcome{}, nil
+	}
+	if pending, err := s.Book.Outbox(); len(pending) == 0 && op.Key.ID == "" {
+		return Outcome{}, err
+	}
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return Outcome{}, err
+	}
+	defer unlock()
+	results, err := s.replay(ctx, op)
+	if len(results) > 0 {
+		_ = unlock() // trade never waits for mail
+		isAction := results[0].Whole != nil || results[0].BookOnly
+		s.hooks.AfterCommit(ctx, isAction)
+	}
+	return outcomeOf(results), err
+}
+
+func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
+	key := op.Key
+	if key == (planning.RequestKey{}) {
+		return nil, nil
+	}
+	reused := fault.New(RequestIDReused, "request-id", "%q was used for another request", key.ID)
+	requests, err := s.pending()
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range requests {
+		if r.Key == key {
+			results, err := s.resend(ctx, r, op.WaitFinal)
+			if IsFailure(err) {
+				return nil, nil
+			}
+			return results, err
+		}
+		if key.ID != "" && r.Key.ID == key.ID {
+			return nil, reused
+		}
+	}
+	digest, encoded, err := s.Book.Results(key.ID)
+	if encoded == nil || err != nil {
+		return nil, err
+	}
+	if digest != key.Digest {
+		return nil, reused
+	}
+	return s.storedResults(ctx, encoded, op.WaitFinal)
+}
+
+func (s *Outbox) storedResults(ctx context.Context, encoded []byte, waitFinal bool) (results []*Result, err error) {
+	if err := json.Unmarshal(encoded, &results); err != nil {
+		return nil, err
+	}
+	for _, r := range results {
+		r.Receipt.Duplicate = true
+		r.Text = cmp.Or(r.Text, r.Title+": done.") // the customer was deleted
+		if !waitFinal || r.BookOnly {
+			continue
+		}
+		state, err := s.Client.ReceiptState(ctx, client.ReceiptQuery{Event: r.Receipt.Event, WaitFinal: true})
+		if errors.Is(err, client.ErrTampered) {
+			return nil, err
+		}
+		if err == nil {
+			r.Proof = state.Proof
+		}
+		waitFinal = r.Proof != nil // one timeout is enough
+	}
+	return results, nil
+}
+
+// Once runs a request that changes only the book, or returns the result of an earlier one with the same key.
+// No request is sent meanwhile. change saves its result with StoreResults.
+func (s *Outbox) Once(ctx context.Context, key planning.RequestKey, change func() (*Result, error)) (*Result, error) {
+	unlock, err := s.Book.LockOutbox(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if results, err := s.replay(ctx, Operation{Key: key}); err != nil {
+		return nil, err
+	} else if results != nil {
+		return results[0], nil
+	}
+	return change()
+}
+
+// KeepResult stores the result of work that signs by itself, such as an import, for a repeat of its request.
+// The result must name nobody, since erasing a name does not reach it.
+func (s *Outbox) KeepResult(key planning.RequestKey, result json.RawMessage) error {
+	return s.Book.Update(func(tx *book.Tx) error {
+		return StoreResults(tx, key, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result}})
+	})
+}
+
+// KeptResult returns what KeepResult has stored, or nil.
+func (s *Outbox) KeptResult(ctx context.Context, key planning.RequestKey) (json.RawMessage, error) {
+	first, err := s.Once(ctx, key, func() (*Result, error) { return &Result{}, nil })
+	if err != nil {
+		return nil, err
+	}
+	return first.Kept, nil
+}

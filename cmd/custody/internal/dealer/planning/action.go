@@ -1,0 +1,33 @@
+package planning
+
+import (
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+)
+
+// Whole describes the action that an event is the first of.
+type Whole struct {
+	Shipment string                  `json:"shipment,omitzero"` // empty for a new one
+	Text     string                  `json:"text"`
+	Accepted []business.CodedWarning `json:"accepted,omitzero"`
+}
+
+// Action makes a batch one step for a person, such as sending a shipment: it has one question and one result, and is
+// recorded as one group. Its batch may have no plans, and then changes only the book. All functions must be set.
+type Action struct {
+	ID             string // becomes Outcome.Shipment; empty for a new one
+	Question, Text string
+	Source         any            // the feature's own plan
+	Notes          []book.Note    // written with the events, or alone
+	Sale           ledger.EventID // the waiting sale whose customer Text names, if any
+
+	// Recheck runs after the decision, which may have taken long.
+	Recheck func() error
+	// Store runs in the transaction of the notes, if there are no plans.
+	Store func(*book.Tx)
+	// Finish runs once the plans are recorded, and returns a text to add to the outcome, or "".
+	Finish func(context.Context) string
+}

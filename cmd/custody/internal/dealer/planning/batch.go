@@ -1,0 +1,38 @@
+package planning
+
+import (
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+)
+
+// Batch is all that one Operation would sign.
+type Batch struct {
+	Plans    []*Plan
+	Action   *Action // nil unless the plans are one step for a person
+	Warnings []business.Warning
+	Concerns []stock.ItemConcern
+}
+
+// One returns the batch of a plan, or the planner's error.
+func One(p *Plan, err error) (*Batch, error) { return Several([]*Plan{p}, err) }
+
+// Several returns the batch of plans, or the planner's error.
+func Several(plans []*Plan, err error) (*Batch, error) {
+	if err != nil {
+		return nil, err
+	}
+	b := &Batch{Plans: plans}
+	for _, p := range plans {
+		b.Warnings = append(b.Warnings, p.Warnings...)
+		b.Concerns = append(b.Concerns, p.Concerns...)
+	}
+	return b, nil
+}
+
+// Planned returns an Operation.Plan for plans that exist already.
+func Planned(plans ...*Plan) func() (*Batch, error) {
+	return func() (*Batch, error) { return Several(plans, nil) }
+}
+
+// NeedsDraft reports whether the batch is one event that others sign too.
+func (b *Batch) NeedsDraft() bool { return len(b.Plans) == 1 && b.Plans[0].NeedsDraft() }

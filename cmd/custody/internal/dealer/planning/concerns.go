@@ -1,0 +1,148 @@
+package planning
+
+import (
+	"context"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/unrecorded"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Codes about the concerns of goods in a plan.
+const (
+	GoodsInDoubt    fault.Code = "goods-in-doubt"    // a warning: the goods have a stop or a warning
+	GoodsStopped    fault.Code = "goods-stopped"     // an error of Strict
+	GoodsNotChecked fault.Code = "goods-not-checked" // an error of Strict: no stop is known, but there may be one
+)
+
+// Stopped is the error of Strict. It wraps a *fault.Error.
+type Stopped struct {
+	error
+	Concerns []stock.ItemConcern
+}
+
+func (e *Stopped) Unwrap() error { return e.error }
+
+// Strict returns a *Stopped if one of the concerns is a stop, or says that stops could not be checked.
+func (s *Planner) Strict(concerns []stock.ItemConcern) error {
+	code := GoodsStopped
+	at := slices.IndexFunc(concerns, func(c stock.ItemConcern) bool { return c.Rank == summary.Stop })
+	if at < 0 {
+		code = GoodsNotChecked
+		at = slices.IndexFunc(concerns, func(c stock.ItemConcern) bool { return c.Code == summary.NotChecked })
+	}
+	if at < 0 {
+		return nil
+	}
+	c := concerns[at]
+	item, _ := ledger.ParseItemID(c.Item)
+	return &Stopped{fault.New(code, "", "%s: %s.", s.ItemName(item), format.Ranked(c.Concern.Concern)), concerns}
+}
+
+// CheckGoods adds today's concerns of the plan's item, and of other goods that go into it.
+func (s *Planner) CheckGoods(ctx context.Context, p *Plan, others ...*stock.Item) error {
+	lines := append([]*stock.Item{p.Goods}, others...)
+	if p.item == nil {
+		p.Goods.Concerns = summary.List(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord})
+	}
+	if p.item == nil || p.Obstacle != nil {
+		p.Concerns = p.Goods.ItemConcerns()
+		return nil
+	}
+	err := s.stock.Refresh(ctx, lines...)
+	s.WarnOfConcerns(p, lines...)
+	return err
+}
+
+// CheckTrade is CheckInputs for goods that change hands. It also warns of listed countries and names.
+func (s *Planner) CheckTrade(ctx context.Context, p *Plan, others ...ledger.ItemID) error {
+	if p.item != nil && p.Obstacle == nil {
+		s.warnOfLostSale(ctx, p)
+	}
+	lines, err := s.stock.FetchItems(ctx, others)
+	if err != nil {
+		return err
+	}
+	if err = s.CheckGoods(ctx, p, lines...); p.item != nil && p.Obstacle == nil {
+		s.LearnOwnRecord(ctx)
+		s.WarnOfListed(p, append(lines, p.Goods)...)
+	}
+	return err
+}
+
+// WarnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.
+func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
+	p.Concerns = []stock.ItemConcern{}
+	var warnings []business.Warning
+	for _, l := range lines {
+		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
+		for _, c := range l.Concerns.Adverse() {
+			if c.Code == summary.NotChecked && c.Ground == summary.NoRecord &&
+				(s.records.HasLeft(l.Copy) || s.records.OnlyHolds(l.Copy) && l.View.Details == nil) {
+				continue // true of all memo goods on an open ledger whose nodes sign no summaries
+			}
+			tell := ""
+			_, isOffer := p.body.(*custodyv1.Offer)
+			if isOffer && c.IsContraryAnswer() {
+				tell = " The receiver sees only the record, until you file that answer as a finding."
+			}
+			if isOffer && c.Corrects() {
+				if tell = " The receiver sees only the record: tell them."; unrecorded.IsFigure(c.Changes[0]) {
+					tell = " It goes along with the invoice. A receiver with an earlier release, or without mail, sees only the record."
+				}
+			}
+			warnings = append(warnings, business.Warning{
+				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
+			})
+		}
+	}
+	p.Warnings = WithWarnings(p.Warnings, warnings)
+}
+
+// WithWarnings appends warnings, and puts stops first. It says only once that goods are not checked.
+func WithWarnings(all, more []business.Warning) []business.Warning {
+	isStop := func(w business.Warning) bool { return w.Concern != nil && w.Concern.Rank == summary.Stop }
+	isUnchecked := func(w business.Warning) bool { return w.Concern != nil && w.Concern.Code == summary.NotChecked }
+	for _, w := range more {
+		same := slices.IndexFunc(all, func(v business.Warning) bool {
+			return isUnchecked(v) && isUnchecked(w) && v.Concern.Ground == w.Concern.Ground
+		})
+		switch firstOther := slices.IndexFunc(all, func(v business.Warning) bool { return !isStop(v) }); {
+		case same >= 0:
+			all[same].Message = "Several items: " +
+				telling.Clause(summary.Concern{Code: summary.NotChecked, Ground: w.Concern.Ground}) + "."
+		case isStop(w) && firstOther >= 0:
+			all = slices.Insert(all, firstOther, w)
+		default:
+			all = append(all, w)
+		}
+	}
+	return all
+}
+
+// CheckInputs is CheckGoods for other goods that are named by their ids.
+func (s *Planner) CheckInputs(ctx context.Context, p *Plan, others []ledger.ItemID) error {
+	lines, err := s.stock.FetchItems(ctx, others)
+	if err != nil {
+		return err
+	}
+	return s.CheckGoods(ctx, p, lines...)
+}
+
+// WarnOfListed warns of goods that change hands, unless a flag or the screening of a receipt already does.
+func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) {
+	w := s.stock.Watch()
+	for _, l := range lines {
+		if l.Summary != nil && !slices.ContainsFunc(l.Concerns, records.IsFlag) && !(w.Chosen && l.State == stock.Waiting) {
+			p.WarnListed(l, w.Goods(l.Summary.WithAnswers(l.Concerns)))
+		}
+	}
+}

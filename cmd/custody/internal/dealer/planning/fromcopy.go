@@ -1,0 +1,60 @@
+package planning
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// PlansFromCopy starts a plan for each item from the book's copy, which takes no call for an item.
+// Execute reads each item again before it signs.
+func (s *Planner) PlansFromCopy(ctx context.Context, items []ledger.ItemID) ([]*Plan, error) {
+	if err := s.syncer.UpdateSummaries(ctx, items...); err != nil && !book.IsFull(err) {
+		return nil, err
+	}
+	behind, behindErr := s.Book.AdvisoriesBehind()
+	rows, err := s.Book.RowsByID(items)
+	if err := cmp.Or(behindErr, err); err != nil {
+		return nil, err
+	}
+	n, plans, seen := s.stock.Builder(), make([]*Plan, len(items)), map[ledger.ItemID]bool{}
+	for i, item := range items {
+		row := rows[item]
+		if row == nil {
+			return nil, fault.New(business.UnknownItem, "lines", "%w: %s is not among your goods", business.ErrUnknown, item)
+		}
+		p := &Plan{
+			item: s.records.WithParts(row.Copy, 0), Goods: n.Item(row),
+			ref: &custodyv1.ItemRef{Item: item[:], Prev: row.View.Prev},
+		}
+		p.Item = item
+		p.Goods.Label = s.RowLabel(row)
+		if behind {
+			p.Goods.MarkUnchecked()
+		}
+		if err := s.stock.Describe(p.Goods); err != nil {
+			return nil, err
+		}
+		if seen[item] {
+			return nil, fault.New(business.NamedTwice, "lines", "%s is on two lines; make them one", p.Goods.Title())
+		}
+		plans[i], seen[item] = p, true
+	}
+	return plans, ctx.Err()
+}
+
+// WarnFromCopy warns of the concerns that the last sync found, and of numbers that other goods have too.
+func (s *Planner) WarnFromCopy(ctx context.Context, p *Plan) error {
+	s.WarnOfConcerns(p, p.Goods)
+	s.WarnOfListed(p, p.Goods)
+	if s.WasRestored() {
+		s.warnOfLostSale(ctx, p)
+	}
+	_, err := s.FindDuplicates(ctx, p)
+	return err
+}

@@ -1,0 +1,60 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ListAdvisories returns a node's advisories on a party's goods; nil if it runs a release that has none.
+func (s *Reader) ListAdvisories(ctx context.Context, party ledger.PartyID) (map[ledger.ItemID]book.Advisories, error) {
+	var notices []client.Notice
+	err := AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
+		notices, err = s.Client.ListAdvisories(ctx, party)
+		return err
+	})
+	if errors.Is(err, client.ErrNoAdvisories) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]book.Advisories{}
+	for _, n := range notices {
+		all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed, News: n.News, HasPredecessor: n.HasPredecessor}
+	}
+	return all, nil
+}
+
+// AdvisoriesOf asks for an item's advisories. Those of offered goods are signed by a quorum; others are one node's word.
+func (s *Reader) AdvisoriesOf(ctx context.Context, view *custodyv1.ItemView) (book.Advisories, error) {
+	item := wire.ItemID(view.Item)
+	if !s.Owns(view) && slices.ContainsFunc(view.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }) {
+		lists, err := s.Client.Advisories(ctx, item)
+		return book.Advisories{Counted: lists[item].Advisories}, err
+	}
+	notice, err := s.Client.ItemNotice(ctx, item)
+	return book.Advisories{Counted: notice.Advisories, Unconfirmed: notice.Unconfirmed, HasPredecessor: notice.HasPredecessor}, err
+}
+
+func (s *Reader) Notices(ctx context.Context, item ledger.ItemID, party ledger.PartyID) ([]client.Notice, error) {
+	if item != (ledger.ItemID{}) {
+		notice, err := s.Client.ItemNotice(ctx, item)
+		return []client.Notice{notice}, err
+	}
+	oversees, err := s.Oversees(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !oversees {
+		party = cmp.Or(party, s.Book.Party)
+	}
+	return s.Client.ListAdvisories(ctx, party)
+}

@@ -1,0 +1,242 @@
+package records
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Record is an item as a node has just shown it.
+type Record struct {
+	book.Copy
+	History []client.Entry
+	Parts   []*Record // set in it
+}
+
+// Items returns the item and all that is set in it.
+func (f *Record) Items() []ledger.ItemID {
+	items := []ledger.ItemID{f.ID}
+	for _, part := range f.Parts {
+		items = append(items, part.Items()...)
+	}
+	return items
+}
+
+// Fetch asks for an item, unless its view is given, and for what is set in it.
+func (s *Reader) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (*Record, error) {
+	return s.FetchListed(ctx, id, view, depth, Known{})
+}
+
+// Known is what a sync knows before it fetches items.
+type Known struct {
+	Views    map[ledger.ItemID]*custodyv1.ItemView
+	Unsealed bool // the book has nothing to add to any goods
+}
+
+// FetchListed is like Fetch, but does not ask for what is known.
+func (s *Reader) FetchListed(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed Known) (f *Record, err error) {
+	if view == nil {
+		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
+		if err != nil {
+			return nil, err
+		}
+		view = response.Item
+	}
+	f = &Record{Copy: book.Copy{ID: id, Entry: view.LastIndex, Contested: IsContested(view), View: view}}
+	if f.Goods, f.History, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
+		return nil, err
+	}
+	if !listed.Unsealed {
+		if err := s.unseal(id, f.Goods); err != nil {
+			return nil, err
+		}
+	}
+	for _, child := range view.Matter.GetChildren() {
+		if depth == wire.NestingMax {
+			break
+		}
+		known := listed.Views[wire.ItemID(child)]
+		if wire.ItemID(known.GetWithin()) != id { // it was set in after it was listed
+			known = nil
+		}
+		part, err := s.FetchListed(ctx, wire.ItemID(child), known, depth+1, listed)
+		if wire.RefusedFor(err, contract.ReasonNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		f.Parts, f.Contested = append(f.Parts, part), f.Contested || part.Contested
+	}
+	f.Place = s.placeOf(f)
+	f.describe()
+	return f, nil
+}
+
+// FetchWhole gives, for a set stone, the piece: its line describes the stone too.
+func (s *Reader) FetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*Record, error) {
+	f, err := s.Fetch(ctx, id, view, 0)
+	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < wire.NestingMax; depth++ {
+		piece, pieceErr := s.Fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
+		if wire.RefusedFor(pieceErr, contract.ReasonNotFound) {
+			break
+		}
+		f, err = piece, pieceErr
+	}
+	return f, err
+}
+
+func (s *Reader) placeOf(f *Record) book.Place {
+	v := f.View
+	switch {
+	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || len(v.Within) > 0:
+		return book.Gone
+	case s.Holds(v) && s.Owns(v) && len(v.OpenOffers) == 0 && len(ViewConcerns(f.Copy)) == 0:
+		return book.Shelf
+	case s.Holds(v) || s.Owns(v) || s.LendingTerm(v) != nil:
+		return book.Busy
+	case slices.ContainsFunc(v.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }):
+		return book.Offered
+	}
+	return book.Gone
+}
+
+// describe fills in the words, of a piece from those of its parts.
+func (f *Record) describe() {
+	g := f.Goods
+	var parts, reports []string
+	keywords := []string{words.Of(g.Material), words.Of(g.Nature), g.Description.GetCut()}
+	for _, origin := range g.Origin {
+		for _, code := range origin.Countries {
+			keywords = append(keywords, telling.Country(code))
+		}
+		keywords = append(keywords, origin.Mine, origin.Producer)
+	}
+	for _, id := range g.OutsideIds {
+		if !slices.Contains(reports, NumberText(id)) { // report and inscription are often the same
+			reports = append(reports, NumberText(id))
+		}
+	}
+	for _, part := range f.Parts {
+		parts, keywords = append(parts, part.Stone), append(keywords, part.Keywords)
+		if part.Report != "" {
+			reports = append(reports, part.Report)
+		}
+	}
+	parts = append(parts, lineNames(g, telling.Tag{})...)
+	if telling.IsStone(g.Material) {
+		f.Micrograms = g.Mass.GetMicrograms()
+	}
+	keywords = append(keywords, parts...)
+	f.Stone = withParts(format.Name(g), parts)
+	f.Report = words.OneLine(strings.Join(reports, ", "))
+	f.Keywords = words.OneLine(strings.Join(keywords, " "))
+}
+
+func NumberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issuer, id.Number) }
+
+// FetchEach fetches several items at a time.
+func FetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*Record, error)) ([]*Record, error) {
+	found := make([]*Record, len(ids))
+	askers, ctx := errgroup.WithContext(ctx)
+	step := meter.Begin(ctx, "Reading goods from the ledger", len(ids))
+	defer step.End()
+	var taken atomic.Int64
+	for range min(ParallelRequests, len(ids)) { // a goroutine for each item would grow its stack anew
+		askers.Go(func() (err error) {
+			for err == nil {
+				i := int(taken.Add(1)) - 1
+				if i >= len(ids) {
+					break
+				}
+				found[i], err = fetch(ctx, ids[i])
+				step.Add(1)
+			}
+			return err
+		})
+	}
+	return found, askers.Wait()
+}
+
+func lineNames(g *custodyv1.ItemRegister, tag telling.Tag) (names []string) {
+	tag.Terse = g.Mass.GetMicrograms() == 0 // the piece's own name says so once
+	for _, line := range g.Bill {
+		names = append(names, format.NameIn(line, tag))
+	}
+	return names
+}
+
+func withParts(name string, parts []string) string {
+	return words.OneLine(name + words.After(" with ", words.Some(parts, 3, "and")))
+}
+
+// NameIn returns Stone with the weights of a tag.
+func (f *Record) NameIn(tag telling.Tag) string {
+	var parts []string
+	for _, part := range f.Parts {
+		parts = append(parts, part.NameIn(tag))
+	}
+	return withParts(format.NameIn(f.Goods, tag), append(parts, lineNames(f.Goods, tag)...))
+}
+
+// WithParts returns an item with what is set in it, as far as the book has that.
+func (s *Reader) WithParts(item book.Copy, depth int) *Record {
+	f := &Record{Copy: item}
+	var ids []ledger.ItemID
+	for _, child := range item.View.GetMatter().GetChildren() {
+		ids = append(ids, wire.ItemID(child))
+	}
+	if len(ids) == 0 || depth == wire.NestingMax {
+		return f
+	}
+	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again
+	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(ids, a.ID) - slices.Index(ids, b.ID) })
+	for _, row := range rows {
+		f.Parts = append(f.Parts, s.WithParts(row.Copy, depth+1))
+	}
+	return f
+}
+
+// Unregistered describes goods that the ledger does not have yet.
+func Unregistered(goods *custodyv1.ItemRegister) book.Copy {
+	f := &Record{Copy: book.Copy{Goods: goods}}
+	f.describe()
+	return f.Copy
+}
+
+// ReadableRows reads the rows of items in one batch. It omits those that the book lacks or cannot read.
+func (s *Reader) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row {
+	if len(ids) == 0 {
+		return nil
+	}
+	if rows, err := s.Book.RowsByID(ids); err == nil {
+		return rows
+	}
+	// One damaged row must not hide the others.
+	rows := map[ledger.ItemID]*book.Row{}
+	for _, id := range ids {
+		if one, err := s.Book.Rows(book.WithID(id)); err == nil && len(one) == 1 {
+			rows[id] = one[0]
+		}
+	}
+	return rows
+}
+
+// ParallelRequests is the number of requests to a node that are open at a time.
+const ParallelRequests = 16
+
+var Everywhere = book.In(book.Shelf, book.Busy, book.Offered, book.Gone).Brief()

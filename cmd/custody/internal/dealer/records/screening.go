@@ -1,0 +1,239 @@
+package records
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/deploy/policies"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const listedNamesSetting book.Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
+
+// Screening is all that private concerns depend on, at one state of the book.
+type Screening struct {
+	service   *Reader
+	version   string // of the book and the day
+	Key       string // changes with whatever changes the result of summary.Of or of flag
+	Screens   bool   // there is a rule or a list
+	hasRules  bool
+	asOf      uint64
+	me        rules.Party
+	Suppliers map[ledger.ItemID][]string // the listed ones, by the item bought
+	members   map[ledger.PartyID]string  // the listed ones in the address book
+	screener  func() (*screen.Screener, error)
+}
+
+// UnscreenedKey is the key of a setup without rules and lists.
+func UnscreenedKey() string { return business.Digest(business.ProgramID()) }
+
+func (s *Reader) Screening() (*Screening, error) {
+	serial, err := s.Book.Serial()
+	me := business.OwnRecord(s.Book)
+	version := fmt.Sprint(serial, me.Country, s.Now().UTC().Format(time.DateOnly))
+	if last := s.setup.Load(); err != nil || last != nil && last.version == version {
+		return last, err
+	}
+	chosen, rulesErr := s.Watchlists.Rules()
+	lists, listsErr := s.Book.NotesVersion(book.SanctionsList)
+	decisions, err := s.Book.NotesVersion(book.MatchDecision)
+	if err := cmp.Or(rulesErr, listsErr, err); err != nil {
+		return nil, err
+	}
+	policy, err := chosen.Parse()
+	if err != nil { // screening and receiving report that, and it must not stop a sync
+		policy = screen.NoRules()
+	}
+	setup := &Screening{service: s, version: version, me: me, hasRules: len(policy.Rules) > 0}
+	setup.Screens = setup.hasRules || lists != ""
+	if lists != "" {
+		if err := setup.findListed(lists + decisions); err != nil {
+			return nil, err
+		}
+	}
+	setup.Key = UnscreenedKey()
+	if setup.Screens {
+		var inForce []bool
+		now := uint64(s.Now().UnixMilli())
+		for _, rule := range policy.Rules {
+			inForce = append(inForce, rule.From <= now, rule.Until <= now)
+		}
+		setup.Key = business.Digest(business.ProgramID(), chosen, inForce, lists, decisions, setup.members, me.Country)
+	}
+	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
+		watchlist, err := s.Watchlists.Watchlist()
+		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
+	})
+	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
+	s.setup.Store(setup)
+	return setup, nil
+}
+
+// findListed compares suppliers and the address book with the lists. Indexing those is slow, so the book keeps the result.
+func (p *Screening) findListed(edition string) error {
+	s := p.service
+	suppliers, err := s.Book.SupplierNames()
+	if err != nil {
+		return err
+	}
+	p.members = maps.Clone(s.Names())
+	delete(p.members, s.Book.Party)
+	listed := map[string]bool{}
+	for _, name := range p.members {
+		listed[name] = false
+	}
+	for _, name := range suppliers {
+		listed[name] = false
+	}
+	names := slices.Sorted(maps.Keys(listed))
+	key := business.Digest(business.ProgramID(), edition, names)
+	result, _ := s.Book.Setting(listedNamesSetting)
+	if !strings.HasPrefix(result, key) {
+		watchlist, err := s.Watchlists.Watchlist()
+		if err != nil {
+			return err
+		}
+		result = key
+		for _, name := range names {
+			if slices.ContainsFunc(watchlist.Check(words.OneLine(name)), func(m screen.Match) bool { return m.Verdict == screen.Flagged }) {
+				result += " " + business.Digest(name)
+			}
+		}
+		business.Remember(s.Book, listedNamesSetting, result)
+	}
+	for _, name := range names {
+		listed[name] = strings.Contains(result, business.Digest(name))
+	}
+	maps.DeleteFunc(p.members, func(_ ledger.PartyID, name string) bool { return !listed[name] })
+	if result == key { // nobody is listed
+		return nil
+	}
+	purchases, err := s.Book.Trades(book.Purchases)
+	p.Suppliers = map[ledger.ItemID][]string{}
+	for _, t := range purchases {
+		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
+			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], words.OneLine(name))
+		}
+	}
+	return err
+}
+
+// NeedsEntries reports whether a rule asks what a signed summary does not say.
+func (p *Screening) NeedsEntries(r *proof.Summarized) bool {
+	if !p.Screens {
+		return false
+	}
+	with, err := p.screener() // flag reports the error
+	return err == nil && r.Screen(with, p.asOf).NeedsEntries()
+}
+
+// PartiesOf returns the members that own, hold or have lent goods, as far as a view shows them.
+func PartiesOf(v *custodyv1.ItemView) []ledger.PartyID {
+	parties := []ledger.PartyID{wire.PartyID(v.GetCustody().GetParty())}
+	for _, share := range v.GetTitle().GetShares() {
+		parties = append(parties, wire.PartyID(share.GetOwner().GetParty()))
+	}
+	for _, term := range v.GetTerms() {
+		parties = append(parties, wire.PartyID(term.From))
+	}
+	return slices.Compact(slices.DeleteFunc(parties, func(p ledger.PartyID) bool { return p == ledger.PartyID{} }))
+}
+
+// Flag returns a concern if a rule or a list flags an item, or a stone in it while loose. A business without
+// rules is warned of the countries that late news or answers name and the built-in rules list.
+func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
+	var listed summary.Concerns
+	if !p.hasRules {
+		listed = listedCountries(r.Summary)
+	}
+	if !p.Screens {
+		return listed, nil
+	}
+	with, err := p.screener()
+	if err != nil {
+		return nil, err
+	}
+	var causes []string
+	for _, c := range r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components {
+		for _, reason := range c.Reasons {
+			switch {
+			case reason.OnceStated && reason.Rule != "":
+				causes = words.AppendOnce(causes, reason.Rule+", by an earlier statement")
+			case reason.Verdict != screen.Flagged && !reason.OnceStated:
+			case reason.Match != nil:
+				causes = words.AppendOnce(causes, "the list "+reason.Match.List)
+			case reason.Rule != "" && c.Verdict != screen.Flagged:
+				causes = words.AppendOnce(causes, reason.Rule+" while loose")
+			case reason.Rule != "":
+				causes = words.AppendOnce(causes, reason.Rule)
+			}
+		}
+	}
+	if len(causes) == 0 {
+		return listed, nil
+	}
+	return listed.With(summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(causes, ", ")}), nil
+}
+
+// FlagView is like flag for a node's description.
+func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
+	for open := []*Record{f}; len(open) > 0 && p.Screens; open = append(open[1:], open[0].Parts...) {
+		item, err := p.service.GraphOfView(open[0].Copy, p.me)
+		if err != nil {
+			return nil, err
+		}
+		flags, err := p.Flag(&proof.Summarized{Item: item.ID, Summary: summary.Of(item), Entries: item}, nil)
+		if err != nil {
+			return nil, err
+		}
+		list = list.With(flags...)
+	}
+	return list, nil
+}
+
+// learnedCountries returns those that late news or answers have added to a part. A disputed origin has its own warning.
+func learnedCountries(p summary.Part) []string {
+	countries := p.LateCountries()
+	isAnswer := func(d summary.Document) bool {
+		return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
+	}
+	for _, o := range p.Origins {
+		if !o.Disputed && (o.Recorded != nil || o.Unknown() && slices.ContainsFunc(p.Documents, isAnswer)) {
+			countries = slices.Concat(countries, strings.Fields(o.Countries), o.AlsoNamed().Countries)
+		}
+	}
+	return countries
+}
+
+// listedCountries returns a concern for each part with a learned country that the built-in rules list.
+func listedCountries(s *summary.Summary) (list summary.Concerns) {
+	for i, part := range s.Parts {
+		late := learnedCountries(part)
+		if len(late) == 0 {
+			continue
+		}
+		listed := slices.DeleteFunc(policies.Listed(part), func(country string) bool { return !slices.Contains(late, country) })
+		c := summary.Concern{Code: summary.CountryListed, Found: summary.Finding{Countries: listed}}
+		if len(s.Parts) > 1 {
+			c.Part, c.Material = i+1, summary.MaterialOf(part.Matter)
+		}
+		if len(listed) > 0 {
+			list = append(list, c)
+		}
+	}
+	return summary.List(list...)
+}

@@ -1,0 +1,275 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/verify/proof"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/provenance"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// Summary is an item's summary as the book has it.
+type Summary struct {
+	// Summary has no private concern but unconfirmed advisories. Unless Current, it has summary.NotChecked.
+	*summary.Summary
+	// Places says what each of Parts is.
+	Places []PartPlace `json:"places"`
+	// Basis is empty if the summary is made from the node's description.
+	Basis  proof.Basis `json:"basis,omitzero"`
+	Digest string      `json:"digest,omitzero"` // of the signed summary
+	// At is when the record was read; zero if the summary is made from the node's description.
+	At time.Time `json:"-"`
+	// Current is false if the record was never read, or has changed since.
+	Current bool `json:"-"`
+}
+
+// PartPlace identifies a part: an item, or a line of its bill.
+type PartPlace struct {
+	Item ledger.ItemID `json:"item"`
+	Line uint32        `json:"line,omitzero"` // from 1
+}
+
+// Summaries returns the summaries of those items that the book has. It asks no node.
+func (s *Reader) Summaries(items ...ledger.ItemID) (map[ledger.ItemID]*Summary, error) {
+	rows, err := s.Book.Rows(book.WithID(items...))
+	if err != nil {
+		return nil, err
+	}
+	return s.SummariesOf(rows)
+}
+
+// SummariesOf is like Summaries for rows that are not brief.
+func (s *Reader) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*Summary, error) {
+	all := make(map[ledger.ItemID]*Summary, len(rows))
+	var stored []ledger.ItemID
+	for _, row := range rows {
+		if row.Cached.At != 0 {
+			stored = append(stored, row.ID)
+		}
+	}
+	err := s.Book.Summaries(stored, func(item ledger.ItemID, body []byte) error {
+		all[item] = &Summary{Summary: &summary.Summary{}}
+		return json.Unmarshal(body, all[item])
+	})
+	if err != nil {
+		return nil, err
+	}
+	me, hasVersion1 := business.OwnRecord(s.Book), LateNewsOf(s.Book).Version == signed.Version
+	for _, row := range rows {
+		found := all[row.ID]
+		if found != nil {
+			found.At = time.UnixMilli(row.Cached.At)
+		} else if found, err = s.SummarizeView(s.WithParts(row.Copy, 0), me); err != nil {
+			return nil, err
+		} else {
+			found.LateNews = s.IsPlain(row) && !hasVersion1 // it has no earlier owner or record
+		}
+		found.Current = s.IsCurrent(row)
+		found.Concerns = s.ConcernsOf(row).Filter(func(c summary.Concern) bool { return !IsFlag(c) }).With(found.Concerns...)
+		all[row.ID] = found
+	}
+	return all, nil
+}
+
+// ConcernsOf joins the cached concerns of a row with the node's later news. The row may be brief.
+func (s *Reader) ConcernsOf(row *book.Row) summary.Concerns {
+	if row.View == nil && row.Cached.Concerns == nil {
+		return nil
+	}
+	news := ViewConcerns(row.Copy).With(summary.OfNews(row.Advisories.News)...)
+	if s.IsCurrent(row) {
+		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
+	}
+	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
+	list := summary.List(row.Cached.Concerns.Adverse().Filter(IsChecked)...).With(advised...).With(news...)
+	return list.With(summary.Concern{Code: summary.NotChecked, Ground: summary.NoRecord, At: uint64(row.Cached.At)})
+}
+
+// IsChecked reports whether a concern is a finding, as opposed to a check that was not made.
+func IsChecked(c summary.Concern) bool { return c.Code != summary.NotChecked }
+
+// IsFlag reports whether a concern comes from the business's own rules or lists, or from the built-in ones.
+func IsFlag(c summary.Concern) bool {
+	return c.Code == summary.ScreeningFlagged || c.Code == summary.CountryListed
+}
+
+// ViewConcerns returns the concerns in the node's view of an item and its parts.
+func ViewConcerns(c book.Copy) summary.Concerns {
+	list := summary.OfView(c.View)
+	if slices.ContainsFunc(c.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetGoodsLeft) { // no signed summary tells of offers
+		list = list.With(summary.Concern{Code: summary.InTransit})
+	}
+	if c.Contested {
+		return list.With(summary.OfView(&custodyv1.ItemView{Contested: true})...)
+	}
+	return list
+}
+
+// IsCurrent reports whether a row needs no new summary.
+func (s *Reader) IsCurrent(row *book.Row) bool {
+	return row.Cached.At != 0 && row.Cached.Stale == 0 && !s.HasLeft(row.Copy) || row.View == nil || s.IsPlain(row)
+}
+
+// HasLeft reports whether syncs have stopped following the summary of goods.
+func (s *Reader) HasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.IsCustomers(c.View) }
+
+// IsPlain reports whether the business's own registration is all that the ledger has on an item.
+func (s *Reader) IsPlain(row *book.Row) bool {
+	v := row.View
+	return row.Place == book.Shelf && v.Registration != nil && v.LastIndex == v.RegisteredIndex &&
+		len(v.GetTitle().GetShares()) == 1 && len(row.Advisories.Counted) == 0 && !row.Advisories.HasPredecessor &&
+		wire.PartyID(v.RegisteredBy) == s.Book.Party
+}
+
+// PlaceSummary says what each part of a summary is. The result is not Current if the views have other parts.
+func PlaceSummary(r *proof.Summarized, whole *Record, last book.Cached) *Summary {
+	found := &Summary{Summary: new(*r.Summary), Basis: r.Basis(), Places: whole.Places()}
+	if r.Signed == nil {
+		found.Places = PlacesInEntries(r.Entries)
+		// No bundle has these, so their absence does not end them.
+		found.Concerns = found.Concerns.With(last.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.LotAmended })...)
+	}
+	found.Current = slices.EqualFunc(found.Places, found.Parts, func(at PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
+	return found
+}
+
+// PlacesInEntries says what each part of an item in a verified graph is.
+func PlacesInEntries(item *provenance.Item) (places []PartPlace) {
+	for _, part := range item.Parts() {
+		places = append(places, PartPlace{part.Item.ID, uint32(part.Line)})
+	}
+	return places
+}
+
+// Places says what each part is, in the order of provenance.Item.Parts.
+func (f *Record) Places() (places []PartPlace) {
+	m := f.View.GetMatter()
+	for i := range m.GetBill() {
+		places = append(places, PartPlace{f.ID, uint32(i + 1)})
+	}
+	if m.GetForm() != custodyv1.Form_FORM_PIECE || m.BillIncomplete {
+		places = append(places, PartPlace{Item: f.ID})
+	}
+	for _, child := range m.GetChildren() {
+		id := wire.ItemID(child)
+		if at := slices.IndexFunc(f.Parts, func(part *Record) bool { return part.ID == id }); at >= 0 {
+			places = append(places, f.Parts[at].Places()...)
+		} else {
+			places = append(places, PartPlace{Item: id})
+		}
+	}
+	return places
+}
+
+// SummarizeView summarizes goods by a node's description. For a plain item the result equals that of its record.
+// For others it lacks documents, owners and concerns.
+func (s *Reader) SummarizeView(f *Record, me rules.Party) (*Summary, error) {
+	item, err := s.GraphOfView(f.Copy, me)
+	if err != nil {
+		return nil, err
+	}
+	found := &Summary{Summary: summary.Of(item), Places: PlacesInEntries(item)}
+	plain := s.IsPlain(&book.Row{Copy: f.Copy})
+	found.Current = plain && me.Country != ""
+	for i := range found.Parts {
+		found.Places[i].Item = f.ID
+		if !found.Current {
+			found.Parts[i].Chains = nil
+		}
+	}
+	if !plain {
+		found.Concerns = nil
+	}
+	for _, part := range f.Parts {
+		inner, err := s.SummarizeView(part, me)
+		if err != nil {
+			return nil, err
+		}
+		found.Parts = append(found.Parts, inner.Parts...)
+		found.Places = append(found.Places, inner.Places...)
+	}
+	return found, nil
+}
+
+// GraphOfView returns an item, without what is set in it, as if it had just been registered as it is now.
+func (s *Reader) GraphOfView(c book.Copy, me rules.Party) (*provenance.Item, error) {
+	v := c.View
+	body := v.Registration
+	if body == nil || v.LastIndex != v.RegisteredIndex {
+		body = proto.CloneOf(c.Goods)
+		body.ProcessedIn = cmp.Or(body.ProcessedIn, v.Registration.GetProcessedIn())
+		body.CustomsOrigin = cmp.Or(body.CustomsOrigin, v.Registration.GetCustomsOrigin())
+		body.ExportedFrom = cmp.Or(body.ExportedFrom, v.Registration.GetExportedFrom())
+		body.HsCode = cmp.Or(body.HsCode, v.Registration.GetHsCode(), v.Output.GetHsCode())
+	}
+	owner := wire.PartyID(v.GetTitle().GetManagingOwner().GetParty())
+	event := &ledger.Event{Party: owner, OccurredAt: v.RegisteredAtMs, Body: body}
+	copy(event.ID[:], v.CreatedBy)
+	id := event.Outputs()[0]
+	b := provenance.NewBuilder(s.Book.Ledger, &ledger.Genesis{Name: s.Client.Genesis().Name})
+	err := b.Apply(provenance.Applied{Event: event, Index: v.RegisteredIndex, RecordedAt: v.RegisteredAtMs, Changes: rules.Changes{
+		Parties: []rules.Party{me},
+		Items:   []rules.Item{{ID: id, Status: rules.Live, Custody: rules.Inside(owner), Title: rules.Sole(rules.Inside(owner))}},
+		Matters: []rules.Matter{rules.Registered(id, body)},
+	}})
+	if err != nil {
+		return nil, err
+	}
+	g, err := b.Graph(provenance.Reading{Whole: true})
+	if err != nil {
+		return nil, err
+	}
+	return g.Item(id), nil
+}
+
+// String returns the subject of the part's notes in the book.
+func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
+
+// Summarize summarizes a node's description of an item. With fillGaps, it reads the verified summary
+// instead, if that may say more about their origin.
+func (s *Reader) Summarize(ctx context.Context, item *Record, fillGaps bool) (*Summary, error) {
+	found, err := s.SummarizeView(item, business.OwnRecord(s.Book))
+	if err != nil || !fillGaps || !slices.ContainsFunc(found.Parts, summary.Part.HasGap) {
+		return found, err
+	}
+	if s.IsPlain(&book.Row{Copy: item.Copy}) {
+		return found, nil
+	}
+	_, err = s.ReadPromptly(ctx, SummaryQuery{Goods: []book.Copy{item.Copy}, Found: func(r *proof.Summarized) error {
+		if verified := PlaceSummary(r, item, book.Cached{}); verified.Current {
+			found = verified
+		}
+		return nil
+	}})
+	return found, err
+}
+
+// ParsePartPlace is the reverse of PartPlace.String.
+func ParsePartPlace(subject string) (PartPlace, error) {
+	id, lineText, _ := strings.Cut(subject, " ")
+	item, err := ledger.ParseItemID(id)
+	if err != nil {
+		return PartPlace{}, err
+	}
+	line, err := strconv.ParseUint(lineText, 10, 32)
+	return PartPlace{item, uint32(line)}, err
+}
+
+// GetsRecord reports whether the business owns or holds goods, is offered them, or has sold them to a customer.
+func (s *Reader) GetsRecord(c book.Copy) bool { return !s.HasLeft(c) }

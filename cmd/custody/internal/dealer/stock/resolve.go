@@ -1,0 +1,174 @@
+package stock
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// ResolveItem finds the item that a person means: by its id, tag, share link, stock number, report number, name,
+// or the start of its id. Goods in a preferred state come first, then those that the shop has;
+// beyond that it never chooses between two. Call Sync first.
+func (s *Service) ResolveItem(ctx context.Context, text string, prefer ...State) (ledger.ItemID, error) {
+	id, idErr := ledger.ParseItemID(words.Unspaced(text))
+	if idErr == nil {
+		return id, nil
+	}
+	if text = strings.TrimSpace(text); text == "" {
+		return id, errors.New("no item is named; give its stock number or report number")
+	}
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, s.byNumber, s.byPrefix, s.bySpelling, s.byReference} {
+		if rows, err := find(text); err != nil {
+			return id, err
+		} else if len(rows) > 0 {
+			return s.only(text, rows, prefer)
+		}
+	}
+	if _, scanned := scannedPrefix(s.Book, text); scanned {
+		return id, fault.New(business.UnknownItem, "", "%w: this tag or label is of none of your goods", business.ErrUnknown)
+	}
+	if business.DamagedID(text) {
+		return id, fault.New(business.MistypedItem, "", "%w", idErr)
+	}
+	return s.onLedger(ctx, text)
+}
+
+func (s *Service) byNumber(text string) ([]*book.Row, error) {
+	number, onlyStock := strings.CutPrefix(text, "stock:")
+	rows, err := s.Book.Rows(book.WithStock(number))
+	lab, report, _ := parse.Report(text)
+	if err != nil || onlyStock || report == "" {
+		return rows, err
+	}
+	more, err := s.Book.Rows(book.WithReport(words.Join(" ", lab, report)))
+	for _, row := range more {
+		if !strings.EqualFold(row.Stock, number) && len(row.View.Matter.GetChildren()) == 0 { // the stone's number is not the ring's
+			rows = append(rows, row)
+		}
+	}
+	return rows, err
+}
+
+// byReference finds a stock number that another computer registered, or one that was lost.
+func (s *Service) byReference(text string) ([]*book.Row, error) {
+	if s.Secret == nil || s.Secret() == nil {
+		return nil, nil
+	}
+	text = strings.TrimPrefix(text, "stock:")
+	rows, err := s.Book.Rows(book.WithReference(client.StockReference(s.Secret(), text)))
+	rows = slices.DeleteFunc(rows, func(row *book.Row) bool { return row.Stock != "" || !s.IsMe(row.View.RegisteredBy) })
+	if len(rows) == 1 {
+		_ = s.SetLabel(rows[0].ID, business.Label{Stock: text}) // if not, it is found this way again
+	}
+	return rows, err
+}
+
+func (s *Service) byPrefix(text string) ([]*book.Row, error) {
+	prefix := business.IDPrefix(text)
+	count, err := s.Book.Count()
+	if err != nil || prefix == "" || len(prefix) >= business.NearlyID || len(prefix) < business.ShortDigits && count > business.SmallBook {
+		return nil, err
+	}
+	return s.Book.Rows(book.WithPrefix(prefix))
+}
+
+func (s *Service) bySpelling(text string) ([]*book.Row, error) {
+	wanted := business.Fold(text)
+	rows, err := s.Book.Rows(records.Everywhere)
+	return slices.DeleteFunc(rows, func(row *book.Row) bool {
+		return wanted == " " || business.Fold(row.Stock) != wanted && business.Fold(row.Name) != wanted && (row.Micrograms == 0 || business.Fold(row.Report) != wanted)
+	}), err
+}
+
+func (s *Service) only(text string, rows []*book.Row, prefer []State) (ledger.ItemID, error) {
+	n := s.Builder()
+	for _, isOver := range []func(*book.Row) bool{
+		func(row *book.Row) bool { return row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID },
+		func(row *book.Row) bool { return !slices.Contains(prefer, n.Item(row).State) },
+		func(row *book.Row) bool { return row.Place == book.Gone },
+	} {
+		if rest := slices.DeleteFunc(slices.Clone(rows), isOver); len(rest) > 0 {
+			rows = rest
+		}
+	}
+	if len(rows) == 1 {
+		return rows[0].ID, nil
+	}
+	if business.AreDeliveries(s.Book, rows[0].ID, rows[1].ID) {
+		return ledger.ItemID{}, whichDelivery(s, text, rows)
+	}
+	var choices []string
+	for _, row := range rows {
+		choices = append(choices,
+			fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", ", words.OneLine(row.Stock), row.Stone, n.Item(row).Status)))
+	}
+	return ledger.ItemID{}, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(rows), words.Some(choices, 5, "or"))
+}
+
+func whichDelivery(s *Service, text string, rows []*book.Row) error {
+	var choices []string
+	for _, row := range rows {
+		supplier, _ := s.lineage.SupplierOf(row.ID) // the id is enough to choose by
+		choices = append(choices, fmt.Sprintf("%s (%s)", s.ShortID(row.ID), words.Join(", from ", row.Stone, supplier)))
+	}
+	return fault.New(business.SeveralDeliveries, "", "%.60q has %d deliveries; scan a tag, or name one of them: %s",
+		text, len(rows), words.Some(choices, 5, "or"))
+}
+
+// onLedger asks for a report number that the book does not have; an association's people see such items.
+func (s *Service) onLedger(ctx context.Context, text string) (none ledger.ItemID, err error) {
+	var ids []string
+	for _, number := range records.ReportNumbers(text) {
+		for view, err := range s.Client.ListItems(ctx, client.ItemQuery{OutsideID: number}, client.Linearizable) {
+			if err != nil {
+				return none, err
+			}
+			ids = append(ids, wire.ItemID(view.Item).String())
+		}
+	}
+	switch {
+	case len(ids) == 1:
+		return ledger.ParseItemID(ids[0])
+	case len(ids) > 1:
+		return none, fmt.Errorf("%.60q fits %d items; name one of them: %s", text, len(ids), words.Some(ids, 5, "or"))
+	}
+	claims, err := s.records.Claims(ctx, text)
+	if err != nil {
+		return none, err
+	}
+	if len(claims) > 0 {
+		return none, fmt.Errorf("%w among your goods; check the number. %s", business.ErrUnknown, claims[0].Text)
+	}
+	rows, err := s.Book.Rows(records.Everywhere)
+	var numbers []string
+	for _, row := range rows {
+		numbers = append(numbers, words.OneLine(row.Stock))
+	}
+	return none, cmp.Or[error](err, fault.New(business.UnknownItem, "", "%w: you have no item %.60q%s", business.ErrUnknown, text, words.Suggest(text, numbers)))
+}
+
+// Target is the item that a request is about.
+type Target struct {
+	Item ledger.ItemID
+	// Offer is the one to answer, so that new terms are not accepted unseen; zero for the open one.
+	Offer ledger.EventID
+	// From made the offer; zero for whom the ledger names.
+	From ledger.PartyID
+	// Prev is the last event on the item that the caller knows of; zero for the latest. With it,
+	// a request can be prepared at a node that shows nothing.
+	Prev ledger.EventID
+}

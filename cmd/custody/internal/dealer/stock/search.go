@@ -1,0 +1,66 @@
+package stock
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// newSearch returns nil for no text. Its terms are as fold writes them.
+func newSearch(text string, inTrades bool) *book.Search {
+	if strings.TrimSpace(text) == "" {
+		return nil
+	}
+	s := &book.Search{ID: business.IDPrefix(text), Trades: inTrades}
+	for _, word := range strings.Fields(text) {
+		// A word may go on, but a colour such as F must not find "fancy".
+		term := business.Fold(word)
+		if len(term) > len(" f ") {
+			term = strings.TrimSuffix(term, " ")
+		}
+		if term != " " {
+			s.Terms = append(s.Terms, term)
+		}
+	}
+	return s
+}
+
+func textOf(l *Item) string {
+	texts := []string{l.Stock, l.Name, l.Stone, l.Report, l.Keywords, l.Price.String(), l.Customer, l.Standing()}
+	var details map[string]string
+	if len(l.Details) > len("{}") && json.Unmarshal([]byte(l.Details), &details) == nil {
+		texts = append(texts, slices.Sorted(maps.Values(details))...)
+	}
+	for word := range strings.FieldsSeq(business.Fold(l.Name)) {
+		texts = append(texts, otherNames[word])
+	}
+	if l.Goods != nil {
+		goods := CorrectedGoods(&l.Row)
+		texts = append(texts, otherAlloyName(goods))
+		for _, line := range goods.Bill {
+			texts = append(texts, words.Of(line.Nature), otherAlloyName(line))
+		}
+	}
+	return business.Fold(texts...)
+}
+
+// otherNames has what people search for in place of an alloy's name or a tag's abbreviation.
+var otherNames = map[string]string{
+	"silver 925": "sterling", "pend": "pendant", "pndt": "pendant", "brac": "bracelet", "brclt": "bracelet", "neck": "necklace",
+	"nklc": "necklace", "chn": "chain", "ear": "earrings", "earr": "earrings", "rng": "ring", "bnd": "band", "sol": "solitaire",
+	"wed": "wedding", "eng": "engagement",
+}
+
+func otherAlloyName(g telling.Described) string {
+	if m := telling.MatterOf(g); m.Material == custodyv1.Material_MATERIAL_METAL {
+		return otherNames[telling.AlloyName(m)]
+	}
+	return ""
+}

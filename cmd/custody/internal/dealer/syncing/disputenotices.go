@@ -1,0 +1,163 @@
+package syncing
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const disputeKind book.Kind = "dispute" // by event: JSON, its ground and outcome
+
+// rulingShown is for how long the inbox shows how a dispute ended.
+const rulingShown = 30 * 24 * time.Hour
+
+// disputeNote is a dispute that the business opened, or one about its goods that has ended.
+type disputeNote struct {
+	Item    ledger.ItemID           `json:"item"`
+	Ground  custodyv1.DisputeGround `json:"ground"`
+	By      ledger.PartyID          `json:"by"`
+	Outcome custodyv1.RulingOutcome `json:"outcome,omitzero"` // zero while it is open
+	RuledAt uint64                  `json:"ruled_at_ms,omitzero"`
+	// Ruling and Disputed are event ids, where the item's history shows them.
+	Ruling   []byte `json:"ruling,omitzero"`
+	Disputed []byte `json:"disputed,omitzero"`
+}
+
+// appeals reports whether d disputes the ruling that upheld an earlier dispute.
+func (d disputeNote) appeals(earlier disputeNote) bool {
+	return earlier.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD && len(d.Disputed) > 0 && bytes.Equal(d.Disputed, earlier.Ruling)
+}
+
+// replaces reports whether the end of d makes the notice of an earlier dispute about the same item stale.
+func (d disputeNote) replaces(earlier disputeNote) bool {
+	if d.Item != earlier.Item || d.Outcome == 0 {
+		return false
+	}
+	if d.appeals(earlier) {
+		return d.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
+	}
+	return d.By == earlier.By && d.Ground == earlier.Ground && d.RuledAt > earlier.RuledAt
+}
+
+// keepRulings notes the ended disputes in an item's history, except those from before the business received it.
+func (u *update) keepRulings(t *book.Tx, f *records.Record) {
+	if f.Place == book.Offered {
+		return
+	}
+	opened, ended := map[string]disputeNote{}, map[ledger.EventID]disputeNote{}
+	for _, entry := range f.History {
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Dispute:
+			opened[string(entry.Event.ID[:])] = disputeNote{Item: f.ID, Ground: body.Ground, By: entry.Event.Party, Disputed: body.Event}
+		case *custodyv1.Ruling:
+			if d, ok := opened[string(body.Dispute)]; ok {
+				d.Outcome, d.RuledAt, d.Ruling = body.Outcome, entry.RecordedAt, entry.Event.ID[:]
+				ended[ledger.EventID(body.Dispute)] = d
+			}
+		case *custodyv1.Accept:
+			if entry.Event.Party == u.Book.Party {
+				maps.DeleteFunc(ended, func(_ ledger.EventID, d disputeNote) bool { return d.By != u.Book.Party })
+			}
+		}
+	}
+	for id, d := range ended {
+		t.SetNote(disputeKind, id.String(), book.JSONText(d))
+	}
+}
+
+func disputeNotes(b *book.Book) (map[ledger.EventID]disputeNote, error) {
+	texts, err := b.Notes(disputeKind)
+	all := map[ledger.EventID]disputeNote{}
+	for subject, text := range texts {
+		var d disputeNote
+		if id, err := ledger.ParseEventID(subject); err == nil && json.Unmarshal([]byte(text), &d) == nil {
+			all[id] = d
+		}
+	}
+	return all, err
+}
+
+// syncDisputes asks how the open disputes of the business have ended. A former owner's history of the item stops
+// before the ruling.
+func (s *Syncer) syncDisputes(ctx context.Context) error {
+	all, err := disputeNotes(s.Book)
+	for id, d := range all {
+		if d.Outcome != 0 {
+			continue
+		}
+		end, recorded, err := s.Client.DisputeEnd(ctx, id)
+		if err != nil {
+			return err
+		}
+		if end == nil && recorded {
+			continue
+		}
+		text := "" // a recovery lost the dispute
+		if end != nil {
+			d.Outcome, d.RuledAt = end.Outcome, end.RecordedAtMs
+			text = book.JSONText(d)
+		}
+		if err := s.Book.Derive(func(t *book.Tx) error {
+			t.SetNote(disputeKind, id.String(), text)
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// RulingNotices returns a sentence for each dispute that ended lately, and that the business opened or that was about
+// its goods. It names no other business, and asks no node.
+func (s *Syncer) RulingNotices() (notices []string, err error) {
+	notes, err := disputeNotes(s.Book)
+	all := slices.Collect(maps.Values(notes))
+	for _, d := range all {
+		at := time.UnixMilli(int64(d.RuledAt))
+		if d.Outcome == 0 || s.Now().Sub(at) > rulingShown || slices.ContainsFunc(all, func(later disputeNote) bool { return later.replaces(d) }) {
+			continue
+		}
+		own, whose, appeal := d.By == s.Book.Party, "a", "an appeal"
+		if own {
+			whose, appeal = "your", "your appeal"
+		}
+		dispute := fmt.Sprintf("%s dispute about the %s of %s", whose, telling.Ground(d.Ground), s.ItemName(d.Item))
+		switch d.Outcome {
+		case custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD:
+			if slices.ContainsFunc(all, d.appeals) {
+				notices = append(notices, fmt.Sprintf("Associations upheld %s about %s on %s. The earlier ruling no longer counts against it.",
+					appeal, s.ItemName(d.Item), telling.Day(d.RuledAt)))
+				continue
+			}
+			notices = append(notices, fmt.Sprintf("Associations upheld %s on %s. The ruling itself moves neither goods nor title; ask your association what follows.",
+				dispute, telling.Day(d.RuledAt)))
+		case custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED:
+			notices = append(notices, fmt.Sprintf("Associations dismissed %s on %s.", dispute, telling.Day(d.RuledAt)))
+		case custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED:
+			if !own {
+				notices = append(notices, fmt.Sprintf("%s was settled on %s.", telling.Capital(dispute), telling.Day(d.RuledAt)))
+			}
+		}
+	}
+	slices.Sort(notices)
+	return slices.Compact(notices), err
+}
+
+// NoteOwnDispute has later syncs ask for the outcome of a dispute that the business has opened. It ignores other events.
+func NoteOwnDispute(tx *book.Tx, event *ledger.Event) {
+	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
+		note := disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}
+		tx.SetNote(disputeKind, event.ID.String(), book.JSONText(note))
+	}
+}

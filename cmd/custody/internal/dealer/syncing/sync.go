@@ -1,0 +1,358 @@
+package syncing
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/lineage"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+const (
+	// Beyond so many changed items, listing all is quicker than asking for each.
+	changedMax = 500
+	// Listing one item costs a node about as much as looking at so many entries.
+	entriesPerItem = 5
+	// So many entries that change nothing are not worth a write to the disk.
+	unsavedMax = 200
+	syncBatch  = 4_096
+)
+
+// SyncSummaries is UpdateSummaries for all goods. A full disk is no error: their summaries then stay marked as stale.
+func (s *Syncer) SyncSummaries(ctx context.Context) error {
+	if err := s.UpdateSummaries(ctx); !book.IsFull(err) {
+		return err
+	}
+	return nil
+}
+
+// Changes says what a sync has found.
+type Changes struct {
+	// Items are the goods whose copy was read again, in no particular order.
+	Items []ledger.ItemID
+}
+
+// CopyLedger brings the book's copy of the ledger up to date, and returns what changed. It only reads from the
+// ledger: it signs, sends and mails nothing. If nothing has changed, it makes three calls to a node.
+func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+
+	// 1. Check that the ledger still has all that the book has seen. If it does not, everything is read again.
+	if err := s.LossCheck.findLosses(ctx); err != nil {
+		return Changes{}, err
+	}
+	if err := s.describeTotalWeights(); err != nil && !book.IsFull(err) {
+		return Changes{}, err
+	}
+
+	// 2. Ask which items have changed since the last sync.
+	saved, err := s.Book.Synced()
+	if err != nil {
+		return Changes{}, err
+	}
+	from := max(saved, s.Synced())
+	if saved <= 1 { // nothing is copied yet, or step 1 has discarded the copy
+		from = 0
+	}
+	u := &update{Syncer: s, stale: map[ledger.ItemID]*custodyv1.ItemView{}}
+	u.recovered = from == 0 && s.WasRestored()
+	listedAll, err := u.findStale(ctx, from)
+	if err != nil {
+		return Changes{}, err
+	}
+
+	// 3. Ask for the news that changes no item: advisories, the ends of disputes, and earlier owners' late reports.
+	mayHaveGrown := listedAll || u.size != from
+	if err := s.syncAdvisories(ctx, mayHaveGrown); err != nil {
+		return Changes{}, err
+	}
+	if mayHaveGrown {
+		if err := s.syncDisputes(ctx); err != nil {
+			return Changes{}, err
+		}
+	}
+	u.findLateNews(ctx)
+
+	// 4. Fetch and store the changed items. A few entries of other businesses are not worth a write to the disk, so
+	// the position after them is kept only in memory.
+	hasNews := len(u.stale) > 0 || u.hasLateNews()
+	if hasNews || listedAll || u.size > saved+unsavedMax {
+		if err := u.save(ctx, saved); err != nil {
+			return Changes{}, err
+		}
+	}
+	s.SetSynced(u.covered())
+	if u.late != nil {
+		s.followed.Store(u.late.Size)
+	}
+	changes := Changes{Items: slices.Collect(maps.Keys(u.stale))}
+
+	// 5. Step 1 remembered the ledger's tree head, and the next sync notices only the loss of entries below that head.
+	// If step 4 has copied a newer entry, remember a head that covers it.
+	if !u.beyondMark {
+		return changes, nil
+	}
+	if err := s.LossCheck.findLosses(ctx); err != nil {
+		return changes, err
+	}
+	return changes, s.LossCheck.storeMark(s.LossCheck.marks.latest)
+}
+
+// update is one run of Sync.
+type update struct {
+	*Syncer
+	recovered  bool                                  // all is read again, on a ledger that has had a recovery
+	screens    bool                                  // even plain goods must be looked at
+	unsealed   bool                                  // see listed
+	sold       bool                                  // a history has a sale to a member
+	size       uint64                                // of the ledger before any item was asked for
+	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
+	copied     map[uint64]bool                       // the entries that the present transaction has seen
+	kept       []ledger.ItemID                       // the items that it has stored
+	open       []ledger.EventID                      // their open offers
+	late       *client.ChangedSummaries              // nil if no node has told
+	beyondMark bool                                  // an item has an entry that is newer than the mark
+}
+
+// covered returns the size from which the next sync goes on. A loss beyond the mark would not be noticed.
+func (u *update) covered() uint64 { return min(u.size, u.LossCheck.marks.latest.Size) }
+
+// findStale fills u.stale with the items that have changed since the ledger had a size. It reports whether it had to
+// list all goods of the business for that.
+func (u *update) findStale(ctx context.Context, from uint64) (listedAll bool, _ error) {
+	complete, err := u.findChanges(ctx, from)
+	switch {
+	case err != nil:
+		return false, err
+	case !complete:
+		return true, u.listAll(ctx)
+	case u.size != from:
+		return false, u.findUnannounced(ctx)
+	}
+	return false, nil
+}
+
+// findChanges asks what happened since an entry. It gives up where listing is quicker, and at
+// a node of an earlier version.
+func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, err error) {
+	for next := from; next > 0 && len(u.stale) <= changedMax; {
+		changes, err := u.Client.ListChanged(ctx, u.Book.Party, next)
+		if wire.RefusedFor(err, contract.ReasonMethodClosed) {
+			break
+		}
+		if err != nil {
+			return false, err
+		}
+		for _, id := range changes.Items {
+			u.stale[id] = nil
+		}
+		if u.size, next = changes.Size, changes.Next; next >= u.size {
+			return true, nil
+		}
+		if count, err := u.Book.Count(); err != nil || u.size-next > entriesPerItem*(count+changedMax) {
+			return false, err
+		}
+	}
+	return false, nil
+}
+
+// findUnannounced looks at what entries that the party may not see can end: offers to it, and
+// others' claims to its numbers.
+func (u *update) findUnannounced(ctx context.Context) error {
+	contested, err := u.Book.Rows(book.Contested())
+	if err != nil {
+		return err
+	}
+	for _, row := range contested {
+		u.stale[row.ID] = nil
+	}
+	offered, err := u.Book.Rows(book.In(book.Offered))
+	if len(offered) == 0 || err != nil {
+		return err
+	}
+	return u.compare(ctx, offered, client.ItemQuery{OfferedTo: &u.Book.Party})
+}
+
+func (u *update) listAll(ctx context.Context) error {
+	u.size = u.LossCheck.marks.latest.Size
+	known, err := u.Book.Rows(records.Everywhere)
+	if err != nil {
+		return err
+	}
+	me := &u.Book.Party
+	return u.compare(ctx, known, []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me, OmitOwned: true}}...)
+}
+
+// compare marks what the lists have otherwise than the book, and what they lack.
+func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...client.ItemQuery) error {
+	known, listed := map[ledger.ItemID]*book.Row{}, map[ledger.ItemID]bool{}
+	for _, row := range rows {
+		known[row.ID] = row
+	}
+	for _, query := range queries {
+		for view, err := range u.Client.ListItems(ctx, query, client.Linearizable) {
+			if wire.RefusedFor(err, ledger.UnknownField) { // a node of an earlier version lacks this list
+				break
+			}
+			if err != nil {
+				return err
+			}
+			id := wire.ItemID(view.Item)
+			listed[id] = true
+			// A stone in a piece can become contested while the piece's view stays the same.
+			row := known[id]
+			if row == nil || row.Entry != view.LastIndex || row.Contested || records.IsContested(view) || row.Place != book.Gone && len(view.Matter.GetChildren()) > 0 {
+				u.stale[id] = view
+			}
+		}
+	}
+	for _, row := range rows {
+		if !listed[row.ID] && (row.Place != book.Gone || row.Entry == 0) {
+			u.stale[row.ID] = nil
+		}
+	}
+	return nil
+}
+
+func (u *update) save(ctx context.Context, since uint64) error {
+	under, _ := u.Book.Setting(book.SummarizedUnder)
+	if count, _ := u.Book.Count(); count == 0 && under == "" {
+		under = records.UnscreenedKey()
+		business.Remember(u.Book, book.SummarizedUnder, under)
+	}
+	u.screens, u.unsealed = under != records.UnscreenedKey(), !records.HasSealed(u.Book)
+	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
+	ids = slices.DeleteFunc(ids, u.comesWithPiece)
+	for {
+		batch := ids[:min(len(ids), syncBatch)]
+		ids = ids[len(batch):]
+		found, err := records.FetchEach(ctx, batch, u.fetchStale)
+		if err != nil {
+			return err
+		}
+		err = u.Book.UpdateCopy(func(t *book.Tx) error {
+			u.copied, u.kept, u.open = map[uint64]bool{}, nil, nil
+			for _, f := range found {
+				u.keep(t, f)
+			}
+			t.NoteMissedOffers(u.kept, u.open, u.size, u.Now())
+			inheritSummaries(t, found, since)
+			if u.sold {
+				t.FillPrices()
+			}
+			t.SetMark(u.LossCheck.marks.latest)
+			if len(ids) == 0 {
+				t.SetSynced(u.covered())
+				u.keepLateNews(t)
+			}
+			return nil
+		})
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+	}
+}
+
+// comesWithPiece reports whether an item is fetched anyway, as a part of a stale piece.
+func (u *update) comesWithPiece(id ledger.ItemID) bool {
+	piece := u.stale[wire.ItemID(u.stale[id].GetWithin())]
+	return len(piece.GetWithin()) == 0 &&
+		slices.ContainsFunc(piece.GetMatter().GetChildren(), func(child []byte) bool { return bytes.Equal(child, id[:]) })
+}
+
+func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (f *records.Record, err error) {
+	if view := u.stale[id]; view != nil && len(view.Within) == 0 {
+		f, err = u.records.FetchListed(ctx, id, view, 0, records.Known{Views: u.stale, Unsealed: u.unsealed})
+	} else {
+		f, err = u.records.FetchWhole(ctx, id, view)
+	}
+	if wire.RefusedFor(err, contract.ReasonNotFound) {
+		return u.outOfSight(id)
+	}
+	return f, err
+}
+
+// outOfSight keeps the last that was seen of an item; nil if nothing was.
+func (u *update) outOfSight(id ledger.ItemID) (*records.Record, error) {
+	rows, err := u.Book.Rows(book.WithID(id))
+	if len(rows) == 0 {
+		return nil, err
+	}
+	last := rows[0].Copy
+	last.Place, last.Entry, last.Contested, last.View.OpenOffers = book.Gone, 0, false, nil
+	return &records.Record{Copy: last}, err
+}
+
+// keep stores an item, and the partners, trades and splits in its history.
+func (u *update) keep(t *book.Tx, f *records.Record) {
+	if f == nil {
+		return
+	}
+	t.SetCopy(f.Copy, u.covered())
+	if !u.screens && u.records.IsPlain(&book.Row{Copy: f.Copy}) && !records.StatesRoute(f.View) {
+		t.SkipSummary(f.Copy)
+	}
+	u.beyondMark = u.beyondMark || f.Entry >= u.LossCheck.marks.latest.Size
+	u.keepRulings(t, f)
+	u.kept = append(u.kept, f.ID)
+	for _, open := range f.View.OpenOffers {
+		if len(open.EventId) != len(ledger.EventID{}) {
+			continue
+		}
+		if u.open = append(u.open, ledger.EventID(open.EventId)); u.recovered {
+			t.ReopenOffer(ledger.EventID(open.EventId))
+		}
+	}
+	offers := map[ledger.EventID]*custodyv1.Offer{}
+	var release ledger.EventID    // the last one
+	var toBusiness ledger.EventID // that one, while it stands, if it is the party's and not to a consumer
+	for _, entry := range f.History {
+		t.AddPartner(entry.Event.Party)
+		if !u.copied[entry.Index] { // a split is in the history of each of its outputs
+			lineage.KeepSplits(t, entry)
+		}
+		u.copied[entry.Index] = true
+		t.CopyFiling(entry.Event, entry.Index)
+		t.CopyShipping(u.Book.Party, entry.Event, entry.Index, entry.RecordedAt, offers)
+		switch body := entry.Event.Body.(type) {
+		case *custodyv1.Offer:
+			t.AddPartner(wire.PartyID(body.To))
+			offers[entry.Event.ID] = body
+		case *custodyv1.Accept:
+			if trade, ok := u.tradeOf(entry, body, offers[ledger.EventID(body.Offer)]); ok {
+				t.AddTrade(trade)
+				u.sold = u.sold || !trade.Purchase
+			}
+		case *custodyv1.Release:
+			t.ConfirmSale(entry.Event.ID, entry.Index)
+			release = entry.Event.ID
+			t.EndRelease(toBusiness, book.SoldToHolder)
+			toBusiness = ledger.EventID{}
+			if entry.Event.Party == u.Book.Party && body.Reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
+				toBusiness = release
+			}
+		case *custodyv1.Reenter:
+			t.EndRelease(toBusiness, book.CameBack)
+			toBusiness = ledger.EventID{}
+			t.TakeBack(f.ID, entry.Index, entry.RecordedAt)
+			if body.NeverLeft && entry.Event.Party == u.Book.Party {
+				t.VoidSale(release)
+			}
+		}
+	}
+	t.CopyLineNumbers(f.ID, f.History, u.recovered)
+	t.OutdateGemNames(f.ID, f.History)
+	for _, part := range f.Parts {
+		u.keep(t, part)
+	}
+}

@@ -1,0 +1,166 @@
+package unrecorded
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// ContraryAnswers returns, by item, the concerns of the suppliers' answers that contradict the record and that only
+// the book has, and the news of parts that repairs have set. Every output that gives an origin passes them to
+// summary.Summary.WithAnswers. It asks no node, and the result is shared.
+func (s *Finder) ContraryAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return nil, err
+	}
+	return now.unrecorded()
+}
+
+// readObjections returns the concerns of the book's contrary answers, by the material that each answer was about.
+func readObjections(b *book.Book) (map[records.PartPlace]summary.Concerns, error) {
+	notes, err := b.Notes(book.SupplierSaid)
+	if err != nil {
+		return nil, err
+	}
+	objections := map[records.PartPlace]summary.Concerns{}
+	for subject, said := range notes {
+		place, err := records.ParsePartPlace(subject)
+		if err != nil || !book.IsObjection(said) {
+			continue
+		}
+		var answers []book.ContraryAnswer
+		if _, err := b.DecodeNote(book.ContraryAnswers, subject, &answers); err != nil {
+			return nil, err
+		}
+		isGrown := func(a book.ContraryAnswer) bool { return a.Grown }
+		if said == book.SaidGrown && !slices.ContainsFunc(answers, isGrown) {
+			answers = append(answers, book.ContraryAnswer{Grown: true})
+		}
+		for _, answer := range answers {
+			objections[place] = append(objections[place], ConcernOfAnswer(answer))
+		}
+		if len(answers) == 0 { // an earlier release did not keep what the answer says
+			objections[place] = summary.Concerns{{Code: summary.AnswerUnrecorded}}
+		}
+	}
+	return objections, nil
+}
+
+// labGrown is how a summary.Finding names the nature, and the kind of origin, of laboratory-grown stones.
+const labGrown = "lab-grown"
+
+// ConcernOfAnswer returns the concern that a contrary answer raises, without its part.
+func ConcernOfAnswer(a book.ContraryAnswer) summary.Concern {
+	said := rules.Source{Kind: a.Kind, Countries: strings.Join(a.Countries, " "), Producer: a.Producer, Refiner: a.Refiner}
+	c := summary.Concern{
+		Code: summary.AnswerUnrecorded, Ground: summary.OtherOrigin, Material: a.Material, Found: summary.FindingOf(said), Was: a.Recorded,
+	}
+	if a.Grown {
+		c.Ground = summary.OtherNature
+		c.Found.Kind = ""
+		c.Found.Nature = labGrown
+	}
+	return c
+}
+
+// findAnswers follows each contrary answer to the goods that have material of its lot today.
+func (p *snapshot) findAnswers() (map[ledger.ItemID]summary.Concerns, error) {
+	if len(p.objections) == 0 {
+		return nil, nil
+	}
+	var sources []ledger.ItemID
+	for place := range p.objections {
+		sources = append(sources, place.Item)
+	}
+	heirs, err := p.service.lineage.HeirsOfLots(sources)
+	if err != nil {
+		return nil, err
+	}
+	numbers, err := p.service.Book.LineNumbers()
+	if err != nil {
+		return nil, err
+	}
+	repairs, err := p.repairParts()
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	add := func(item ledger.ItemID, answer summary.Concern) {
+		all[item] = summary.List(append(all[item], answer)...)
+	}
+	for place, answers := range p.objections {
+		summaries, err := p.service.records.Summaries(heirs[place.Item]...)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range heirs[place.Item] {
+			goods := summaries[item]
+			if goods == nil { // a part of a lot that was split off by its sale, so the book has no row for it
+				for _, answer := range answers {
+					answer.Material = ""
+					add(item, answer)
+				}
+				continue
+			}
+			parts := partsFrom(goods, heirs[place.Item], place.Line, numbers)
+			for _, answer := range placeAnswers(goods, answers, parts) {
+				add(item, answer)
+
+				// The record of a customer's piece does not say which item a repair has set in it. Only the book does.
+				if repair, wasSet := repairs.ByPart[item]; wasSet && !repair.Removed && len(goods.Parts) == 1 {
+					answer.Material = repairMaterial(goods.Parts[0].Matter)
+					add(repair.Piece, answer)
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+// partsFrom returns the parts, counted from 1, that have the material of a line of some items. The line has its stable
+// number. The result is the single part 0 if the goods may have that material, but the book cannot tell in which part.
+func partsFrom(s *records.Summary, items []ledger.ItemID, line uint32, numbers book.LineNumbers) (parts []int) {
+	candidates, ruledOut := 0, 0
+	for i, at := range s.Places {
+		if !slices.Contains(items, at.Item) {
+			continue
+		}
+		candidates++
+		removed := numbers.Removed(at.Item)
+		madeOf := numbers.MadeOf(at.Item) // the line that became this loose item, or 0
+		switch {
+		case removed.Stable(at.Line) == line, madeOf != 0 && madeOf == line:
+			parts = append(parts, i+1)
+		case line != 0 && (madeOf != 0 || slices.Contains(removed, line)):
+			ruledOut++
+		}
+	}
+	if len(parts) == 0 && (candidates == 0 || ruledOut < candidates) {
+		return []int{0}
+	}
+	return parts
+}
+
+// placeAnswers returns each answer once for each part, unless the record has come to say the same.
+func placeAnswers(s *records.Summary, answers summary.Concerns, parts []int) (placed summary.Concerns) {
+	for _, part := range parts {
+		for _, answer := range answers {
+			if part > 0 && len(s.Parts) > 1 {
+				answer.Part = part
+				answer.Material = summary.MaterialOf(s.Parts[part-1].Matter)
+			} else if part > 0 {
+				answer.Material = ""
+			}
+			if !s.HasAnswer(answer) {
+				placed = append(placed, answer)
+			}
+		}
+	}
+	return placed
+}

@@ -1,0 +1,104 @@
+package unrecorded
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
+)
+
+// snapshot has what the book says against the records, at one state of the book. Each function computes its result
+// at the first call, and callers share that result.
+type snapshot struct {
+	service     *Finder
+	setup       *records.Screening                     // a new one means that the book has changed
+	objections  map[records.PartPlace]summary.Concerns // see readObjections
+	answers     func() (map[ledger.ItemID]summary.Concerns, error)
+	unrecorded  func() (map[ledger.ItemID]summary.Concerns, error)
+	corrections func() (corrections, error)
+	repairParts func() (RepairParts, error)
+	noted       func() (map[ledger.ItemID]summary.Concerns, error)
+}
+
+// snapshot returns the snapshot of the book as it is now.
+func (s *Finder) snapshot() (*snapshot, error) {
+	setup, err := s.records.Screening()
+	if err != nil {
+		return nil, err
+	}
+	if last := s.last.Load(); last != nil && last.setup == setup {
+		return last, nil
+	}
+	now := &snapshot{service: s, setup: setup}
+	if now.objections, err = readObjections(s.Book); err != nil {
+		return nil, err
+	}
+	now.repairParts = sync.OnceValues(s.ReadRepairParts)
+	now.corrections = sync.OnceValues(s.findCorrections)
+	now.noted = sync.OnceValues(now.findNoted)
+	now.answers = sync.OnceValues(now.findAnswers)
+	now.unrecorded = sync.OnceValues(now.findUnrecorded)
+	s.last.Store(now)
+	return now, nil
+}
+
+// MayHaveConcerns reports whether the book has import rules, sanctions lists, contrary answers or corrections.
+func (s *Finder) MayHaveConcerns() (bool, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return false, err
+	}
+	corrected, err := now.corrections()
+	if err != nil {
+		return false, err
+	}
+	return now.setup.Screens || len(now.objections)+len(corrected.concerns) > 0, nil
+}
+
+// NotedConcerns returns the concerns that follow from the book's suppliers and their answers, by item. After a change
+// of rules or lists it first screens the goods that need no record. It asks no node, and the result is shared.
+func (s *Finder) NotedConcerns() (map[ledger.ItemID]summary.Concerns, error) {
+	now, err := s.snapshot()
+	if err != nil {
+		return nil, err
+	}
+	if under, _ := s.Book.Setting(book.SummarizedUnder); under != now.setup.Key {
+		if _, err := s.records.SummarizeOffline(now.setup); err != nil && !book.IsFull(err) {
+			return nil, err
+		}
+	}
+	return now.noted()
+}
+
+// findNoted follows listed suppliers, contrary answers and corrections to the goods that they concern today.
+func (p *snapshot) findNoted() (map[ledger.ItemID]summary.Concerns, error) {
+	corrected, err := p.corrections()
+	if err != nil || len(p.setup.Suppliers)+len(p.objections) == 0 {
+		return corrected.concerns, err
+	}
+	answers, err := p.answers()
+	if err != nil {
+		return nil, err
+	}
+	heirs, err := p.service.lineage.HeirsOf(slices.Collect(maps.Keys(p.setup.Suppliers)))
+	if err != nil {
+		return nil, err
+	}
+	all := map[ledger.ItemID]summary.Concerns{}
+	maps.Copy(all, corrected.concerns)
+	for item, list := range answers {
+		all[item] = summary.List(slices.Concat(all[item], list)...)
+	}
+	for source, names := range p.setup.Suppliers {
+		for _, item := range heirs[source] {
+			for _, name := range names {
+				all[item] = all[item].With(summary.Concern{Code: summary.SupplierListed, Detail: name})
+			}
+		}
+	}
+	return all, nil
+}
