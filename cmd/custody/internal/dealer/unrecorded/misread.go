@@ -16,13 +16,14 @@ import (
 // The new mark spares the next call all other items.
 func findMisreadings(b *book.Book, after int64, known []ledger.ItemID) (_ map[ledger.ItemID][]stocklist.Misreading, mark int64, _ error) {
 	all := map[ledger.ItemID][]stocklist.Misreading{}
+	var finder stocklist.MisreadingFinder
 	mark, err := b.ImportedItems(after, known, func(item book.Item) error {
 		var details map[string]string
 		goods, err := item.Decode()
 		if err != nil || !stocklist.MayBeMisread(goods) || json.Unmarshal([]byte(item.Details), &details) != nil {
 			return nil // whatever reads the whole item reports the damage
 		}
-		if found := stocklist.Misreadings(goods, item.Name, details); found != nil {
+		if found := finder.Find(goods, item.Name, details); found != nil {
 			all[item.ID] = found
 		}
 		return nil

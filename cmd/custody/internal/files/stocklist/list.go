@@ -113,6 +113,7 @@ type List struct {
 	causes    map[cause]*Cause
 	definable memo[bool]
 	suggested memo[[]string]
+	misread   MisreadingFinder
 }
 
 // Read checks the whole list. An error means that no answer would make it readable.

@@ -28,7 +28,7 @@ const (
 	originAsRead = "origin as read"
 )
 
-// MayBeMisread is true of all goods that have Misreadings, whatever their row says.
+// MayBeMisread is true of all goods that have a Misreading, whatever their row says.
 func MayBeMisread(goods *custodyv1.ItemRegister) bool {
 	return slices.ContainsFunc(goods.Bill, hasBareCountries) || hasBareCountries(typedgoods.AsLine(goods))
 }
@@ -39,73 +39,146 @@ func hasBareCountries(l *custodyv1.BillLine) bool {
 		l.Origin[0].Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED && l.Origin[0].Mine+l.Origin[0].Producer == ""
 }
 
-// Misreadings holds the countries of imported goods against the name and details that the book has of their row.
-func Misreadings(goods *custodyv1.ItemRegister, name string, details map[string]string) (found []Misreading) {
+// MisreadingFinder checks the origins of imported goods. Use one for many rows, since it reads each header only once.
+// The zero value is ready for use. It is not safe for concurrent use.
+type MisreadingFinder struct {
+	roles memo[role] // by header
+}
+
+// Find compares the countries of imported goods with the name and details that the book has of their row.
+func (f *MisreadingFinder) Find(goods *custodyv1.ItemRegister, name string, details map[string]string) []Misreading {
+	if details[originAsRead] != "" || !MayBeMisread(goods) {
+		return nil
+	}
 	lines := goods.Bill
 	if goods.Form != finished && looseWord.MatchString(name) {
 		lines = []*custodyv1.BillLine{typedgoods.AsLine(goods)}
 	}
+	if f.columnsStateAll(lines, details) {
+		return nil
+	}
+	return f.findInText(goods, lines, name, details)
+}
+
+func (f *MisreadingFinder) roleOf(header string) role {
+	r, _ := f.roles.read(header, func(header string) (role, error) { return readRole(header), nil })
+	return r
+}
+
+// columnsStateAll reports whether columns of mining origins name every country that could be misread. That is so in
+// most lists, and findInText would then read all other cells only to find nothing.
+func (f *MisreadingFinder) columnsStateAll(lines []*custodyv1.BillLine, details map[string]string) bool {
+	var stated []string
+	for header, cell := range details {
+		if r := f.roleOf(header); r.meaning == "origin" && r.mined {
+			countries, _ := parse.Countries(plainText(cell)) // a cell that cannot be read states no country
+			stated = append(stated, countries...)
+		}
+	}
+	isUnstated := func(code string) bool { return !slices.Contains(stated, code) }
 	for _, l := range lines {
-		if !hasBareCountries(l) || details[originAsRead] != "" {
+		if hasBareCountries(l) && slices.ContainsFunc(l.Origin[0].Countries, isUnstated) {
+			return false
+		}
+	}
+	return true
+}
+
+// findInText reads the name and all details of a row, and compares each line with them.
+func (f *MisreadingFinder) findInText(
+	goods *custodyv1.ItemRegister, lines []*custodyv1.BillLine, name string, details map[string]string,
+) (found []Misreading) {
+	text, ok := f.readOriginText(goods.CustomsOrigin, name, details)
+	if !ok {
+		return nil
+	}
+	isPiece := goods.Form == finished
+	for _, l := range lines {
+		if !hasBareCountries(l) {
 			continue
 		}
-		m := misreadingOf(l, lines, goods.CustomsOrigin, name, details)
-		m.Unsure = m.Unsure || goods.Form != finished // the book lacks the origin column of loose stones
-		if m.Was != m.Now && (m.Text != "" || goods.Form == finished) && !slices.Contains(found, m) {
+		m := text.misreadingOf(l, lines)
+		m.Unsure = m.Unsure || !isPiece // the book lacks the origin column of loose stones
+		isMisread := m.Was != m.Now && (m.Text != "" || isPiece)
+		if isMisread && !slices.Contains(found, m) {
 			found = append(found, m)
 		}
 	}
 	return found
 }
 
-func misreadingOf(l *custodyv1.BillLine, lines []*custodyv1.BillLine, madeIn, name string, details map[string]string) (m Misreading) {
-	stone := parse.Part{Material: l.Material, Species: l.Description.GetSpecies()}
-	recorded := l.Origin[0].Countries
-	sentences := parse.Sentences(name)
-	described := slices.Clone(sentences) // those that an import takes an origin from
-	var stated []string
-	hasParts := false // then further rows may have had an origin column
+// originText is all of a row that may name an origin.
+type originText struct {
+	stated    []string // the countries of the cells that have nothing but countries
+	sentences []string // of the name and of all other cells
+	described []string // the sentences that an import takes an origin from
+	hasParts  bool     // the row describes parts, so further rows may have had an origin column
+}
+
+// readOriginText returns false if the origins did not come from the row's words: the row was exported from a ledger,
+// or the shop answered a question about its origin.
+func (f *MisreadingFinder) readOriginText(madeIn, name string, details map[string]string) (t originText, ok bool) {
+	t.sentences = parse.Sentences(name)
+	t.described = slices.Clone(t.sentences)
 	for _, header := range slices.Sorted(maps.Keys(details)) {
-		text, r := plainText(details[header]), readRole(header)
-		hasParts = hasParts || slices.Contains(partMeanings, r.meaning)
+		text, r := plainText(details[header]), f.roleOf(header)
+		t.hasParts = t.hasParts || slices.Contains(partMeanings, r.meaning)
 		countries, err := parse.Countries(text)
-		isOther := r.meaning != "" || len(text) < 4 && text != strings.ToUpper(text) || ofLooks.MatchString(parse.Key(header)) ||
-			parse.HeaderTopics(header).Has(parse.Party|parse.Aside)
+		isOrigin := r.meaning == "origin"
+		wasAnswered := isOrigin && err != nil && !parse.Empty(text)
 		switch {
-		case parse.Key(header) == "ledgeritem", r.meaning == "origin" && err != nil && !parse.Empty(text): // exported, or answered
-			return m
-		case r.meaning == "origin" && r.mined:
-			stated = append(stated, countries...)
-		case err == nil && (r.meaning == "origin" || !isOther) && !slices.Contains(countries, madeIn):
-			stated = append(stated, countries...)
+		case wasAnswered, parse.Key(header) == "ledgeritem":
+			return originText{}, false
+		case isOrigin && r.mined, err == nil && mayStateOrigin(header, r, text) && !slices.Contains(countries, madeIn):
+			t.stated = append(t.stated, countries...)
 		case !parse.Link(text):
-			sentences = append(sentences, parse.Sentences(text)...)
+			sentences := parse.Sentences(text)
+			t.sentences = append(t.sentences, sentences...)
 			if slices.Contains([]string{"name", "description", "materials", "stones"}, r.meaning) {
-				described = append(described, parse.Sentences(text)...)
+				t.described = append(t.described, sentences...)
 			}
 		}
 	}
+	return t, true
+}
+
+// mayStateOrigin reports whether a cell that reads as countries may be meant as an origin.
+func mayStateOrigin(header string, r role, text string) bool {
+	if r.meaning != "" {
+		return r.meaning == "origin"
+	}
+	isShortWord := len(text) < 4 && text != strings.ToUpper(text) // such as "no", which is not Norway
+	hasOtherTopic := ofLooks.MatchString(parse.Key(header)) || parse.HeaderTopics(header).Has(parse.Party|parse.Aside)
+	return !isShortWord && !hasOtherTopic
+}
+
+// misreadingOf compares one of the lines with the text. Was equals Now in the result if the line's countries hold.
+func (t originText) misreadingOf(l *custodyv1.BillLine, lines []*custodyv1.BillLine) (m Misreading) {
+	stone := parse.Part{Material: l.Material, Species: l.Description.GetSpecies()}
+	recorded := l.Origin[0].Countries
+	stated := slices.Clone(t.stated)
 	hasColumn := stated != nil
-	for _, sentence := range sentences {
+	for _, sentence := range t.sentences {
 		stated = append(stated, statedCountries(sentence, stone)...)
 	}
+	// Drop each country that the row does not state, if some of its words could be mistaken for that country.
 	right := slices.DeleteFunc(slices.Clone(recorded), func(code string) bool {
 		if slices.Contains(stated, code) {
 			return false
 		}
-		at := slices.IndexFunc(sentences, func(sentence string) bool { return parse.MayName(sentence, code) })
+		at := slices.IndexFunc(t.sentences, func(sentence string) bool { return parse.MayName(sentence, code) })
 		if at >= 0 {
-			m.Text = words.OneLine(sentences[at])
+			m.Text = words.OneLine(t.sentences[at])
 		}
 		return at >= 0 || code == india
 	})
 	if len(right) < len(recorded) && !hasColumn {
-		today := originAsReadToday(described, stone, lines)
+		today := originAsReadToday(t.described, stone, lines)
 		if !slices.ContainsFunc(right, func(code string) bool { return !slices.Contains(today, code) }) {
 			right = today
 		}
 	}
-	m.Unsure = m.Text == "" && hasParts
+	m.Unsure = m.Text == "" && t.hasParts
 	m.Change = summary.Change{
 		Of: summary.MaterialOf(telling.MatterOf(l)), Field: summary.FieldCountries, Was: strings.Join(recorded, " "), Now: strings.Join(right, " "),
 	}
@@ -161,10 +234,10 @@ func statedCountries(sentence string, stone parse.Part) []string {
 }
 
 // vouchForOrigins keeps today's reading from being taken for a Misreading.
-func (row *Row) vouchForOrigins() {
+func (row *Row) vouchForOrigins(finder *MisreadingFinder) {
 	var origins []string
 	for _, name := range []string{row.Name, ""} { // the shop may rename it
-		for _, m := range Misreadings(row.Register, name, row.Details) {
+		for _, m := range finder.Find(row.Register, name, row.Details) {
 			origins = words.AppendOnce(origins, m.Of+" from "+typedgoods.CountryNames(strings.Fields(m.Was)))
 		}
 	}

@@ -392,7 +392,7 @@ func (r *reading) withDetails() *Row {
 		}
 	}
 	if r.goods {
-		row.vouchForOrigins()
+		row.vouchForOrigins(&r.list.misread)
 	}
 	return &row
 }

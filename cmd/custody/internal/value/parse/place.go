@@ -16,7 +16,7 @@ var (
 func Countries(text string) (codes []string, err error) {
 	parts := []string{text}
 	if place(text) == "" {
-		text = strings.NewReplacer(" or ", "/", " and ", "/", " - ", "/").Replace(text)
+		text = placeSeparators.Replace(text)
 		parts = strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("/;,()&|", r) })
 	}
 	for _, part := range parts {
@@ -33,6 +33,8 @@ func Countries(text string) (codes []string, err error) {
 	slices.Sort(codes)
 	return slices.Compact(codes), nil
 }
+
+var placeSeparators = strings.NewReplacer(" or ", "/", " and ", "/", " - ", "/")
 
 func place(text string) string {
 	if codes := places().byKey[Key(text)]; codes != "" {

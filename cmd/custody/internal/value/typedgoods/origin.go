@@ -92,8 +92,8 @@ func ParseOrigin(text string) (*Origin, error) {
 func parseOriginCodes(text string) (*Origin, error) {
 	kind, rest := custodyv1.OriginKind_ORIGIN_KIND_MINED, text
 	if first, after, _ := strings.Cut(text, " "); len(first) > 2 && !strings.ContainsAny(first, separators) {
-		var err error
-		if kind, err = words.Parse[custodyv1.OriginKind](first); err != nil {
+		var ok bool
+		if kind, ok = words.Lookup[custodyv1.OriginKind](first); !ok {
 			return nil, errOrigin
 		}
 		rest = after
