@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -134,38 +133,40 @@ type RegisterRequest struct {
 	Cost            string      `json:"cost,omitempty" maxLength:"60"`
 }
 
-// completeLot fills in what follows from a count of equal pieces.
-func (in *RegisterRequest) completeLot() error {
-	pieces := in.Goods.Count
-	if in.Goods.Form != "piece" || pieces < 2 {
-		return nil
+func (g Goods) quantity() registry.Quantity { return registry.Quantity{Form: g.Form, Count: g.Count} }
+
+// lines returns the goods and their parts as registry.ParseRegistration reads them.
+func (in RegisterRequest) lines() (goods string, bill []string, _ error) {
+	lot := in.Goods.quantity()
+	if !lot.IsLot() {
+		return in.Goods.statedLine(), mapped(in.Parts, Goods.statedLine), nil
 	}
-	in.Goods.Equal = false // the ledger implies it
-	in.Parts = slices.Clone(in.Parts)
 	for i, part := range in.Parts {
-		switch {
-		case part.Count > 1 || part.Form != "" && part.Form != "single":
-		case part.Metal != "" && part.Form == "" && part.Count == 0:
-			in.Parts[i].Form, in.Parts[i].Count = "part", pieces
-		default:
-			return fmt.Errorf("part %d: give its count and mass in all %d pieces together, and no form; if it is not counted, give the form bulk", i+1, pieces)
+		completed, err := registry.CompleteLotPart(lot, part.quantity(), part.Metal != "")
+		if err != nil {
+			return "", nil, fmt.Errorf("part %d: %w", i+1, err)
 		}
+		part.Form = completed.Form
+		part.Count = completed.Count
+		bill = append(bill, part.statedLine())
 	}
-	return nil
+	in.Goods.Equal = false // the line of a lot implies it
+	return in.Goods.statedLine(), bill, nil
 }
 
 func registerItem(c *call, in RegisterRequest) (Result, error) {
-	if err := in.completeLot(); err != nil {
+	goods, bill, err := in.lines()
+	if err != nil {
 		return Result{}, invalid("parts", err)
 	}
 	fields := typedgoods.Fields{
-		"is": in.Goods.statedLine(), "acquired": string(in.Acquired), "processed-in": in.ProcessedIn, "exported-from": in.ExportedFrom,
+		"is": goods, "acquired": string(in.Acquired), "processed-in": in.ProcessedIn, "exported-from": in.ExportedFrom,
 		"bill-incomplete": fmt.Sprint(in.PartsIncomplete),
 	}
 	if fields["is"] == "" {
 		return Result{}, invalid("goods", errors.New("say what the goods are, such as the form piece"))
 	}
-	r, err := registry.ParseRegistration(fields, mapped(in.Parts, Goods.statedLine)...)
+	r, err := registry.ParseRegistration(fields, bill...)
 	p := parser{invalid(fieldOf(err), err)}
 	if in.Supplier+in.Invoice+in.Cost != "" {
 		p.err = cmp.Or(p.err, c.need(Prices, "a purchase"))

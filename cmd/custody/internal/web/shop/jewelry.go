@@ -2,7 +2,6 @@ package shop
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
@@ -47,9 +46,11 @@ func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
 		bill = append(bill, line)
 	}
 	if gross := site.Parsed(t, "mass", typedgoods.Weighed); gross != nil && t.Values["bill-incomplete"] != "true" {
-		if err := weighMetal(bill, gross.Micrograms, word("mass", t.Values["mass"])); err != nil {
+		metal, err := registry.WeighMetal(bill, gross.Micrograms, word("mass", t.Values["mass"]))
+		if err != nil {
 			return nil, err
 		}
+		bill[0] = metal
 	}
 	r, err := registry.ParseRegistration(typedgoods.Fields{
 		"is": words.Join(" ", "form=piece", word("mass", t.Values["mass"])), "acquired": t.Values["acquired"],
@@ -60,28 +61,4 @@ func planJewelry(t *task, _ stock.Target) (*planning.Plan, error) {
 		plan.Warnings = append(plan.Warnings, permanent)
 	}
 	return plan, err
-}
-
-// weighMetal gives the metal, which is the first line of a complete bill, the weight of the piece less its stones,
-// as an import does. It changes nothing if the metal has a weight, or a stone has none.
-func weighMetal(bill []string, gross uint64, typed string) error {
-	lines, err := typedgoods.ParseBill("metal", bill)
-	if err != nil {
-		return err
-	}
-	stones := typedgoods.BillMass(lines[1:])
-	switch {
-	case lines[0].Mass != nil || stones == nil:
-		return nil
-	case stones.Micrograms >= gross:
-		return fault.New(fault.Invalid, "mass", "the stones alone weigh that much; check the weights and their units")
-	case stones.Micrograms > 0:
-		rest := gross - stones.Micrograms
-		typed = fmt.Sprintf("mass=%d.%06dg basis=calculated", rest/1e6, rest%1e6)
-	}
-	weighed := bill[0] + " " + typed
-	if _, err := typedgoods.ParseBill("metal", []string{weighed}); err == nil { // else the metal cannot have a weight
-		bill[0] = weighed
-	}
-	return nil
 }
