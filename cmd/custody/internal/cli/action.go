@@ -43,8 +43,6 @@ type Action struct {
 	Draft string
 	// TakesPart says that the plan splits a lot, whose rest gets a new id. Such commands take turns.
 	TakesPart bool
-	// ByNumber, if set, plans for a stock number that has deliveries. It returns no plans for any other name.
-	ByNumber func(s *shop.Service, number string) ([]*planning.Plan, error)
 
 	strict    bool
 	requestID string
@@ -77,17 +75,7 @@ func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 func (c *Action) Run(ctx context.Context, a *App, items []string, plan func(*shop.Service, stock.Target) (*planning.Plan, error)) error {
 	return c.Commit(ctx, a, func(s *shop.Service) (plans []*planning.Plan, err error) {
 		for _, item := range items {
-			t, err := c.target(a, item, c.Prefer...)
-			if c.ByNumber != nil && c.prev == "" && (err == nil || fault.CodeOf(err) == business.SeveralDeliveries) {
-				several, err := c.ByNumber(s, item)
-				if err != nil {
-					return nil, err
-				}
-				if several != nil {
-					plans = append(plans, several...)
-					continue
-				}
-			}
+			t, err := c.Target(a, item, c.Prefer...)
 			if err != nil {
 				return nil, err
 			}

@@ -17,13 +17,16 @@ func (on *BuildOn) Add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&on.prev, "prev", "", "`event` id of the last event on the item that you know of; refused if something happened since")
 }
 
+// HasPrev reports whether --prev is given.
+func (on BuildOn) HasPrev() bool { return on.prev != "" }
+
 // AddOffer adds --offer.
 func (on *BuildOn) AddOffer(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&on.offer, "offer", "", "`event` id of the sending that you answer; default: the open one")
 }
 
-// target reads the flags, and the argument that names the item.
-func (on BuildOn) target(a *App, item string, prefer ...stock.State) (stock.Target, error) {
+// Target reads the flags, and the argument that names the item.
+func (on BuildOn) Target(a *App, item string, prefer ...stock.State) (stock.Target, error) {
 	t, err := a.Target(item, prefer...)
 	if err == nil && on.prev != "" {
 		t.Prev, err = ledger.ParseEventID(on.prev)

@@ -113,10 +113,10 @@ func (r shipped) Text(w io.Writer) {
 	}
 }
 
-// RunBatch is Run for one item whose batch has a dealer.Action. It asks and prints as for a shipment.
+// RunBatch is Run for one item whose batch has a planning.Action. It asks and prints as for a shipment.
 func (c *Action) RunBatch(a *App, item string, plan func(*shop.Service, stock.Target) (*planning.Batch, error)) error {
 	return c.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-		t, err := c.target(a, item, c.Prefer...)
+		t, err := c.Target(a, item, c.Prefer...)
 		if err != nil {
 			return nil, err
 		}

@@ -118,7 +118,9 @@ func (f *saleFlags) run(a *cli.App, cmd *cobra.Command, items []string, reason c
 }
 
 func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reason custodyv1.OutsideReason) error {
-	if f.fromMemo || reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes && isOnMemo(a, items) {
+	// Selling memo goods also buys them, so it takes --from-memo or a person who is asked.
+	mayAsk := reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && a.Interactive() && !f.Yes
+	if f.fromMemo || mayAsk && isOnMemo(a, items) {
 		return f.CommitShipment(a, nil, func(s *shop.Service) (*shipping.ShipmentPlan, error) {
 			item, err := s.ResolveItem(cmd.Context(), items[0], stock.Borrowed)
 			if err != nil {
@@ -128,13 +130,20 @@ func (f *saleFlags) release(a *cli.App, cmd *cobra.Command, items []string, reas
 		})
 	}
 	f.TakesPart = f.Count > 0 || f.Cut != nil || f.Part != nil
-	f.ByNumber = func(s *shop.Service, number string) ([]*planning.Plan, error) {
-		sale := f.Sale
-		sale.Number = number
-		return s.Retail.PlanByNumber(cmd.Context(), reason, sale)
-	}
-	return f.Run(cmd.Context(), a, items, func(s *shop.Service, t stock.Target) (*planning.Plan, error) {
-		return s.Retail.PlanRelease(cmd.Context(), t, reason, f.Sale)
+	return f.Commit(cmd.Context(), a, func(s *shop.Service) (plans []*planning.Plan, _ error) {
+		for _, name := range items {
+			checkout := retail.Checkout{Sale: f.Sale, Reason: reason}
+			checkout.Target, checkout.LookupErr = f.Target(a, name, f.Prefer...)
+			if !f.HasPrev() { // an event is on one exact item
+				checkout.Number = name
+			}
+			batch, err := s.Retail.PlanCheckout(cmd.Context(), checkout)
+			if err != nil {
+				return nil, err
+			}
+			plans = append(plans, batch.Plans...)
+		}
+		return plans, nil
 	})
 }
 

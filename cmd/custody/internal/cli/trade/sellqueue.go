@@ -6,12 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // sellOrQueue calls sell, and queues the sale instead if no node answers and nothing was sent.
@@ -20,24 +18,14 @@ func (f *saleFlags) sellOrQueue(a *cli.App, name string, sell func() error) erro
 	if err != nil {
 		return err
 	}
-	if err = s.Retail.Probe(a.Context(), retail.ProbeTimeout); err == nil {
-		err = sell()
-	}
-	if !retail.NeverSent(err) || a.Context().Err() != nil {
-		return err
-	}
-	a.AfterOutput = nil // it has not failed for want of a node
-	return f.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
-		item, err := s.ResolveItem(a.Context(), name, stock.InStock)
-		if err != nil && fault.CodeOf(err) != business.SeveralDeliveries {
-			return nil, err
-		}
-		if shelf, _ := s.Retail.ShelfOf(name); err != nil && shelf == nil {
-			return nil, fault.New(fault.Invalid, "", "none of %.60q is left in your stock", name)
-		}
-		sale := f.Sale
-		sale.Number = name
-		return s.Retail.PlanQueuedSale(item, sale)
+	return s.Retail.SellOrQueue(a.Context(), retail.ProbeTimeout, sell, func(error) error {
+		a.AfterOutput = nil // the command has not failed for want of a node
+		return f.CommitBatch(a, func(s *shop.Service) (*planning.Batch, error) {
+			checkout := retail.Checkout{Sale: f.Sale, Queue: true}
+			checkout.Number = name
+			checkout.Target.Item, checkout.LookupErr = s.ResolveItem(a.Context(), name, stock.InStock)
+			return s.Retail.PlanCheckout(a.Context(), checkout)
+		})
 	})
 }
 

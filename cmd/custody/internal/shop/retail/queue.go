@@ -55,19 +55,19 @@ func concernMark(c summary.Concern) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(format.Ranked(c))))
 }
 
-// NeverSent reports whether a request failed for want of a node, and cannot have been recorded.
-func NeverSent(err error) bool {
+// neverSent reports whether a request failed for want of a node, and cannot have been recorded.
+func neverSent(err error) bool {
 	return errors.Is(err, client.ErrUnreachable) && !errors.Is(err, client.ErrOutcomeUnknown)
 }
 
-// Probe returns client.ErrUnreachable unless a node with a quorum answers in time. A refusal is an answer.
-func (s *Service) Probe(ctx context.Context, timeout time.Duration) (err error) {
+// probe returns client.ErrUnreachable unless a node with a quorum answers in time. A refusal is an answer.
+func (s *Service) probe(ctx context.Context, timeout time.Duration) (err error) {
 	for range 2 {
 		began := time.Now()
 		limited, cancel := context.WithTimeout(ctx, timeout)
 		_, err = s.core.Client.GetParty(limited, s.book.Party, client.Linearizable)
 		cancel()
-		if !NeverSent(err) || ctx.Err() != nil {
+		if !neverSent(err) || ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if time.Since(began) < timeout+time.Second { // otherwise the login waited for a passphrase
@@ -77,9 +77,9 @@ func (s *Service) Probe(ctx context.Context, timeout time.Duration) (err error) 
 	return err
 }
 
-// PlanQueuedSale plans a sale to a customer that waits in the book. Neither this nor its Execute needs a node or the
+// planQueuedSale plans a sale to a customer that waits in the book. Neither this nor its Execute needs a node or the
 // key. If sale.Number has several deliveries, item is ignored.
-func (s *Service) PlanQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch, error) {
+func (s *Service) planQueuedSale(item ledger.ItemID, sale Sale) (*planning.Batch, error) {
 	if sale.Cut != nil {
 		return nil, fault.New(fault.Invalid, "part", "the ledger cannot be reached, and cutting a length needs it; enter the sale later, with today's date")
 	}

@@ -15,9 +15,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// PlanByNumber plans the release of pieces of a restocked number, from the oldest delivery on, with one plan for each
+// planByNumber plans the release of pieces of a restocked number, from the oldest delivery on, with one plan for each
 // delivery. It returns nil if to.Number is no such number, or is sold out.
-func (s *Service) PlanByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*planning.Plan, error) {
+func (s *Service) planByNumber(ctx context.Context, reason custodyv1.OutsideReason, to Sale) ([]*planning.Plan, error) {
 	to.shipment = newShipmentID()
 	return s.byNumber(to, func(item ledger.ItemID, part Sale) (*planning.Plan, error) {
 		return s.PlanRelease(ctx, stock.Target{Item: item}, reason, part)

@@ -196,7 +196,7 @@ func TestSaleAcrossDeliveriesThatDiffer(t *testing.T) {
 	s.imports(list + "Diamond studs,14K gold,diamond 0.5 ct,1")
 	s.imports(list+"Studs,10K gold,lab grown diamond 0.4 ct,4", stockimport.Delivery)
 	sale := retail.Sale{Number: "C-1", Count: 3, Price: money.Stored("100 USD")}
-	sold := Must(s.Commit(ctx, "", Must(s.Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale))...))
+	sold := Must(s.Commit(ctx, "", Must(s.Retail.PlanCheckout(ctx, retail.Checkout{Sale: sale})).Plans...))
 	var sales []string
 	for _, trade := range Must(s.Fresh().Lineage.Trades(book.Sales)) {
 		sales = append(sales, s.ItemName(trade.Item)+" "+trade.Price.String())
@@ -212,7 +212,7 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 	first := s.item("C-1").ID
 	s.imports(chains+"1,South,Canada", stockimport.Addition)
 	s.Do(s.Registry.PlanIncident(ctx, stock.Target{Item: first}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
-	p := Must(s.Fresh().Retail.PlanByNumber(ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, retail.Sale{Number: "C-1"}))[0]
+	p := Must(s.Fresh().Retail.PlanCheckout(ctx, retail.Checkout{Sale: retail.Sale{Number: "C-1"}})).Plans[0]
 	WantEqual(t, "strict", fault.CodeOf(s.Planner.Strict(p.Concerns)), planning.GoodsStopped)
 	WantEqual(t, "warnings", len(s.certificate(s.Do(p, nil).Item).Warnings), 1)
 }
@@ -361,7 +361,7 @@ func TestMixedDeliveriesWarn(t *testing.T) {
 			}
 			WantEqual(t, "before a sale", warns(), "false false")
 			Must(s.Outbox.Execute(ctx, outbox.Operation{Decide: outbox.AcceptAll, Plan: func() (*planning.Batch, error) {
-				return s.Retail.PlanQueuedSale(ledger.ItemID{}, retail.Sale{Number: "C-1", Count: 4})
+				return s.Retail.PlanCheckout(ctx, retail.Checkout{Sale: retail.Sale{Number: "C-1", Count: 4}, Queue: true})
 			}}))
 			WantEqual(t, second, warns(), fmt.Sprint(want, want))
 			WantEqual(t, "sales by number", len(Must(s.Book.SalesByNumber())), 2)
@@ -379,7 +379,7 @@ func twoNatures(t *testing.T) store {
 
 func (s store) planOne(like ledger.ItemID) *planning.Plan {
 	sale := retail.Sale{Number: "C-1", Count: 1, Like: like}
-	return Must(s.Retail.PlanByNumber(s.t.Context(), custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale))[0]
+	return Must(s.Retail.PlanCheckout(s.t.Context(), retail.Checkout{Sale: sale})).Plans[0]
 }
 
 func TestUndoneDeliveryKeepsDoubt(t *testing.T) {

@@ -19,10 +19,11 @@ import (
 )
 
 func queue(s *Shop, item ledger.ItemID, count uint32) error {
-	sale := Order
-	sale.Count = count
-	_, err := s.Outbox.Execute(context.Background(), outbox.Operation{
-		Plan: func() (*planning.Batch, error) { return s.Retail.PlanQueuedSale(item, sale) }, Decide: outbox.AcceptAll,
+	ctx := context.Background()
+	checkout := retail.Checkout{Sale: Order, Target: stock.Target{Item: item}, Queue: true}
+	checkout.Count = count
+	_, err := s.Outbox.Execute(ctx, outbox.Operation{
+		Plan: func() (*planning.Batch, error) { return s.Retail.PlanCheckout(ctx, checkout) }, Decide: outbox.AcceptAll,
 	})
 	return err
 }
@@ -47,7 +48,6 @@ func TestQueuedSaleIsRecordedOnce(t *testing.T) {
 		offline := m.Offline(s.Fresh())
 		day := s.Now().AddDate(0, 0, -3)
 		offline.Now = func() time.Time { return day }
-		WantEqual(t, "probe", retail.NeverSent(offline.Retail.Probe(ctx, time.Second)), true)
 		Must(0, queue(offline, item.Item, 0))
 		WantEqual(t, "second sale", fault.CodeOf(queue(offline, item.Item, 0)), stock.SoldAlready)
 		WantEqual(t, "stock", Must(offline.Stock.List(stock.Query{})).Totals.Count, 0)

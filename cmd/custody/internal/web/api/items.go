@@ -171,6 +171,7 @@ func (c *call) item(name string, prefer ...stock.State) (ledger.ItemID, error) {
 	}
 	p := newProblem(http.StatusUnprocessableEntity, cmp.Or(fault.CodeOf(err), SeveralItems),
 		fmt.Sprintf("several items have or had the number %q; name one by its id. A piece that was sold from a lot has the id in the sale's result", name))
+	p.cause = err
 	for _, l := range lines {
 		if l.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			p.Items = append(p.Items, l.ID.String())

@@ -53,6 +53,8 @@ type Problem struct {
 	Items    []string      `json:"items,omitempty" doc:"The ids of the goods that have a stock number, if several do."`
 	Import   *ImportResult `json:"import,omitempty" doc:"What a refused list lacks."`
 	Others   *AnswerResult `json:"other_answers,omitempty" doc:"If a file has several answers: the result of those that did not fail. They are recorded."`
+
+	cause error // the service's error that the problem rewords; may be nil
 }
 
 func newProblem(status int, code fault.Code, detail string) *Problem {
@@ -60,6 +62,9 @@ func newProblem(status int, code fault.Code, detail string) *Problem {
 }
 
 func (p *Problem) Error() string { return p.Detail }
+
+// Unwrap lets a service recognize its own error.
+func (p *Problem) Unwrap() error { return p.cause }
 
 // GetStatus implements huma.StatusError.
 func (p *Problem) GetStatus() int { return p.Status }

@@ -5,13 +5,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // SaleRequest sells to a private customer. The ledger learns only the country.
@@ -41,7 +39,6 @@ type means string
 func (means) Schema(huma.Registry) *huma.Schema { return oneOf(retail.Means) }
 
 func sell(c *call, in SaleRequest) (Result, error) {
-	const reason = custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER
 	var p parser
 	sale := retail.Sale{
 		Customer: in.Customer, Address: in.Address, Invoice: in.Invoice, Count: in.Count,
@@ -60,23 +57,30 @@ func sell(c *call, in SaleRequest) (Result, error) {
 		return Result{}, p.err
 	}
 	return c.execute(func() (*planning.Batch, error) {
-		item, err := c.item(in.Item)
-		if item.String() != in.Item && (err == nil || c.problemOf(err).Code == business.SeveralDeliveries) {
-			byNumber := sale
-			byNumber.Number = "stock:" + in.Item
-			if plans, err := c.shop.Retail.PlanByNumber(c.ctx, reason, byNumber); plans != nil || err != nil {
-				return planning.Several(plans, err)
-			}
+		checkout := retail.Checkout{Sale: sale}
+		checkout.Target.Item, checkout.LookupErr = c.item(in.Item)
+		if isID := checkout.Target.Item.String() == in.Item; !isID {
+			checkout.Number = "stock:" + in.Item
 		}
-		if err != nil {
-			return nil, err
+		batch, err := c.shop.Retail.PlanCheckout(c.ctx, checkout)
+		if fieldOf(err) == "count" && sale.Count == 1 {
+			return nil, c.explainOnePiece(checkout.Number, err)
 		}
-		plan, err := c.shop.Retail.PlanRelease(c.ctx, stock.Target{Item: item}, reason, sale)
-		if fieldOf(err) == "count" && in.Count <= 1 && !in.All {
-			err = invalid("all", errors.New("these goods are not equal pieces; set all to sell the whole, or split them first"))
-		}
-		return planning.One(plan, err)
+		return batch, err
 	})
+}
+
+// explainOnePiece words the refusal to sell one piece, which is the default count. The caller is pointed to the field
+// "all", unless the stock number has several deliveries.
+func (c *call) explainOnePiece(number string, refusal error) error {
+	shelf, err := c.shop.Retail.ShelfOf(number)
+	if err != nil {
+		return err
+	}
+	if shelf != nil {
+		return refusal
+	}
+	return invalid("all", errors.New("these goods are not equal pieces; set all to sell the whole, or split them first"))
 }
 
 // ReturnRequest takes goods that a customer bought back into stock, with their history.

@@ -1,7 +1,6 @@
 package shop
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -50,33 +49,18 @@ func fitSale(v *visit, f *filled) error {
 
 // sell records a sale, or queues it if no node answers and nothing was sent.
 func sell(t *task) error {
-	restocked := slices.ContainsFunc(t.Fields, func(f site.Field) bool { return f.Name == tagField.Name })
 	timeout := retail.ProbeTimeout
 	if state := t.server.CopyState(); state.Problem != "" && !state.LoggedOut {
 		timeout /= 2
 	}
-	err := t.Dealer.Retail.Probe(t.Ctx, timeout)
-	if err == nil {
-		err = t.sellNow(restocked)
-	}
-	if !retail.NeverSent(err) || t.Ctx.Err() != nil {
-		return err
-	}
-	t.server.SetProblem(t.server.Explain(err).String()) // or the result would wait for a sync
-	return t.queueSale(restocked)
+	return t.Dealer.Retail.SellOrQueue(t.Ctx, timeout, t.sellNow, t.queueSale)
 }
 
 // queueSale uses no request key, which would wait for the outbox while that waits for a node.
-func (t *task) queueSale(restocked bool) error {
+func (t *task) queueSale(cause error) error {
+	t.server.SetProblem(t.server.Explain(cause).String()) // or the result would wait for a sync
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Plan: func() (*planning.Batch, error) {
-			item, sale, err := t.soldGoods(restocked)
-			if err := cmp.Or(t.Invalid, err); err != nil {
-				return nil, err
-			}
-			b, err := t.Dealer.Retail.PlanQueuedSale(item.Item, sale)
-			return b, atPieces(err)
-		},
+		Plan: func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{Queue: true}) },
 		Decide: func(b *planning.Batch) error {
 			return t.confirm(b.Action.Question, append(t.resubmission(), b.Warnings...)...)
 		},
@@ -97,13 +81,10 @@ func atPieces(err error) error {
 	return err
 }
 
-func (t *task) sellNow(restocked bool) error {
+func (t *task) sellNow() error {
 	done, err := t.Dealer.Execute(t.Ctx, outbox.Operation{
-		Key: t.requestKey(),
-		Plan: func() (*planning.Batch, error) {
-			plans, err := t.planSale(restocked)
-			return planning.Several(plans, cmp.Or(t.Invalid, atPieces(err)))
-		},
+		Key:    t.requestKey(),
+		Plan:   func() (*planning.Batch, error) { return t.planCheckout(retail.Checkout{}) },
 		Decide: t.confirmForm,
 	})
 	for _, result := range done.Results {
@@ -118,11 +99,12 @@ func (t *task) sellNow(restocked bool) error {
 }
 
 // soldGoods returns the form's sale, and the delivery that its tag names.
-func (t *task) soldGoods(restocked bool) (item stock.Target, sale retail.Sale, err error) {
+func (t *task) soldGoods() (item stock.Target, sale retail.Sale, err error) {
 	if sale, err = t.sale(); err != nil {
 		return item, sale, err
 	}
 	item = t.target()
+	restocked := slices.ContainsFunc(t.Fields, func(f site.Field) bool { return f.Name == tagField.Name })
 	if code := t.Values[tagField.Name]; code != "" && !strings.EqualFold(code, t.Line.Stock) {
 		l, err := t.Dealer.Scanned(code)
 		if err != nil {
@@ -139,19 +121,17 @@ func (t *task) soldGoods(restocked bool) (item stock.Target, sale retail.Sale, e
 	return item, sale, nil
 }
 
-func (t *task) planSale(restocked bool) ([]*planning.Plan, error) {
-	item, sale, err := t.soldGoods(restocked)
+// planCheckout adds the form's goods and terms to a checkout, and plans it.
+func (t *task) planCheckout(checkout retail.Checkout) (_ *planning.Batch, err error) {
+	checkout.Target, checkout.Sale, err = t.soldGoods()
+	if t.Invalid != nil {
+		return nil, t.Invalid
+	}
 	if err != nil {
 		return nil, err
 	}
-	if sale.Number != "" {
-		plans, err := t.Dealer.Retail.PlanByNumber(t.Ctx, custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, sale)
-		if plans != nil || err != nil {
-			return plans, err
-		}
-	}
-	p, err := t.Dealer.Retail.PlanSale(t.Ctx, item, sale)
-	return []*planning.Plan{p}, err
+	batch, err := t.Dealer.Retail.PlanCheckout(t.Ctx, checkout)
+	return batch, atPieces(err)
 }
 
 // tagIn returns a search text if it is the code of a tag, or else "".
