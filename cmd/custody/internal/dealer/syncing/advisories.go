@@ -1,7 +1,6 @@
 package syncing
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -14,15 +13,22 @@ const AdvisoriesBehind fault.Code = "advisories-behind"
 // a large import, does not fail the sync: the old copy stays, and the next sync asks again.
 func (s *Syncer) syncAdvisories(ctx context.Context, ledgerGrew bool) error {
 	wasBehind, err := s.Book.AdvisoriesBehind()
-	if err != nil || !wasBehind && !ledgerGrew {
+	if err != nil {
 		return err
+	}
+	if !wasBehind && !ledgerGrew {
+		return nil
 	}
 	all, listErr := s.records.ListAdvisories(ctx, s.Book.Party)
 	if all != nil {
-		err = s.Book.SetAdvisories(all)
+		if err := s.Book.SetAdvisories(all); err != nil {
+			return err
+		}
 	}
-	if behind := listErr != nil; err == nil && behind != wasBehind {
-		err = s.Book.SetAdvisoriesBehind(behind)
+	if isBehind := listErr != nil; isBehind != wasBehind {
+		if err := s.Book.SetAdvisoriesBehind(isBehind); err != nil {
+			return err
+		}
 	}
-	return cmp.Or(err, ctx.Err())
+	return ctx.Err()
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-// findArrivals compares a new summary with the one that the book has.
+// findArrivals compares an item's new summary with the cached summary. It sets stored.Origins for the parts whose
+// origin is incomplete or was reported late, and stored.Arrived for those of the origins that have just changed.
 func (s *Syncer) findArrivals(stored *book.Summary, row *book.Row, now *summary.Summary) error {
+	// Decode the cached summary only if either summary may have a late origin.
 	var before summary.Summary
 	if row.Cached.At != 0 && now.LateNews {
 		err := s.Book.Summaries([]ledger.ItemID{row.ID}, func(_ ledger.ItemID, body []byte) error {
@@ -63,10 +65,14 @@ func lateOriginOf(p summary.Part) book.MaterialOrigin {
 	return found
 }
 
-// hadOtherOwner reports whether more than one member has owned a part. If not, late news on it is the business's own.
+// hadOtherOwner reports whether more than one member has owned a part. If not, the business itself has reported any
+// late news about the part.
 func hadOtherOwner(p summary.Part) bool {
 	return slices.ContainsFunc(p.Chains, func(c summary.Chain) bool {
-		members := slices.DeleteFunc(slices.Clone(c.Owners), func(o summary.Owner) bool { return o.Role == summary.Consumer || o.Role == summary.NonMember })
-		return len(members) > 1 || slices.ContainsFunc(c.Pooled, func(o summary.Owner) bool { return !slices.Contains(members, o) })
+		members := slices.DeleteFunc(slices.Clone(c.Owners), func(o summary.Owner) bool {
+			return o.Role == summary.Consumer || o.Role == summary.NonMember
+		})
+		isOther := func(o summary.Owner) bool { return !slices.Contains(members, o) }
+		return len(members) > 1 || slices.ContainsFunc(c.Pooled, isOther)
 	})
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 )
 
-// BookSyncer returns what syncs and backs up the private book, or nil without a key or a book, or with OwnBackup.
+// BookSyncer returns the backup.Syncer that exchanges the private book's changes through a node. It returns nil if
+// there is no key or no book, or if OwnBackup replaces the backup at a node.
 func (s *Syncer) BookSyncer() *backup.Syncer {
 	s.syncerOnce.Do(func() {
 		if s.Mail != nil && s.OwnBackup == nil && !s.Book.Absent() {
@@ -17,8 +18,8 @@ func (s *Syncer) BookSyncer() *backup.Syncer {
 	return s.syncer
 }
 
-// MergeBook takes in what the business's other computers have changed in the book, and reports whether there was
-// anything. BookStatus tells if the node that stores their changes fails.
+// MergeBook merges the changes that the business's other computers have made to the book, and reports whether there
+// were any. If the node that stores the changes fails, BookStatus reports the failure.
 func (s *Syncer) MergeBook(ctx context.Context) (merged bool) {
 	syncer := s.BookSyncer()
 	return syncer != nil && syncer.Refresh(ctx)

@@ -17,9 +17,10 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const disputeKind book.Kind = "dispute" // by event: JSON, its ground and outcome
+// disputeKind is the kind of the notes that hold a disputeNote as JSON. The subject is the dispute's event id.
+const disputeKind book.Kind = "dispute"
 
-// rulingShown is for how long the inbox shows how a dispute ended.
+// rulingShown is how long the inbox shows the outcome of a dispute.
 const rulingShown = 30 * 24 * time.Hour
 
 // disputeNote is a dispute that the business opened, or one about its goods that has ended.
@@ -36,7 +37,8 @@ type disputeNote struct {
 
 // appeals reports whether d disputes the ruling that upheld an earlier dispute.
 func (d disputeNote) appeals(earlier disputeNote) bool {
-	return earlier.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD && len(d.Disputed) > 0 && bytes.Equal(d.Disputed, earlier.Ruling)
+	wasUpheld := earlier.Outcome == custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD
+	return wasUpheld && len(d.Disputed) > 0 && bytes.Equal(d.Disputed, earlier.Ruling)
 }
 
 // replaces reports whether the end of d makes the notice of an earlier dispute about the same item stale.
@@ -55,14 +57,19 @@ func (u *update) keepRulings(t *book.Tx, f *records.Record) {
 	if f.Place == book.Offered {
 		return
 	}
-	opened, ended := map[string]disputeNote{}, map[ledger.EventID]disputeNote{}
+	opened := map[string]disputeNote{}
+	ended := map[ledger.EventID]disputeNote{}
 	for _, entry := range f.History {
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Dispute:
-			opened[string(entry.Event.ID[:])] = disputeNote{Item: f.ID, Ground: body.Ground, By: entry.Event.Party, Disputed: body.Event}
+			opened[string(entry.Event.ID[:])] = disputeNote{
+				Item: f.ID, Ground: body.Ground, By: entry.Event.Party, Disputed: body.Event,
+			}
 		case *custodyv1.Ruling:
 			if d, ok := opened[string(body.Dispute)]; ok {
-				d.Outcome, d.RuledAt, d.Ruling = body.Outcome, entry.RecordedAt, entry.Event.ID[:]
+				d.Outcome = body.Outcome
+				d.RuledAt = entry.RecordedAt
+				d.Ruling = entry.Event.ID[:]
 				ended[ledger.EventID(body.Dispute)] = d
 			}
 		case *custodyv1.Accept:
@@ -76,8 +83,12 @@ func (u *update) keepRulings(t *book.Tx, f *records.Record) {
 	}
 }
 
+// disputeNotes returns the book's dispute notes by event id. It skips notes that cannot be decoded.
 func disputeNotes(b *book.Book) (map[ledger.EventID]disputeNote, error) {
 	texts, err := b.Notes(disputeKind)
+	if err != nil {
+		return nil, err
+	}
 	all := map[ledger.EventID]disputeNote{}
 	for subject, text := range texts {
 		var d disputeNote
@@ -85,13 +96,16 @@ func disputeNotes(b *book.Book) (map[ledger.EventID]disputeNote, error) {
 			all[id] = d
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // syncDisputes asks how the open disputes of the business have ended. A former owner's history of the item stops
 // before the ruling.
 func (s *Syncer) syncDisputes(ctx context.Context) error {
 	all, err := disputeNotes(s.Book)
+	if err != nil {
+		return err
+	}
 	for id, d := range all {
 		if d.Outcome != 0 {
 			continue
@@ -103,9 +117,10 @@ func (s *Syncer) syncDisputes(ctx context.Context) error {
 		if end == nil && recorded {
 			continue
 		}
-		text := "" // a recovery lost the dispute
+		text := "" // an empty text deletes the note of a dispute that the ledger lost in a recovery
 		if end != nil {
-			d.Outcome, d.RuledAt = end.Outcome, end.RecordedAtMs
+			d.Outcome = end.Outcome
+			d.RuledAt = end.RecordedAtMs
 			text = book.JSONText(d)
 		}
 		if err := s.Book.Derive(func(t *book.Tx) error {
@@ -115,46 +130,60 @@ func (s *Syncer) syncDisputes(ctx context.Context) error {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // RulingNotices returns a sentence for each dispute that ended lately, and that the business opened or that was about
 // its goods. It names no other business, and asks no node.
 func (s *Syncer) RulingNotices() (notices []string, err error) {
 	notes, err := disputeNotes(s.Book)
+	if err != nil {
+		return nil, err
+	}
 	all := slices.Collect(maps.Values(notes))
 	for _, d := range all {
-		at := time.UnixMilli(int64(d.RuledAt))
-		if d.Outcome == 0 || s.Now().Sub(at) > rulingShown || slices.ContainsFunc(all, func(later disputeNote) bool { return later.replaces(d) }) {
+		isRecent := d.Outcome != 0 && s.Now().Sub(time.UnixMilli(int64(d.RuledAt))) <= rulingShown
+		if !isRecent || slices.ContainsFunc(all, func(later disputeNote) bool { return later.replaces(d) }) {
 			continue
 		}
-		own, whose, appeal := d.By == s.Book.Party, "a", "an appeal"
-		if own {
-			whose, appeal = "your", "your appeal"
-		}
-		dispute := fmt.Sprintf("%s dispute about the %s of %s", whose, telling.Ground(d.Ground), s.ItemName(d.Item))
-		switch d.Outcome {
-		case custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD:
-			if slices.ContainsFunc(all, d.appeals) {
-				notices = append(notices, fmt.Sprintf("Associations upheld %s about %s on %s. The earlier ruling no longer counts against it.",
-					appeal, s.ItemName(d.Item), telling.Day(d.RuledAt)))
-				continue
-			}
-			notices = append(notices, fmt.Sprintf("Associations upheld %s on %s. The ruling itself moves neither goods nor title; ask your association what follows.",
-				dispute, telling.Day(d.RuledAt)))
-		case custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED:
-			notices = append(notices, fmt.Sprintf("Associations dismissed %s on %s.", dispute, telling.Day(d.RuledAt)))
-		case custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED:
-			if !own {
-				notices = append(notices, fmt.Sprintf("%s was settled on %s.", telling.Capital(dispute), telling.Day(d.RuledAt)))
-			}
+		if notice := s.rulingNotice(d, slices.ContainsFunc(all, d.appeals)); notice != "" {
+			notices = append(notices, notice)
 		}
 	}
 	slices.Sort(notices)
-	return slices.Compact(notices), err
+	return slices.Compact(notices), nil
 }
 
-// NoteOwnDispute has later syncs ask for the outcome of a dispute that the business has opened. It ignores other events.
+// rulingNotice describes the outcome of a dispute. It returns "" if the business's own dispute was settled.
+func (s *Syncer) rulingNotice(d disputeNote, isAppeal bool) string {
+	own := d.By == s.Book.Party
+	whose := "a"
+	appeal := "an appeal"
+	if own {
+		whose = "your"
+		appeal = "your appeal"
+	}
+	dispute := fmt.Sprintf("%s dispute about the %s of %s", whose, telling.Ground(d.Ground), s.ItemName(d.Item))
+	switch d.Outcome {
+	case custodyv1.RulingOutcome_RULING_OUTCOME_UPHELD:
+		if isAppeal {
+			return fmt.Sprintf("Associations upheld %s about %s on %s. The earlier ruling no longer counts against it.",
+				appeal, s.ItemName(d.Item), telling.Day(d.RuledAt))
+		}
+		return fmt.Sprintf("Associations upheld %s on %s. The ruling itself moves neither goods nor title; "+
+			"ask your association what follows.", dispute, telling.Day(d.RuledAt))
+	case custodyv1.RulingOutcome_RULING_OUTCOME_DISMISSED:
+		return fmt.Sprintf("Associations dismissed %s on %s.", dispute, telling.Day(d.RuledAt))
+	case custodyv1.RulingOutcome_RULING_OUTCOME_SETTLED:
+		if !own {
+			return fmt.Sprintf("%s was settled on %s.", telling.Capital(dispute), telling.Day(d.RuledAt))
+		}
+	}
+	return ""
+}
+
+// NoteOwnDispute notes a dispute that the business has opened, so that later syncs ask for its outcome. It ignores
+// other events.
 func NoteOwnDispute(tx *book.Tx, event *ledger.Event) {
 	if dispute, ok := event.Body.(*custodyv1.Dispute); ok {
 		note := disputeNote{Item: wire.ItemID(dispute.Item), Ground: dispute.Ground, By: event.Party}

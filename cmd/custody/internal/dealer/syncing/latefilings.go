@@ -9,25 +9,25 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/dealer/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// copyLateFilings copies what the business has filed or withdrawn on sold goods, where no history has shown it.
+// copyLateFilings copies the entries in which the business filed or withdrew a document on goods that it had already
+// sold. A former owner's history of an item may not show these entries, so they are fetched by event id.
 func (s *Syncer) copyLateFilings(ctx context.Context) error {
 	uncopied, err := s.Book.UncopiedFilings()
 	if err != nil {
 		return err
 	}
 	for events := range slices.Chunk(uncopied, syncBatch) {
-		entries, lost := make([]client.Entry, len(events)), make([]bool, len(events))
+		entries := make([]client.Entry, len(events))
+		lost := make([]bool, len(events))
 		askers, ctx := errgroup.WithContext(ctx)
 		askers.SetLimit(records.ParallelRequests)
 		for i, event := range events {
-			askers.Go(func() error {
-				receipt, _, err := s.Client.Receipt(ctx, event, client.Linearizable)
-				if lost[i] = receipt == nil && err == nil; receipt != nil && err == nil {
-					entries[i], err = s.Client.Entry(ctx, receipt.Index)
-				}
+			askers.Go(func() (err error) {
+				entries[i], lost[i], err = s.entryOf(ctx, event)
 				if _, refused := errors.AsType[*client.Refused](err); refused { // the next sync asks again
 					return nil
 				}
@@ -52,4 +52,17 @@ func (s *Syncer) copyLateFilings(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// entryOf fetches the entry of an event. isLost reports that the ledger does not have the event.
+func (s *Syncer) entryOf(ctx context.Context, event ledger.EventID) (entry client.Entry, isLost bool, err error) {
+	receipt, _, err := s.Client.Receipt(ctx, event, client.Linearizable)
+	if err != nil {
+		return client.Entry{}, false, err
+	}
+	if receipt == nil {
+		return client.Entry{}, true, nil
+	}
+	entry, err = s.Client.Entry(ctx, receipt.Index)
+	return entry, false, err
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
-// findLateNews asks which summaries the entries since the last sync have changed without naming their goods.
-// If no node tells, they are rechecked in turn.
+// findLateNews asks a node for late news: entries since the last sync that change an item's summary without naming
+// the item, such as a supplier's amendment of its lot. If no node answers, u.late stays nil, and recheckSummaries finds
+// the changes gradually.
 func (u *update) findLateNews(ctx context.Context) {
 	u.records.KeepSummaryVersion()
 	mark := records.LateNewsOf(u.Book)
@@ -30,18 +31,20 @@ func (u *update) findLateNews(ctx context.Context) {
 // hasLateNews reports whether the sync has found summaries that are out of date.
 func (u *update) hasLateNews() bool { return u.late != nil && (u.late.All || len(u.late.Items) > 0) }
 
+// keepLateNews marks the summaries that late news has changed as stale, and stores how far late news is known.
 func (u *update) keepLateNews(t *book.Tx) {
 	if u.late == nil {
 		return
 	}
-	if u.records.SetLateNews(t, records.LateNewsMark{Version: u.Client.SummaryVersion(), Size: u.late.Size}); u.late.All {
+	u.records.SetLateNews(t, records.LateNewsMark{Version: u.Client.SummaryVersion(), Size: u.late.Size})
+	if u.late.All {
 		t.OutdateRecords(true)
 	} else if len(u.late.Items) > 0 {
 		t.OutdateSummaries(u.late.Items...)
 	}
 }
 
-// followsLateNews reports whether a node has told of all late news up to the last sync.
+// followsLateNews reports whether a node has reported all late news up to the last sync.
 func (s *Syncer) followsLateNews() bool {
 	mark := records.LateNewsOf(s.Book)
 	return mark.Version >= signed.Version2 && max(mark.Size, s.followed.Load()) >= s.Synced()

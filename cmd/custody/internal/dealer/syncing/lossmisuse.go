@@ -13,8 +13,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// keyMisuse notes have a keylog.Misuse as JSON. The subject is the key and the time of the finding, so that no merge
-// replaces one.
+// keyMisuse is the kind of the notes that hold a keylog.Misuse as JSON. The subject is the key and the time of the
+// finding, so that merging two computers' books never replaces one finding by another.
 const keyMisuse book.Kind = "key misuse"
 
 // shareMisuses copies the key log's findings into the book. A full disk leaves that to a later sync.
@@ -35,14 +35,16 @@ func (s *LossCheck) shareMisuses() error {
 	return nil
 }
 
-// recentMisuses returns one finding for each key: this computer's own, or else the book's longest.
+// recentMisuses returns one recent finding for each misused key. It prefers this computer's own finding, and then the
+// finding in the book that lists the most acts.
 func (s *LossCheck) recentMisuses() (recent []keylog.Misuse) {
 	var shared []keylog.Misuse
-	notes, _ := s.core.Book.Notes(keyMisuse) // the key log must warn without them too
+	notes, _ := s.core.Book.Notes(keyMisuse) // on an error, the key log's own findings are still returned
 	for subject, text := range notes {
 		keyText, _, _ := strings.Cut(subject, " ")
 		key, err := ledger.ParseKeyID(keyText)
-		if m := (keylog.Misuse{Key: key}); err == nil && json.Unmarshal([]byte(text), &m) == nil {
+		m := keylog.Misuse{Key: key}
+		if err == nil && json.Unmarshal([]byte(text), &m) == nil {
 			shared = append(shared, m)
 		}
 	}

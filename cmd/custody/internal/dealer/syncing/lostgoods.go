@@ -1,20 +1,22 @@
 package syncing
 
 import (
-	"cmp"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// ReplacedIDs returns the new id of each event that was recorded again, and of the items that it made.
+// ReplacedIDs maps the id of each lost event that was recorded again, and of each item that the event made, to the
+// new id. Keys and values are the raw bytes of the ids.
 func (s *LossCheck) ReplacedIDs(losses []book.Loss) map[string][]byte {
 	ids := map[string][]byte{}
-	received, _ := s.core.Book.Notes(book.ReceivedAs) // without them the goods count as missing
+	received, _ := s.core.Book.Notes(book.ReceivedAs) // on an error, these goods count as missing
 	for subject, value := range received {
-		old, oldErr := ledger.ParseItemID(subject)
-		if id, err := ledger.ParseItemID(value); cmp.Or(oldErr, err) == nil {
+		old, err := ledger.ParseItemID(subject)
+		if err != nil {
+			continue
+		}
+		if id, err := ledger.ParseItemID(value); err == nil {
 			ids[string(old[:])] = id[:]
 		}
 	}
@@ -27,7 +29,8 @@ func (s *LossCheck) ReplacedIDs(losses []book.Loss) map[string][]byte {
 		}
 		ids[string(l.Event[:])] = l.Replacement[:]
 		for i := range uint32(wire.Outputs(wire.Body(book.LostEvent(l)))) {
-			old, replacement := ledger.NewItemID(l.Event, i), ledger.NewItemID(l.Replacement, i)
+			old := ledger.NewItemID(l.Event, i)
+			replacement := ledger.NewItemID(l.Replacement, i)
 			ids[string(old[:])] = replacement[:]
 		}
 	}

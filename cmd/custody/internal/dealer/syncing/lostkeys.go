@@ -31,7 +31,8 @@ func IsKeyLost(err error) bool {
 	return fault.CodeOf(err) == KeyLost || fault.CodeOf(err) == AdmissionLost
 }
 
-// findLostKeys compares the key log with the ledger. It leaves other refusals than that of IsKeyLost to later calls.
+// findLostKeys compares this computer's log of key changes with the ledger. If a node refuses because the ledger has
+// lost this computer's key, the error satisfies IsKeyLost. Other refusals are ignored; later requests report them.
 func (s *LossCheck) findLostKeys(ctx context.Context, restored, wasMember bool) error {
 	keys := s.core.Mail.KeyLog()
 	if keys.Dir == "" {
@@ -56,13 +57,13 @@ func (s *LossCheck) findLostKeys(ctx context.Context, restored, wasMember bool) 
 		"The ledger was restored after a breakdown, and has lost this computer's key.", s.RevivedKeys()))
 }
 
-// IsFirstKey reports whether the business was admitted with a key.
+// IsFirstKey reports whether key is the key with which the business was admitted.
 func (s *LossCheck) IsFirstKey(key sign.KeyID) bool {
 	return ledger.NewPartyID(key) == s.core.Book.Party
 }
 
-// RevivedKeys names the removed computers that the ledger accepts again, and those that they let in, or returns "".
-// It asks no node.
+// RevivedKeys returns a warning that names the removed computers that the ledger accepts again, and any computers that
+// they have added. It returns "" if there are none. It asks no node.
 func (s *LossCheck) RevivedKeys() string {
 	var removed, intruders, sentences []string
 	for _, c := range s.core.Mail.KeyLog().Lost() {
@@ -73,15 +74,17 @@ func (s *LossCheck) RevivedKeys() string {
 		}
 	}
 	if removed != nil {
-		sentences = append(sentences, "The ledger has lost the removal of "+telling.List(removed, "and")+", which can sign in your name again.")
+		sentences = append(sentences, "The ledger has lost the removal of "+telling.List(removed, "and")+
+			", which can sign in your name again.")
 	}
 	if intruders != nil {
-		sentences = append(sentences, "A removed computer has let in "+telling.List(intruders, "and")+", which can sign in your name.")
+		sentences = append(sentences, "A removed computer has let in "+telling.List(intruders, "and")+
+			", which can sign in your name.")
 	}
 	return words.Join(" ", sentences...)
 }
 
-// actVerbs is by keylog.Act.Kind.
+// actVerbs has the verb for each keylog.Act.Kind.
 var actVerbs = map[string]string{
 	"ItemRegister": "registered", "Release": "sold or gave out", "Reenter": "took back", "Transform": "split or reworked",
 	"Accept": "received", "Decline": "declined", "Withdraw": "withdrew the offer of", "Attest": "filed a document on",
@@ -92,6 +95,7 @@ var actVerbs = map[string]string{
 // It names up to namesMax goods for each day and kind of entry. It asks no node.
 func (s *LossCheck) SignedAfterRemoval(namesMax int) (notices []string) {
 	for _, m := range s.recentMisuses() {
+		// Group the acts by day and verb. Each group becomes one sentence.
 		var deeds []string
 		names := map[string][]string{}
 		for _, act := range m.Acts {

@@ -15,24 +15,30 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
-// Nodes of earlier releases announce no news that touches no entry of an item, such as an amendment of its lot, and no
-// node does for goods that are only offered. Syncs compare such summaries with signed ones in turn.
+// Some changes to a summary are not announced: nodes of earlier releases report no late news, and no node reports it
+// for goods that are only offered. Each sync therefore compares a few cached summaries with freshly signed summaries.
 const (
 	rechecksPerSync = 200
-	recheckPause    = time.Second // for each item, once a process has rechecked recheckBurst of them
-	recheckBurst    = 1_000
-	summaryExpiry   = 24 * time.Hour
+	// A process may recheck recheckBurst summaries at once, and after that one summary per recheckPause.
+	recheckPause = time.Second
+	recheckBurst = 1_000
+	// summaryExpiry is the lifetime of a cached summary that may change unannounced.
+	summaryExpiry = 24 * time.Hour
 )
 
-// changesUnannounced reports whether goods have a lot, a later owner, or a document that may expire.
+// changesUnannounced reports whether a summary may change without a new entry on its item: the goods come from a lot,
+// were sold outside the ledger, or have a document that may expire.
 func changesUnannounced(s *summary.Summary) bool {
-	return s.SoldOutside() || slices.ContainsFunc(s.Parts, func(p summary.Part) bool { return p.Derived || len(p.Documents) > 0 })
+	mayChange := func(p summary.Part) bool { return p.Derived || len(p.Documents) > 0 }
+	return s.SoldOutside() || slices.ContainsFunc(s.Parts, mayChange)
 }
 
 func digestOf(s *signed.Summary) string { return business.Digest(book.JSONText(s.Body)) }
 
-// recheckSummaries makes those summaries stale that differ from today's. The caller holds s.summarizing.
+// recheckSummaries marks the cached summaries as stale that differ from the nodes' current summaries. Without items,
+// it checks the summaries that were checked longest ago. The caller holds s.summarizing.
 func (s *Syncer) recheckSummaries(ctx context.Context, items []ledger.ItemID) error {
+	// Choose the summaries, within the rate limit. While nodes report late news, only offered goods need a recheck.
 	limit := cmp.Or(len(items), rechecksPerSync)
 	ahead := max(s.recheckedUntil.Sub(s.Now()), 0)
 	if len(items) == 0 && ahead > recheckBurst*recheckPause {
@@ -54,22 +60,33 @@ func (s *Syncer) recheckSummaries(ctx context.Context, items []ledger.ItemID) er
 		return err
 	}
 	s.recheckedUntil = s.Now().Add(ahead + time.Duration(len(due))*recheckPause)
+
+	// Fetch the current summaries. If that fails under confidential trade, the missing summaries become stale. On an
+	// open ledger they are kept, because reading the items' entries instead would show nothing new.
 	var today map[ledger.ItemID]*signed.Summary
 	err = records.AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
 		today, err = s.Client.Summaries(ctx, due...)
 		return err
 	})
 	if err != nil {
-		if from, _ := s.Client.Confidential(ctx); from == 0 || ctx.Err() != nil { // the entries would say nothing new
+		if from, _ := s.Client.Confidential(ctx); from == 0 || ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
+	return s.confirmSummaries(due, today, size)
+}
+
+// confirmSummaries compares the cached summaries of the due items with today's. It confirms equal summaries as of a
+// ledger size, and marks the others as stale.
+func (s *Syncer) confirmSummaries(due []ledger.ItemID, today map[ledger.ItemID]*signed.Summary, size uint64) error {
 	same := map[ledger.ItemID]bool{}
-	err = s.Book.Summaries(due, func(item ledger.ItemID, body []byte) error {
+	err := s.Book.Summaries(due, func(item ledger.ItemID, body []byte) error {
 		var cached struct{ Digest string }
-		err := json.Unmarshal(body, &cached)
+		if err := json.Unmarshal(body, &cached); err != nil {
+			return err
+		}
 		same[item] = today[item] != nil && cached.Digest == digestOf(today[item])
-		return err
+		return nil
 	})
 	if err != nil {
 		return err

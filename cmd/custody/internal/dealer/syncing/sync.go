@@ -18,22 +18,15 @@ import (
 )
 
 const (
-	// Beyond so many changed items, listing all is quicker than asking for each.
+	// changedMax is the number of changed items above which listing all items is quicker than asking for each.
 	changedMax = 500
-	// Listing one item costs a node about as much as looking at so many entries.
+	// entriesPerItem is how many entries a node can scan for the cost of listing one item.
 	entriesPerItem = 5
-	// So many entries that change nothing are not worth a write to the disk.
+	// unsavedMax is how many entries without news may pass before the sync position is written to the disk.
 	unsavedMax = 200
-	syncBatch  = 4_096
+	// syncBatch is how many items or summaries are stored in one transaction.
+	syncBatch = 4_096
 )
-
-// SyncSummaries is UpdateSummaries for all goods. A full disk is no error: their summaries then stay marked as stale.
-func (s *Syncer) SyncSummaries(ctx context.Context) error {
-	if err := s.UpdateSummaries(ctx); !book.IsFull(err) {
-		return err
-	}
-	return nil
-}
 
 // Changes says what a sync has found.
 type Changes struct {
@@ -108,27 +101,34 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 	return changes, s.LossCheck.storeMark(s.LossCheck.marks.latest)
 }
 
-// update is one run of Sync.
+// update is the state of one run of CopyLedger.
 type update struct {
 	*Syncer
-	recovered  bool                                  // all is read again, on a ledger that has had a recovery
-	screens    bool                                  // even plain goods must be looked at
-	unsealed   bool                                  // see listed
-	sold       bool                                  // a history has a sale to a member
-	size       uint64                                // of the ledger before any item was asked for
-	stale      map[ledger.ItemID]*custodyv1.ItemView // nil where no list has given the view
-	copied     map[uint64]bool                       // the entries that the present transaction has seen
-	kept       []ledger.ItemID                       // the items that it has stored
-	open       []ledger.EventID                      // their open offers
-	late       *client.ChangedSummaries              // nil if no node has told
-	beyondMark bool                                  // an item has an entry that is newer than the mark
+	recovered bool // all items are being read again, from a ledger that was restored
+
+	// Set while finding the changes.
+	size  uint64                                // the ledger's size before any item was fetched
+	stale map[ledger.ItemID]*custodyv1.ItemView // the items to fetch, each with its view if a list supplied it
+	late  *client.ChangedSummaries              // nil if no node has reported late news
+
+	// Set by save.
+	screens    bool // the book screens goods, so even plain goods need a summary
+	unsealed   bool // the book has no sealed numbers; see records.Known
+	sold       bool // a copied history has a sale to a member
+	beyondMark bool // a copied item has an entry that is newer than the loss check's mark
+
+	// Reset for each transaction of save.
+	copied map[uint64]bool  // the indexes of the entries seen
+	kept   []ledger.ItemID  // the items stored
+	open   []ledger.EventID // the open offers of the stored items
 }
 
-// covered returns the size from which the next sync goes on. A loss beyond the mark would not be noticed.
+// covered returns the ledger size from which the next sync continues. It never exceeds the loss check's mark: if the
+// ledger lost and replaced entries beyond the mark, the check would not notice, and syncs would skip the replacements.
 func (u *update) covered() uint64 { return min(u.size, u.LossCheck.marks.latest.Size) }
 
-// findStale fills u.stale with the items that have changed since the ledger had a size. It reports whether it had to
-// list all goods of the business for that.
+// findStale fills u.stale with the items that have changed since the ledger had the size from. It reports whether it
+// had to list all goods of the business to find them.
 func (u *update) findStale(ctx context.Context, from uint64) (listedAll bool, _ error) {
 	complete, err := u.findChanges(ctx, from)
 	switch {
@@ -142,8 +142,8 @@ func (u *update) findStale(ctx context.Context, from uint64) (listedAll bool, _ 
 	return false, nil
 }
 
-// findChanges asks what happened since an entry. It gives up where listing is quicker, and at
-// a node of an earlier version.
+// findChanges adds the items that entries from an index on have changed to u.stale. It reports false on a first sync,
+// if listing all items is quicker, or if the node is too old to list changes.
 func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, err error) {
 	for next := from; next > 0 && len(u.stale) <= changedMax; {
 		changes, err := u.Client.ListChanged(ctx, u.Book.Party, next)
@@ -156,18 +156,24 @@ func (u *update) findChanges(ctx context.Context, from uint64) (complete bool, e
 		for _, id := range changes.Items {
 			u.stale[id] = nil
 		}
-		if u.size, next = changes.Size, changes.Next; next >= u.size {
+		u.size = changes.Size
+		next = changes.Next
+		if next >= u.size {
 			return true, nil
 		}
-		if count, err := u.Book.Count(); err != nil || u.size-next > entriesPerItem*(count+changedMax) {
+		count, err := u.Book.Count()
+		if err != nil {
 			return false, err
+		}
+		if isListingQuicker := u.size-next > entriesPerItem*(count+changedMax); isListingQuicker {
+			return false, nil
 		}
 	}
 	return false, nil
 }
 
-// findUnannounced looks at what entries that the party may not see can end: offers to it, and
-// others' claims to its numbers.
+// findUnannounced rechecks offered and contested items. An entry that the business may not see can end an offer to the
+// business, or another party's claim to one of its numbers, and the list of changes omits such entries.
 func (u *update) findUnannounced(ctx context.Context) error {
 	contested, err := u.Book.Rows(book.Contested())
 	if err != nil {
@@ -183,6 +189,7 @@ func (u *update) findUnannounced(ctx context.Context) error {
 	return u.compare(ctx, offered, client.ItemQuery{OfferedTo: &u.Book.Party})
 }
 
+// listAll finds the stale items by listing all that the business has had, is offered, owns or holds.
 func (u *update) listAll(ctx context.Context) error {
 	u.size = u.LossCheck.marks.latest.Size
 	known, err := u.Book.Rows(records.Everywhere)
@@ -190,12 +197,14 @@ func (u *update) listAll(ctx context.Context) error {
 		return err
 	}
 	me := &u.Book.Party
-	return u.compare(ctx, known, []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me, OmitOwned: true}}...)
+	queries := []client.ItemQuery{{Had: me}, {OfferedTo: me}, {Owner: me}, {Holder: me, OmitOwned: true}}
+	return u.compare(ctx, known, queries...)
 }
 
-// compare marks what the lists have otherwise than the book, and what they lack.
+// compare runs queries, and marks as stale the listed items that may differ from rows, and the rows not listed.
 func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...client.ItemQuery) error {
-	known, listed := map[ledger.ItemID]*book.Row{}, map[ledger.ItemID]bool{}
+	known := map[ledger.ItemID]*book.Row{}
+	listed := map[ledger.ItemID]bool{}
 	for _, row := range rows {
 		known[row.ID] = row
 	}
@@ -209,9 +218,7 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 			}
 			id := wire.ItemID(view.Item)
 			listed[id] = true
-			// A stone in a piece can become contested while the piece's view stays the same.
-			row := known[id]
-			if row == nil || row.Entry != view.LastIndex || row.Contested || records.IsContested(view) || row.Place != book.Gone && len(view.Matter.GetChildren()) > 0 {
+			if mayDiffer(known[id], view) {
 				u.stale[id] = view
 			}
 		}
@@ -224,13 +231,27 @@ func (u *update) compare(ctx context.Context, rows []*book.Row, queries ...clien
 	return nil
 }
 
+// mayDiffer reports whether a listed item has to be fetched again. row is nil if the book lacks the item.
+func mayDiffer(row *book.Row, view *custodyv1.ItemView) bool {
+	if row == nil || row.Entry != view.LastIndex {
+		return true
+	}
+	// A stone in a piece can become contested while the piece's view stays the same.
+	hasParts := row.Place != book.Gone && len(view.Matter.GetChildren()) > 0
+	return row.Contested || records.IsContested(view) || hasParts
+}
+
+// save fetches the stale items and stores them, one batch per transaction. Only the last transaction advances the sync
+// position, so an interrupted sync is repeated. since is the position that the book had before.
 func (u *update) save(ctx context.Context, since uint64) error {
+	// An empty book starts as unscreened, so that its plain goods need no summaries.
 	under, _ := u.Book.Setting(book.SummarizedUnder)
 	if count, _ := u.Book.Count(); count == 0 && under == "" {
 		under = records.UnscreenedKey()
 		business.Remember(u.Book, book.SummarizedUnder, under)
 	}
-	u.screens, u.unsealed = under != records.UnscreenedKey(), !records.HasSealed(u.Book)
+	u.screens = under != records.UnscreenedKey()
+	u.unsealed = !records.HasSealed(u.Book)
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
 	ids = slices.DeleteFunc(ids, u.comesWithPiece)
 	for {
@@ -241,7 +262,9 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			return err
 		}
 		err = u.Book.UpdateCopy(func(t *book.Tx) error {
-			u.copied, u.kept, u.open = map[uint64]bool{}, nil, nil
+			u.copied = map[uint64]bool{}
+			u.kept = nil
+			u.open = nil
 			for _, f := range found {
 				u.keep(t, f)
 			}
@@ -282,18 +305,22 @@ func (u *update) fetchStale(ctx context.Context, id ledger.ItemID) (f *records.R
 	return f, err
 }
 
-// outOfSight keeps the last that was seen of an item; nil if nothing was.
+// outOfSight returns the book's last copy of an item that nodes no longer show, marked as gone. It returns nil if the
+// book has no copy.
 func (u *update) outOfSight(id ledger.ItemID) (*records.Record, error) {
 	rows, err := u.Book.Rows(book.WithID(id))
 	if len(rows) == 0 {
 		return nil, err
 	}
 	last := rows[0].Copy
-	last.Place, last.Entry, last.Contested, last.View.OpenOffers = book.Gone, 0, false, nil
+	last.Place = book.Gone
+	last.Entry = 0
+	last.Contested = false
+	last.View.OpenOffers = nil
 	return &records.Record{Copy: last}, err
 }
 
-// keep stores an item, and the partners, trades and splits in its history.
+// keep stores an item and its parts, each with its open offers and its history. f may be nil.
 func (u *update) keep(t *book.Tx, f *records.Record) {
 	if f == nil {
 		return
@@ -309,13 +336,24 @@ func (u *update) keep(t *book.Tx, f *records.Record) {
 		if len(open.EventId) != len(ledger.EventID{}) {
 			continue
 		}
-		if u.open = append(u.open, ledger.EventID(open.EventId)); u.recovered {
+		u.open = append(u.open, ledger.EventID(open.EventId))
+		if u.recovered {
 			t.ReopenOffer(ledger.EventID(open.EventId))
 		}
 	}
+	u.keepHistory(t, f)
+	t.CopyLineNumbers(f.ID, f.History, u.recovered)
+	t.OutdateGemNames(f.ID, f.History)
+	for _, part := range f.Parts {
+		u.keep(t, part)
+	}
+}
+
+// keepHistory stores the partners, splits, documents, shipments, trades and returns in an item's history.
+func (u *update) keepHistory(t *book.Tx, f *records.Record) {
 	offers := map[ledger.EventID]*custodyv1.Offer{}
-	var release ledger.EventID    // the last one
-	var toBusiness ledger.EventID // that one, while it stands, if it is the party's and not to a consumer
+	var release ledger.EventID    // the latest release of the item from the ledger
+	var toBusiness ledger.EventID // the same release while it is in effect, if it is ours and not to a consumer
 	for _, entry := range f.History {
 		t.AddPartner(entry.Event.Party)
 		if !u.copied[entry.Index] { // a split is in the history of each of its outputs
@@ -349,10 +387,5 @@ func (u *update) keep(t *book.Tx, f *records.Record) {
 				t.VoidSale(release)
 			}
 		}
-	}
-	t.CopyLineNumbers(f.ID, f.History, u.recovered)
-	t.OutdateGemNames(f.ID, f.History)
-	for _, part := range f.Parts {
-		u.keep(t, part)
 	}
 }

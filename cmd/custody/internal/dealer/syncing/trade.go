@@ -31,8 +31,11 @@ func (s *Syncer) tradeOf(entry client.Entry, accept *custodyv1.Accept, offer *cu
 		if offer.Part != nil && t.Part == 0 { // equal pieces of unknown weight
 			t.Note = format.Portion(cmp.Or(accept.Received, offer.Part))
 		}
-		if got := accept.Received; got != nil && (got.Micrograms != offer.Part.GetMicrograms() || got.Count < offer.Part.GetCount() || offer.Part == nil) {
-			t.Note = words.Join("; ", t.Note, "less arrived than was sent; check the price")
+		if got := accept.Received; got != nil {
+			isShort := offer.Part == nil || got.Micrograms != offer.Part.Micrograms || got.Count < offer.Part.GetCount()
+			if isShort {
+				t.Note = words.Join("; ", t.Note, "less arrived than was sent; check the price")
+			}
 		}
 		return t, true
 	case offer.Part != nil:
