@@ -11,7 +11,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// commitAction carries out an approved action. It then posts what the other side needs; if that fails, Sync retries.
+// commitAction carries out an approved action, and then posts its mail to the other side. If posting fails, the next
+// sync tries again.
 func (s *Outbox) commitAction(ctx context.Context, b *planning.Batch, op Operation) (Outcome, error) {
 	a := b.Action
 	if len(b.Plans) == 0 {
@@ -22,6 +23,7 @@ func (s *Outbox) commitAction(ctx context.Context, b *planning.Batch, op Operati
 		s.hooks.AfterCommit(ctx, true)
 		return outcomeOf([]*Result{result}), nil
 	}
+	// The first plan carries the action's notes and description, so that they are stored with the request.
 	first := *b.Plans[0]
 	first.Change().Notes = slices.Concat(first.Change().Notes, a.Notes)
 	first.Whole = &planning.Whole{Shipment: a.ID, Text: a.Text, Accepted: business.CodedWarnings(b.Warnings)}
@@ -49,7 +51,8 @@ func (s *Outbox) storeAction(ctx context.Context, b *planning.Batch, key plannin
 			}
 		}
 		result := &Result{BookOnly: true, Summary: planning.Summary{
-			Title: "Note it in your book", Text: a.Text, Shipment: a.ID, Concerns: b.Concerns, Accepted: business.CodedWarnings(b.Warnings),
+			Title: "Note it in your book", Text: a.Text, Shipment: a.ID,
+			Concerns: b.Concerns, Accepted: business.CodedWarnings(b.Warnings),
 		}}
 		at := s.Now()
 		return result, s.Book.Update(func(tx *book.Tx) error {
@@ -60,7 +63,7 @@ func (s *Outbox) storeAction(ctx context.Context, b *planning.Batch, key plannin
 			return StoreResults(tx, key, a.Sale, []*Result{result})
 		})
 	}
-	if key.ID == "" { // it need not wait for a sender
+	if key.ID == "" { // without a request id there is no repeat to detect, so the outbox need not be locked
 		return store()
 	}
 	return s.Once(ctx, key, store)

@@ -14,14 +14,25 @@ import (
 type Result struct {
 	planning.Summary
 	Receipt ledger.Receipt `json:"receipt"`
-	// Numbered has the stock numbers that the event gave, and the splits that prepared it.
+	// Numbered has the stock numbers assigned by the event, and by the splits that prepared the event.
 	Numbered []planning.Numbered `json:"numbered,omitzero"`
-	// BookOnly marks the result of an Action without events.
+	// BookOnly marks the result of a planning.Action without events.
 	BookOnly bool `json:"book_only,omitzero"`
 	// Kept is the result of work that signs by itself; see KeepResult.
 	Kept json.RawMessage `json:"kept,omitzero"`
 	// Proof is nil unless the caller waited for it and it came in time.
 	Proof *client.Proof `json:"-"`
+}
+
+// Made returns the items that a transformation made, or the Products of several steps.
+func (r *Result) Made() (items []ledger.ItemID) {
+	if r.Products != nil {
+		return r.Products
+	}
+	for i := range r.Outputs {
+		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
+	}
+	return items
 }
 
 // commitPlans signs approved plans, and records all of them or none.
@@ -34,11 +45,12 @@ func (s *Outbox) commitPlans(ctx context.Context, op Operation, plans []*plannin
 	return results, nil
 }
 
+// signAndSend signs plans as one request, stores the request and sends it, all under the outbox's lock.
 func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*planning.Plan) ([]*Result, error) {
 	if err := planning.CheckPlans(plans); err != nil {
 		return nil, err
 	}
-	signer, err := s.Signer() // before the lock: it may wait for a person
+	signer, err := s.Signer() // before taking the lock, because a person may have to type the passphrase
 	if err != nil {
 		return nil, err
 	}
@@ -47,6 +59,8 @@ func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*plannin
 		return nil, err
 	}
 	defer unlock()
+
+	// Since planning, another caller may have sent the same request, or changed the items.
 	if results, err := s.replay(ctx, op); results != nil || err != nil {
 		return results, err
 	}
@@ -56,6 +70,8 @@ func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*plannin
 	if err := s.planner.CheckCurrent(ctx, plans); err != nil {
 		return nil, err
 	}
+
+	// Store the request before sending it, so that the same bytes can be sent again after a crash.
 	r, err := s.planner.Sign(ctx, signer, plans, op.OpeningsFile)
 	if err != nil {
 		return nil, err
@@ -68,15 +84,4 @@ func (s *Outbox) signAndSend(ctx context.Context, op Operation, plans []*plannin
 	s.Step("stored")
 	results, err := s.send(ctx, r, op.WaitFinal)
 	return results, s.planner.ExplainFailure(ctx, plans, err)
-}
-
-// Made returns the items that a transformation made, or the Products of several steps.
-func (r *Result) Made() (items []ledger.ItemID) {
-	if r.Products != nil {
-		return r.Products
-	}
-	for i := range r.Outputs {
-		items = append(items, ledger.NewItemID(r.Receipt.Event, uint32(i)))
-	}
-	return items
 }

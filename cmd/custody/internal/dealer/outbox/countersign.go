@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -29,20 +28,27 @@ func (c *Cosigning) draft(ctx context.Context, s *Outbox, b *planning.Batch) (o 
 	}
 	if s.DryRun {
 		_, err := Countersigners(ctx, s.Client, p.Cosigners().Scopes, c.Keys, p.Cosigners().Parties...)
-		return Outcome{Planned: b}, cmp.Or(err, s.checkUnlocked(ctx, b.Plans))
+		if err != nil {
+			return Outcome{Planned: b}, err
+		}
+		return Outcome{Planned: b}, s.checkUnlocked(ctx, b.Plans)
 	}
 	signer, err := s.Signer()
-	switch {
-	case err != nil:
-	case c.ByFile:
+	if err != nil {
+		return o, err
+	}
+	if c.ByFile {
 		o.Draft, err = s.Drafts.draftBy(ctx, signer, p, c.Keys)
-	default:
+	} else {
 		o.Posted, err = s.Drafts.postPlan(ctx, signer, p, c.Keys)
 	}
 	return o, err
 }
 
-func (s *Drafts) draftBy(ctx context.Context, signer business.Signer, p *planning.Plan, keyIDs []string) (*ledger.Draft, error) {
+// draftBy signs a plan's event as a draft that names the keys of the other signers.
+func (s *Drafts) draftBy(
+	ctx context.Context, signer business.Signer, p *planning.Plan, keyIDs []string,
+) (*ledger.Draft, error) {
 	keys, err := Countersigners(ctx, s.core.Client, p.Cosigners().Scopes, keyIDs, p.Cosigners().Parties...)
 	if err != nil {
 		return nil, err
@@ -58,8 +64,11 @@ func (s *Drafts) draftBy(ctx context.Context, signer business.Signer, p *plannin
 	return signer.Author.Draft(ledger.EventOf(p.Body()), nil, keys...)
 }
 
-// Countersigners returns a key of each party: a chosen one, or else its first with the scopes that is no recovery key.
-func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID) ([]sign.PublicKey, error) {
+// Countersigners returns one key of each party. chosen lists the ids of the keys to use. If chosen is empty, it takes
+// each party's first key that has the scopes and is not a recovery key.
+func Countersigners(
+	ctx context.Context, c *client.Client, scopes ledger.Scopes, chosen []string, parties ...ledger.PartyID,
+) ([]sign.PublicKey, error) {
 	var keys []sign.PublicKey
 	for _, party := range parties {
 		response, err := c.GetParty(ctx, party, client.Linearizable)
@@ -67,11 +76,14 @@ func Countersigners(ctx context.Context, c *client.Client, scopes ledger.Scopes,
 			return nil, err
 		}
 		at := slices.IndexFunc(response.Party.Keys, func(k *custodyv1.KeyView) bool {
-			named := slices.Contains(chosen, ledger.KeyIDText(sign.KeyID(k.KeyId)))
-			return named || len(chosen) == 0 && !k.Recovery && ledger.Scopes(k.Scopes).Has(scopes)
+			if len(chosen) > 0 {
+				return slices.Contains(chosen, ledger.KeyIDText(sign.KeyID(k.KeyId)))
+			}
+			return !k.Recovery && ledger.Scopes(k.Scopes).Has(scopes)
 		})
 		if at < 0 {
-			return nil, fault.New(planning.NoCountersigner, "", "party %s has no key to countersign with: expected one that may %s", party, scopes)
+			return nil, fault.New(planning.NoCountersigner, "",
+				"party %s has no key to countersign with: expected one that may %s", party, scopes)
 		}
 		key, err := sign.ParsePublicKey(response.Party.Keys[at].Key)
 		if err != nil {
@@ -100,12 +112,13 @@ func (s *Drafts) received(draft *ledger.Draft, event *ledger.Event) (*planning.R
 	return d, proto.Unmarshal(draft.Event, d.Message)
 }
 
-// Countersign adds the party's signature to d. If that completes it, Countersign returns the plan
-// that records it. Otherwise the plan is nil, and d.Draft goes to the next signer. A dry run gets the plan unsigned.
+// Countersign adds the party's signature to d. If no signature is missing then, it returns the plan that records the
+// draft. Otherwise the plan is nil, and d.Draft goes to the next signer. A dry run gets the plan unsigned.
 func (s *Drafts) Countersign(d *planning.ReceivedDraft) (*planning.Plan, error) {
 	if s.core.DryRun {
 		if !slices.Contains(d.Draft.Signers, s.core.PublicKey()) {
-			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others", len(d.Draft.Signers))
+			return nil, fault.New(DraftOtherKey, "", "this draft does not name your key; it names %d others",
+				len(d.Draft.Signers))
 		}
 		return d.Plan(), nil
 	}

@@ -23,7 +23,8 @@ type Operation struct {
 	Strict bool
 	// LedgerJudges sends a plan despite its obstacle, so that a released script gets the ledger's own reason.
 	LedgerJudges bool
-	// TakesPart says that Plan looks up and splits a lot, whose rest gets a new id. Such operations take turns.
+	// TakesPart says that Plan looks up and splits a lot, whose remainder gets a new id. Only one such operation runs
+	// at a time.
 	TakesPart bool
 	// Attended says that a person may be asked about warnings or for the passphrase. No lot is locked meanwhile.
 	Attended bool
@@ -47,8 +48,8 @@ func AcceptAll(*planning.Batch) error { return nil }
 // Outcome is what became of an Operation.
 type Outcome struct {
 	Results  []*Result // one for each recorded plan
-	Text     string    // of the shipment, or else of the first result
-	Shipment string    // its id
+	Text     string    // describes the shipment, or else the first result
+	Shipment string    // the shipment's id
 	Concerns []stock.ItemConcern
 	Warnings []business.CodedWarning
 	// Duplicate says that the request was carried out before.
@@ -62,15 +63,18 @@ type Outcome struct {
 // Execute is the only way from a plan to the ledger. It answers a repeated request with the first outcome. Otherwise
 // it plans, checks obstacles, scopes and strictness, has the warnings decided, and signs unless s.DryRun is set.
 //
-// Up to PlansMax plans are recorded together or not at all. More go in several groups, unless the request has an id;
-// the outcome has the recorded ones even with an error.
+// Up to planning.PlansMax plans are recorded together or not at all. More plans go in several groups, unless the
+// request has an id. Even with an error, the outcome has the results of the groups that were recorded.
 //
 // After a refusal, or if no node was reached, the book is unchanged. After client.ErrOutcomeUnknown
 // or a crash the request stays in the outbox: it locks its items, and later calls send the same bytes again.
 func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
+	// 1. Answer a repeated request.
 	if first, err := s.repeat(ctx, op); first.Results != nil || first.Duplicate || err != nil {
 		return first, err
 	}
+
+	// 2. Plan and approve.
 	if err := s.OwnBackup.Check(); err != nil {
 		return Outcome{}, err
 	}
@@ -82,7 +86,7 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 	b, err := op.Plan()
 	if err == nil {
 		if op.Attended && len(b.Warnings) > 0 {
-			_ = unlock()
+			_ = unlock() // other operations must not wait while a person reads the warnings
 		}
 		err = op.Approve(s, b)
 	}
@@ -93,6 +97,8 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 		}
 		return Outcome{}, err
 	}
+
+	// 3. Draft, rehearse or commit.
 	ctx = s.planner.JoinAction(ctx, b)
 	switch {
 	case op.Cosign != nil && b.NeedsDraft():
@@ -105,15 +111,18 @@ func (s *Outbox) Execute(ctx context.Context, op Operation) (Outcome, error) {
 	var all []*Result
 	for _, group := range op.groups(b) {
 		results, err := s.commitPlans(ctx, op, group)
-		if all = append(all, results...); err != nil {
+		all = append(all, results...)
+		if err != nil {
 			return outcomeOf(all), err
 		}
 	}
 	return outcomeOf(all), nil
 }
 
+// lockLots locks the lots for an operation that splits a lot, unless a person may be asked for the passphrase.
 func (op Operation) lockLots(ctx context.Context, s *Outbox) (unlock func() error, err error) {
-	if !op.TakesPart || op.Attended && (s.Secret == nil || s.Secret() == nil) {
+	mayAskPassphrase := func() bool { return op.Attended && (s.Secret == nil || s.Secret() == nil) }
+	if !op.TakesPart || mayAskPassphrase() {
 		return func() error { return nil }, nil
 	}
 	return s.Book.LockLots(ctx)
@@ -148,13 +157,14 @@ func (op Operation) Approve(s *Outbox, b *planning.Batch) error {
 	} else if len(b.Warnings) > 0 {
 		return b.Warnings[0].Err()
 	}
-	if b.Action != nil { // a question may have taken long
+	if b.Action != nil { // the book may have changed while a person was deciding
 		return b.Action.Recheck()
 	}
 	return nil
 }
 
-// groups divides a batch into commits. A request id or an action stands for one, which refuses too many plans.
+// groups divides a batch into commits. A batch with a request id or an action must be a single commit, which is
+// refused later if it has too many plans.
 func (op Operation) groups(b *planning.Batch) [][]*planning.Plan {
 	size := planning.PlansMax
 	if op.Key.ID != "" || b.Action != nil {
@@ -163,6 +173,7 @@ func (op Operation) groups(b *planning.Batch) [][]*planning.Plan {
 	return slices.Collect(slices.Chunk(b.Plans, size))
 }
 
+// outcomeOf combines the results of a request.
 func outcomeOf(results []*Result) Outcome {
 	if len(results) == 0 {
 		return Outcome{}
@@ -178,8 +189,27 @@ func outcomeOf(results []*Result) Outcome {
 	}
 	if whole := results[0].Whole; whole != nil {
 		o.Shipment = cmp.Or(whole.Shipment, o.Shipment)
-		o.Text = cmp.Or(whole.Text, o.Text) // unless a name was deleted
+		o.Text = cmp.Or(whole.Text, o.Text) // whole.Text is empty if a name in it was erased
 		o.Warnings = whole.Accepted
 	}
 	return o
+}
+
+// rehearse makes the checks of a commit that need no key.
+func (op Operation) rehearse(ctx context.Context, s *Outbox, b *planning.Batch) error {
+	if len(b.Plans) == 0 {
+		return s.Mail.CheckWrite()
+	}
+	for _, group := range op.groups(b) {
+		if err := planning.CheckPlans(group); err != nil {
+			return err
+		}
+		if err := s.checkUnlocked(ctx, group); err != nil {
+			return err
+		}
+		if err := s.planner.Rehearse(ctx, group); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -25,6 +25,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// Drafts handles the events that several parties must sign. Outbox.Execute creates their drafts.
+type Drafts struct {
+	core *Outbox
+}
+
 const (
 	// PostedDraftLifetime is how long the other signers have to answer.
 	PostedDraftLifetime = 30 * 24 * time.Hour
@@ -56,7 +61,7 @@ const (
 	DraftExpired   DraftState = "expired"
 )
 
-// PostedDraft is an association's event that waits at the nodes for its other signers, or did.
+// PostedDraft is an association's event that was posted to the nodes for its other signers. It may have ended since.
 type PostedDraft struct {
 	ID      ledger.EventID `json:"event"`
 	From    string         `json:"from"` // the association's name
@@ -68,7 +73,7 @@ type PostedDraft struct {
 	Expires time.Time      `json:"expires"`
 	Ended   time.Time      `json:"ended,omitzero"`
 	Own     bool           `json:"own"`             // the party made it
-	Number  int            `json:"number,omitzero"` // in the inbox, once Service.Number has given one
+	Number  int            `json:"number,omitzero"` // its position in the inbox, once the inbox is numbered
 	// Fields has everything that the event says, one field to a line. Show it before signing.
 	Fields string `json:"fields"`
 
@@ -102,14 +107,11 @@ type Posting struct {
 	Warnings []business.Warning
 }
 
-// Drafts has the events that several parties sign. Execute starts them.
-type Drafts struct {
-	core *Outbox
-}
-
 // postPlan signs a plan that needs a draft, and posts it for the other signers. It records nothing.
 // If the same request is waiting already, it posts that again instead.
-func (s *Drafts) postPlan(ctx context.Context, signer business.Signer, p *planning.Plan, keyIDs []string) (_ *Posting, err error) {
+func (s *Drafts) postPlan(
+	ctx context.Context, signer business.Signer, p *planning.Plan, keyIDs []string,
+) (_ *Posting, err error) {
 	signer.Author, err = client.NewAuthor(client.AuthorConfig{
 		Ledger: s.core.Client.LedgerID(), Party: s.core.Book.Party, Key: signer.Key,
 		Now: s.core.Now, Random: rand.Reader, NotAfter: PostedDraftLifetime,
@@ -123,7 +125,8 @@ func (s *Drafts) postPlan(ctx context.Context, signer business.Signer, p *planni
 	}
 	earlier, _, _ := s.PostedDrafts(ctx) // posting reports the same failures
 	for _, e := range earlier {
-		if e.Own && e.Open() && p.HasBody(e.Received.Event.Body) && slices.Equal(e.Received.Draft.Signers, d.Signers) {
+		isWaiting := e.Own && e.Open()
+		if isWaiting && p.HasBody(e.Received.Event.Body) && slices.Equal(e.Received.Draft.Signers, d.Signers) {
 			return s.deliver(ctx, e.posted)
 		}
 	}
@@ -135,8 +138,8 @@ func (s *Drafts) PostDraft(ctx context.Context, d *ledger.Draft) (*Posting, erro
 	return s.deliver(ctx, contract.PostedDraft(d))
 }
 
-// SignPosted adds the party's signature, unless the draft has ended meanwhile. If that completes it, SignPosted
-// returns the plan for Execute. Otherwise it posts the signature.
+// SignPosted adds the party's signature, unless the draft has ended meanwhile. If no signature is missing then, it
+// returns the plan for Outbox.Execute. Otherwise it posts the signature.
 func (s *Drafts) SignPosted(ctx context.Context, id ledger.EventID) (*planning.Plan, *Posting, error) {
 	d, err := s.FindDraft(ctx, 0, id.String())
 	if err != nil {
@@ -181,7 +184,9 @@ func (s *Drafts) CloseDraft(ctx context.Context, id ledger.EventID) (*Posting, e
 		return nil, err
 	}
 	now := uint64(s.core.Now().UnixMilli())
-	d.posted.Closing = &custodyv1.DraftClosing{Signer: uint32(at), ClosedMs: now, Signature: signer.Key.Sign(contract.DraftClosingBytes(id, now))}
+	d.posted.Closing = &custodyv1.DraftClosing{
+		Signer: uint32(at), ClosedMs: now, Signature: signer.Key.Sign(contract.DraftClosingBytes(id, now)),
+	}
 	return s.deliver(ctx, d.posted)
 }
 
@@ -200,22 +205,24 @@ func (s *Drafts) signerOf(d *PostedDraft) (business.Signer, int, error) {
 }
 
 // DraftInbox returns the drafts for the inbox: those to sign first, then those that wait or ended in the last days.
-// A node without drafts is no reason to warn a dealer.
+// Only an association is warned of a node that does not keep drafts.
 func (s *Drafts) DraftInbox(ctx context.Context) ([]*PostedDraft, []business.Warning, error) {
 	drafts, warnings, err := s.PostedDrafts(ctx)
 	if !s.core.MayPost() {
 		warnings = slices.DeleteFunc(warnings, func(w business.Warning) bool { return w.Routine })
 	}
 	return slices.DeleteFunc(drafts, func(d *PostedDraft) bool {
-		return !d.Ended.IsZero() && s.core.Now().Sub(d.Ended) > outcomeShown ||
-			!d.Own && (d.State == DraftRecorded || d.closedBy == s.core.Book.Party)
+		isOld := !d.Ended.IsZero() && s.core.Now().Sub(d.Ended) > outcomeShown
+		isAnswered := !d.Own && (d.State == DraftRecorded || d.closedBy == s.core.Book.Party)
+		return isOld || isAnswered
 	}), warnings, err
 }
 
 // FindDraft returns a posted draft by its number in the inbox that a terminal window showed, or by the start of its id.
 func (s *Drafts) FindDraft(ctx context.Context, terminal int, text string) (*PostedDraft, error) {
 	prefix := strings.ToLower(text)
-	if number, _ := strconv.Atoi(text); len(text) < business.ShortDigits {
+	if len(text) < business.ShortDigits {
+		number, _ := strconv.Atoi(text) // other text gives 0, which is refused below
 		shown, err := s.core.Book.ShownInbox(terminal)
 		if err != nil {
 			return nil, err
@@ -226,14 +233,16 @@ func (s *Drafts) FindDraft(ctx context.Context, terminal int, text string) (*Pos
 		prefix = shown[number-1].Draft.String()
 	}
 	drafts, warnings, err := s.PostedDrafts(ctx)
+	if err != nil {
+		return nil, err
+	}
 	drafts = slices.DeleteFunc(drafts, func(d *PostedDraft) bool { return !strings.HasPrefix(d.ID.String(), prefix) })
 	switch {
-	case err != nil:
-		return nil, err
 	case len(drafts) > 1:
 		return nil, fault.New(UnknownDraft, "", "%d drafts begin with %s; give more of the id", len(drafts), text)
 	case len(drafts) == 0:
-		return nil, fault.New(UnknownDraft, "", "%s", words.Join(". ", "no node has a draft "+prefix+" for you", messagesOf(warnings)))
+		return nil, fault.New(UnknownDraft, "", "%s",
+			words.Join(". ", "no node has a draft "+prefix+" for you", messagesOf(warnings)))
 	}
 	s.nameDismissed(ctx, drafts[0])
 	return drafts[0], nil
@@ -246,7 +255,7 @@ func messagesOf(warnings []business.Warning) (text string) {
 	return text
 }
 
-// describeDraft verifies a draft, and words what a node says of it.
+// describeDraft verifies a draft, and describes the status that a node reports for it.
 func (s *Drafts) describeDraft(n business.Namer, status *custodyv1.DraftStatus) (*PostedDraft, error) {
 	draft, event, err := contract.OpenDraft(status.GetDraft())
 	if err != nil {
@@ -262,7 +271,8 @@ func (s *Drafts) describeDraft(n business.Namer, status *custodyv1.DraftStatus) 
 	var fields strings.Builder
 	format.EventFields(&fields, received.Message)
 	d := &PostedDraft{
-		ID: event.ID, From: n.PartyName(event.Party), What: telling.Capital(n.Named(format.EventText(event.Body))), Fields: fields.String(),
+		ID: event.ID, From: n.PartyName(event.Party),
+		What: telling.Capital(n.Named(format.EventText(event.Body))), Fields: fields.String(),
 		Made: time.UnixMilli(int64(event.OccurredAt)), Expires: time.UnixMilli(int64(event.NotAfter)),
 		Own: event.Party == n.Book.Party, Received: received, posted: status.Draft,
 	}
@@ -278,17 +288,20 @@ func (s *Drafts) describeDraft(n business.Namer, status *custodyv1.DraftStatus) 
 	return d, nil
 }
 
+// setDraftState sets the State and Status of a draft and, if the draft has ended, the time of its end.
 func setDraftState(n business.Namer, d *PostedDraft, status *custodyv1.DraftStatus) {
 	var missing []string
 	toSign := false
 	for _, signer := range d.Signers {
 		if !signer.Signed {
-			missing, toSign = append(missing, signer.Name), toSign || signer.Party == n.Book.Party.String()
+			missing = append(missing, signer.Name)
+			toSign = toSign || signer.Party == n.Book.Party.String()
 		}
 	}
 	end := func(state DraftState, ms uint64, how string) {
-		d.State, d.Ended, d.Status = state, time.UnixMilli(int64(ms)),
-			how+" on "+format.ISODay(time.UnixMilli(int64(ms)).In(n.At.Location()))
+		d.State = state
+		d.Ended = time.UnixMilli(int64(ms))
+		d.Status = how + " on " + format.ISODay(d.Ended.In(n.At.Location()))
 	}
 	switch closing := d.posted.Closing; {
 	case status.Receipt != nil:
@@ -306,14 +319,18 @@ func setDraftState(n business.Namer, d *PostedDraft, status *custodyv1.DraftStat
 	case n.At.After(d.Expires):
 		end(DraftExpired, d.Received.Event.NotAfter, "not signed by all, and expired")
 	case status.Obstacle != "":
-		d.State, d.Status = DraftStale, "the ledger would refuse it now ("+n.Named(words.OneLine(status.Obstacle))+")"
-	case toSign || len(missing) == 0: // two last signers at once leave it for either to record
-		d.State, d.Status = DraftToSign, "from "+d.From+"; answer by "+n.Deadline(d.Expires)
+		d.State = DraftStale
+		d.Status = "the ledger would refuse it now (" + n.Named(words.OneLine(status.Obstacle)) + ")"
+	case toSign || len(missing) == 0: // if the last two signers signed at the same time, either may record the draft
+		d.State = DraftToSign
+		d.Status = "from " + d.From + "; answer by " + n.Deadline(d.Expires)
 	default:
-		d.State, d.Status = DraftWaiting, "waiting for "+telling.List(missing, "and")+" until "+n.Deadline(d.Expires)
+		d.State = DraftWaiting
+		d.Status = "waiting for " + telling.List(missing, "and") + " until " + n.Deadline(d.Expires)
 	}
 }
 
+// compareDrafts orders drafts by state (to sign, waiting, stale, ended), and then by age.
 func compareDrafts(a, b *PostedDraft) int {
 	rank := func(d *PostedDraft) int {
 		return -slices.Index([]DraftState{DraftStale, DraftWaiting, DraftToSign}, d.State)
@@ -321,14 +338,15 @@ func compareDrafts(a, b *PostedDraft) int {
 	return cmp.Or(rank(a)-rank(b), a.Made.Compare(b.Made), slices.Compare(a.ID[:], b.ID[:]))
 }
 
-// nameDismissed makes the draft of a dismissal say what it ends, if the node shows that.
+// nameDismissed rewrites d.What of a dismissal to name the dismissed statement, if the node shows the statement.
 func (s *Drafts) nameDismissed(ctx context.Context, d *PostedDraft) {
 	if text := s.Dismisses(ctx, d.Received); text != "" {
 		d.What = "Lifted " + text
 	}
 }
 
-// Dismisses names what a draft ends. It returns "" if the draft is no dismissal, or the node does not show that.
+// Dismisses describes the statement that a draft dismisses. It returns "" if the draft is not a dismissal, or if the
+// node does not show the statement.
 func (s *Drafts) Dismisses(ctx context.Context, d *planning.ReceivedDraft) string {
 	body, ok := d.Event.Body.(*custodyv1.Dismiss)
 	if !ok {

@@ -23,7 +23,7 @@ import (
 const (
 	// draftCallTimeout bounds the wait for one answer of one node.
 	draftCallTimeout = 5 * time.Second
-	// draftPagesMax bounds a list, whatever a node says.
+	// draftPagesMax bounds the pages of a list of drafts, in case a node never ends the list.
 	draftPagesMax = 400
 )
 
@@ -56,7 +56,7 @@ type nodeAnswer struct {
 	err    error
 }
 
-// askNodes calls all nodes at once, so that one that is down delays no other.
+// askNodes calls all nodes concurrently, so that a node that is down does not delay the others.
 func askNodes(nodes []ledger.PolicyNode, ask func(node string) ([]*custodyv1.DraftStatus, error)) []nodeAnswer {
 	answers := make([]nodeAnswer, len(nodes))
 	var running sync.WaitGroup
@@ -70,7 +70,9 @@ func askNodes(nodes []ledger.PolicyNode, ask func(node string) ([]*custodyv1.Dra
 	return answers
 }
 
-func (s *Drafts) callDrafts(ctx context.Context, node string, op func(context.Context, custodyv1.MailServiceClient) error) error {
+func (s *Drafts) callDrafts(
+	ctx context.Context, node string, op func(context.Context, custodyv1.MailServiceClient) error,
+) error {
 	return s.core.Client.CallMail(ctx, node, func(ctx context.Context, c custodyv1.MailServiceClient) error {
 		ctx, cancel := context.WithTimeout(ctx, draftCallTimeout)
 		defer cancel()
@@ -87,7 +89,8 @@ func (s *Drafts) listDrafts(ctx context.Context, node string) (drafts []*custody
 			return err
 		})
 		drafts = append(drafts, page.GetDrafts()...)
-		if request.After = page.GetNext(); request.After == "" {
+		request.After = page.GetNext()
+		if request.After == "" {
 			return drafts, err
 		}
 	}
@@ -123,9 +126,10 @@ func (a nodeAnswer) trouble() business.Warning {
 	return w
 }
 
-// mergeAnswers returns each draft once, with all that any node has of it. It drops copies that do not verify.
+// mergeAnswers returns each draft once, merging the nodes' copies of it. It drops copies that do not verify.
 func (s *Drafts) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
-	n, merged := s.core.Namer(), map[ledger.EventID]*custodyv1.DraftStatus{}
+	n := s.core.Namer()
+	merged := map[ledger.EventID]*custodyv1.DraftStatus{}
 	for _, a := range answers {
 		for _, status := range a.drafts {
 			_, event, err := contract.OpenDraft(status.GetDraft())
@@ -134,7 +138,8 @@ func (s *Drafts) mergeAnswers(answers []nodeAnswer) (drafts []*PostedDraft) {
 			}
 			all := cmp.Or(merged[event.ID], proto.CloneOf(status))
 			all.Draft = contract.MergeDrafts(all.Draft, status.Draft)
-			all.Receipt, all.Obstacle = cmp.Or(all.Receipt, status.Receipt), cmp.Or(all.Obstacle, status.Obstacle)
+			all.Receipt = cmp.Or(all.Receipt, status.Receipt)
+			all.Obstacle = cmp.Or(all.Obstacle, status.Obstacle)
 			merged[event.ID] = all
 		}
 	}
@@ -161,7 +166,8 @@ func (s *Drafts) deliver(ctx context.Context, d *custodyv1.PostedDraft) (*Postin
 	if err != nil {
 		return nil, err
 	}
-	answers, posting := s.postTo(ctx, nodes, d), &Posting{}
+	answers := s.postTo(ctx, nodes, d)
+	posting := &Posting{}
 	for _, a := range answers {
 		if a.err != nil {
 			posting.Warnings = append(posting.Warnings, a.trouble())
@@ -172,11 +178,13 @@ func (s *Drafts) deliver(ctx context.Context, d *custodyv1.PostedDraft) (*Postin
 	if at < 0 {
 		return nil, fault.New(DraftNotPosted, "", "no node has confirmed the draft. %s", messagesOf(posting.Warnings))
 	}
-	if posting.Draft = drafts[at]; posting.Draft.State == DraftStale {
+	posting.Draft = drafts[at]
+	if posting.Draft.State == DraftStale {
 		return nil, fault.New(DraftRefused, "", "nothing was posted: %s", posting.Draft.Status)
 	}
 	for i := range posting.Warnings {
-		posting.Warnings[i].Message += " The other associations still see the draft, and their inboxes pass it on when that node takes it." +
+		posting.Warnings[i].Message += " The other associations still see the draft," +
+			" and their inboxes pass it on when that node takes it." +
 			" Until then that association's members do not see it."
 	}
 	return posting, nil
@@ -216,8 +224,8 @@ func hasNode(nodes []ledger.PolicyNode, n ledger.PolicyNode) bool {
 	return slices.ContainsFunc(nodes, func(other ledger.PolicyNode) bool { return other.ID == n.ID })
 }
 
-// repairDrafts posts drafts to those of their nodes that answered without the latest copy. After a failure, the next
-// list tries again.
+// repairDrafts posts each draft again to the nodes that should have it, but answered without its latest copy. After a
+// failure, the next call of PostedDrafts tries again.
 func (s *Drafts) repairDrafts(ctx context.Context, drafts []*PostedDraft, answers []nodeAnswer) {
 	for _, d := range drafts {
 		if d.State == DraftRecorded || d.State == DraftStale || s.core.Now().After(d.Expires) {

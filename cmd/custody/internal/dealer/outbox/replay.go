@@ -22,12 +22,15 @@ func StoreResults(tx *book.Tx, k planning.RequestKey, event ledger.EventID, resu
 		return nil
 	}
 	encoded, err := json.Marshal(results)
+	if err != nil {
+		return err
+	}
 	tx.SetResults(k.ID, k.Digest, event, encoded)
-	return err
+	return nil
 }
 
 // repeat returns the outcome of the earlier request with the operation's key, after finishing it if it is pending.
-// It has no results if there is none, or if that request failed.
+// The outcome has no results if there is no such request, or if the request failed.
 func (s *Outbox) repeat(ctx context.Context, op Operation) (Outcome, error) {
 	if op.Key == (planning.RequestKey{}) {
 		return Outcome{}, nil
@@ -49,12 +52,16 @@ func (s *Outbox) repeat(ctx context.Context, op Operation) (Outcome, error) {
 	return outcomeOf(results), err
 }
 
+// replay returns the results of the earlier request with the operation's key, or nil if there is no such request or
+// it failed. The caller holds the outbox's lock.
 func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
 	key := op.Key
 	if key == (planning.RequestKey{}) {
 		return nil, nil
 	}
 	reused := fault.New(RequestIDReused, "request-id", "%q was used for another request", key.ID)
+
+	// The earlier request may still be pending.
 	requests, err := s.pending()
 	if err != nil {
 		return nil, err
@@ -71,6 +78,8 @@ func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
 			return nil, reused
 		}
 	}
+
+	// If it was recorded, the book has its results.
 	digest, encoded, err := s.Book.Results(key.ID)
 	if encoded == nil || err != nil {
 		return nil, err
@@ -81,13 +90,14 @@ func (s *Outbox) replay(ctx context.Context, op Operation) ([]*Result, error) {
 	return s.storedResults(ctx, encoded, op.WaitFinal)
 }
 
+// storedResults decodes the results of an earlier request, and marks them as duplicates.
 func (s *Outbox) storedResults(ctx context.Context, encoded []byte, waitFinal bool) (results []*Result, err error) {
 	if err := json.Unmarshal(encoded, &results); err != nil {
 		return nil, err
 	}
 	for _, r := range results {
 		r.Receipt.Duplicate = true
-		r.Text = cmp.Or(r.Text, r.Title+": done.") // the customer was deleted
+		r.Text = cmp.Or(r.Text, r.Title+": done.") // the text is empty if its customer was erased
 		if !waitFinal || r.BookOnly {
 			continue
 		}
@@ -98,7 +108,7 @@ func (s *Outbox) storedResults(ctx context.Context, encoded []byte, waitFinal bo
 		if err == nil {
 			r.Proof = state.Proof
 		}
-		waitFinal = r.Proof != nil // one timeout is enough
+		waitFinal = r.Proof != nil // after one timeout, do not wait for the other proofs
 	}
 	return results, nil
 }
@@ -111,16 +121,18 @@ func (s *Outbox) Once(ctx context.Context, key planning.RequestKey, change func(
 		return nil, err
 	}
 	defer unlock()
-	if results, err := s.replay(ctx, Operation{Key: key}); err != nil {
+	results, err := s.replay(ctx, Operation{Key: key})
+	if err != nil {
 		return nil, err
-	} else if results != nil {
+	}
+	if results != nil {
 		return results[0], nil
 	}
 	return change()
 }
 
 // KeepResult stores the result of work that signs by itself, such as an import, for a repeat of its request.
-// The result must name nobody, since erasing a name does not reach it.
+// The result must contain no personal names, because erasing a name from the book does not change the result.
 func (s *Outbox) KeepResult(key planning.RequestKey, result json.RawMessage) error {
 	return s.Book.Update(func(tx *book.Tx) error {
 		return StoreResults(tx, key, ledger.EventID{}, []*Result{{BookOnly: true, Kept: result}})
