@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -18,79 +16,17 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Card is how a business introduces itself: one line that survives e-mail and shells.
-//
-//	custody-card:PARTY:North+Gems:%2B32+3+555+0100:LEDGER
-//
-// Like a printed card it proves nothing, so it never replaces a name that the book has.
-type Card struct {
-	Party           ledger.PartyID
-	Name, Telephone string
-	Ledger          string // the first 8 digits of its id; older cards have none
-}
-
-func (c Card) String() string {
-	return strings.TrimRight(fmt.Sprintf("custody-card:%s:%s:%s:%s", c.Party, url.QueryEscape(c.Name), url.QueryEscape(c.Telephone), c.Ledger), ":")
-}
-
-var cardInText = lazyregexp.New(`custody-card:(\w+):([\w%+.~-]+)(?::([\w%+.~-]*)(?::([0-9a-f]{8}))?)?`)
-
-// Cards returns the first intact card of each party in a text, such as an e-mail.
-func Cards(text string) (cards []Card) {
-	text = parse.EmailText([]byte(text))
-	seen := map[ledger.PartyID]bool{}
-	for _, m := range cardInText.FindAllStringSubmatch(text, -1) {
-		party, partyErr := ledger.ParsePartyID(m[1])
-		name, nameErr := url.QueryUnescape(m[2])
-		telephone, telephoneErr := url.QueryUnescape(m[3])
-		if cmp.Or(partyErr, nameErr, telephoneErr) == nil && !seen[party] {
-			seen[party] = true
-			cards = append(cards, Card{party, words.OneLine(name), words.OneLine(telephone), m[4]})
-		}
-	}
-	return cards
-}
-
 // AddressBook looks up and edits the names of other businesses.
 type AddressBook struct {
 	core *Business
 }
 
-// CardOfOtherLedger is the code of the error for the card of a business that is not on this ledger.
-const CardOfOtherLedger fault.Code = "card-of-other-ledger"
-
-func (s *AddressBook) ledgerMark() string { return fmt.Sprintf("%x", s.core.Book.Ledger[:4]) }
-
-// CheckCard returns an error if a card names another ledger.
-func (s *AddressBook) CheckCard(c Card) error {
-	if c.Ledger == "" && !s.core.IsSelfKept() || c.Ledger == s.ledgerMark() {
-		return nil
-	}
-	return fault.New(CardOfOtherLedger, "", "the card of %.60q is of another ledger; "+
-		"sell to that business as a non-member, and give it a declaration to import", c.Name)
-}
-
-// AddCard puts a card into the address book, unless that has a name for the party.
-func (s *AddressBook) AddCard(c Card) error {
-	if err := s.CheckCard(c); err != nil {
-		return err
-	}
-	if s.core.Contacts()[c.Party] == "" {
-		if err := s.AddContact(c.Party, c.Name); err != nil {
-			return err
-		}
-	}
-	if known, err := s.core.Book.Note(book.Telephone, c.Party.String()); err != nil || known != "" || c.Telephone == "" || s.core.DryRun {
-		return err
-	}
-	return s.core.Book.SetNote(book.Telephone, c.Party.String(), c.Telephone)
-}
-
 const nameBytesMax = 256
 
-// AddContact names a party. It refuses the name of another one, whose goods might then go astray.
+// AddContact names a party. It refuses a name that another party has, because goods might then go to the wrong party.
 func (s *AddressBook) AddContact(party ledger.PartyID, name string) error {
-	if name = words.OneLine(name); parse.Key(name) == "" || len(name) > nameBytesMax {
+	name = words.OneLine(name)
+	if parse.Key(name) == "" || len(name) > nameBytesMax {
 		return fmt.Errorf("%.40q cannot be a name: expected letters or digits, at most %d", name, nameBytesMax)
 	}
 	for other, taken := range s.core.Contacts() {
@@ -118,11 +54,16 @@ func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
 	case idErr == nil:
 		return id, nil
 	}
+
+	// The text is not a whole id, so search the address book. An exact name wins over partial matches.
+	prefix := IDPrefix(text)
+	mayStartID := prefix != "" && len(prefix) < NearlyID
 	contacts := s.core.Contacts()
 	var choices []string
 	for party, name := range contacts {
-		if prefix := IDPrefix(text); fitsName(text, name) || prefix != "" && len(prefix) < NearlyID && strings.HasPrefix(party.String(), prefix) {
-			id, choices = party, append(choices, fmt.Sprintf("%q (%.8s)", name, party))
+		if fitsName(text, name) || mayStartID && strings.HasPrefix(party.String(), prefix) {
+			id = party
+			choices = append(choices, fmt.Sprintf("%q (%.8s)", name, party))
 		}
 	}
 	slices.Sort(choices)
@@ -132,7 +73,8 @@ func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
 	case len(choices) == 1:
 		return id, nil
 	case len(choices) > 1:
-		return id, fmt.Errorf("%.60q fits %d businesses; name one of them: %s", text, len(choices), words.Some(choices, 5, "or"))
+		return id, fmt.Errorf("%.60q fits %d businesses; name one of them: %s", text, len(choices),
+			words.Some(choices, 5, "or"))
 	case DamagedID(text[at+1:]):
 		return id, fault.New(UnknownPartner, "", "%w", idErr)
 	}
@@ -140,6 +82,7 @@ func (s *AddressBook) ResolveParty(text string) (ledger.PartyID, error) {
 		ErrUnknown, text, words.Suggest(text, slices.Collect(maps.Values(contacts))))
 }
 
+// exactly returns the contacts whose name equals text, apart from case and punctuation.
 func exactly(text string, contacts map[ledger.PartyID]string) (found []ledger.PartyID) {
 	for party, name := range contacts {
 		if name != "" && parse.Key(name) == parse.Key(text) {
@@ -175,7 +118,8 @@ func fitsName(typed, name string) bool {
 		return false
 	}
 	rest, longer := strings.CutPrefix(key, parse.Key(name))
-	return strings.HasPrefix(Fold(name), Fold(typed)) || longer && (rest == "" || slices.Contains(legalForms, rest))
+	isWholeName := longer && (rest == "" || slices.Contains(legalForms, rest))
+	return isWholeName || strings.HasPrefix(Fold(name), Fold(typed))
 }
 
 // WhomToCall names associations, with their telephone numbers where the book has them.
@@ -209,9 +153,12 @@ func (c Contact) Line(wholeID bool) string {
 // FindContacts searches the address book; empty text finds all.
 func (s *AddressBook) FindContacts(text string) []Contact {
 	found := []Contact{}
-	wanted, prefix := strings.TrimSuffix(Fold(text), " "), IDPrefix(text)
+	wanted := strings.TrimSuffix(Fold(text), " ")
+	prefix := IDPrefix(text)
 	for party, name := range s.core.Contacts() {
-		fits := text == "" || len(wanted) > len(" f") && strings.Contains(Fold(name), wanted) || prefix != "" && strings.HasPrefix(party.String(), prefix)
+		matchesName := len(wanted) > len(" f") && strings.Contains(Fold(name), wanted) // one letter is too little
+		matchesID := prefix != "" && strings.HasPrefix(party.String(), prefix)
+		fits := text == "" || matchesName || matchesID
 		if fits && party != s.core.Book.Party {
 			telephone, _ := s.core.Book.Note(book.Telephone, party.String())
 			found = append(found, Contact{party.String(), name, telephone})
@@ -233,16 +180,4 @@ func (s *Business) Names() map[ledger.PartyID]string {
 	names, _ := s.Book.Contacts()
 	maps.DeleteFunc(names, func(_ ledger.PartyID, name string) bool { return name == "" })
 	return names
-}
-
-// Card returns the business's own card.
-func (s *AddressBook) Card() (Card, error) {
-	if s.core.IsSelfKept() {
-		return Card{}, ErrSelfKept
-	}
-	own, err := s.core.Book.Business()
-	if err == nil && own.Name == "" {
-		err = fault.New(NoLetterhead, "", "your private book does not have your name and address yet")
-	}
-	return Card{Party: s.core.Book.Party, Name: own.Name, Telephone: own.Telephone, Ledger: s.ledgerMark()}, err
 }

@@ -13,25 +13,24 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Config is what a Business works with. Front ends may change it before they use the service.
+// Config is what a Business works with. Front ends may change it before they first use the business.
 type Config struct {
 	// Scopes are those of this computer's key; zero if they are not known.
 	Scopes ledger.Scopes
-	// DryRun has Execute stop before it signs. It is a mode of the service, because planning syncs, and a sync would
-	// send pending requests, post mail and sign for kept memo goods.
+	// DryRun makes outbox.Outbox.Execute stop before it signs. It is a mode of the whole business, because features
+	// sync before they plan, and would otherwise send pending requests, post mail and sign for kept memo goods.
 	DryRun bool
 
 	Client *client.Client
 	Now    func() time.Time // times are written in its zone
 	// Signer opens the key.
 	Signer func() (Signer, error)
-	// Secret gives Signer.Secret if that takes no question, else nil. It may be nil.
+	// Secret returns Signer.Secret if the key opens without a prompt, and otherwise nil. The function may be nil.
 	Secret func() []byte
 	// Mail is nil without a key or a book; its methods then return mail.NoMailbox.
 	Mail *mail.Box
@@ -41,11 +40,12 @@ type Config struct {
 	ForPrograms bool
 	// WithSigns writes the prices and dates in sentences as the page does; see Signs and Day.
 	WithSigns bool
-	// AfterStep, if set, lets tests interrupt Execute.
+	// AfterStep, if set, lets tests interrupt outbox.Outbox.Execute.
 	AfterStep func(step string)
 }
 
-// Business is one party at work. It is safe for concurrent use, as far as the functions of its Config are.
+// Business holds one party's book, ledger client and key. It is safe for concurrent use, as far as the functions of
+// its Config are.
 type Business struct {
 	Config
 	Data
@@ -74,7 +74,7 @@ func (s *Business) As(party ledger.PartyID) *Business {
 	return other
 }
 
-// Open returns the service of an account's party. Without a party, or a place for its book, the
+// Open returns the business of an account's party. Without a party, or a place for its book, the
 // book is absent: ids still work, but nothing private can be kept. The caller closes the business.
 func Open(a *account.Account) (*Business, error) {
 	c, err := a.Client()
@@ -83,7 +83,7 @@ func Open(a *account.Account) (*Business, error) {
 	}
 	b, err := a.Book()
 	if err != nil {
-		if a.BookPath() != "" && a.OwnNode() == nil { // OwnBackup reports it, with the cure
+		if a.BookPath() != "" && a.OwnNode() == nil { // with an own node, OwnBackup reports the error and its remedy
 			a.Warn(fmt.Errorf("going on without your own numbers and names: %w", err))
 		}
 		party, _ := a.OwnParty()
@@ -92,6 +92,13 @@ func Open(a *account.Account) (*Business, error) {
 		}
 	}
 	s := New(b, Config{Client: c, Now: a.Now, Mail: a.Mail(c), OwnBackup: backup.NewKeeper(a, b, c)})
+	s.useKeyOf(a, c)
+	b.Guard(s.Mail.CheckWrite)
+	return s, nil
+}
+
+// useKeyOf sets the functions that open an account's key on demand.
+func (s *Business) useKeyOf(a *account.Account, c *client.Client) {
 	s.Signer = func() (Signer, error) {
 		if s.DryRun {
 			return Signer{}, ErrDryRun
@@ -115,8 +122,6 @@ func Open(a *account.Account) (*Business, error) {
 		}
 		return key
 	}
-	b.Guard(s.Mail.CheckWrite)
-	return s, nil
 }
 
 // Close closes the book. Every change is on disk already.
@@ -128,17 +133,6 @@ type Signer struct {
 	Key    sign.PrivateKey // the author's
 	Secret []byte          // hides stock numbers; nil if the key has none
 }
-
-// Day words a day in a sentence.
-func (s *Business) Day(t time.Time) string {
-	if s.WithSigns {
-		return s.Locale().DayText(format.ISODay(t))
-	}
-	return format.ISODay(t)
-}
-
-// Locale returns the conventions of the business's country. It asks no node.
-func (s *Business) Locale() format.Locale { return book.LocaleOf(s.Book) }
 
 // WriteNotes writes notes in one transaction.
 func (s *Business) WriteNotes(notes ...book.Note) error {

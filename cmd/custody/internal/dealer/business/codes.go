@@ -45,3 +45,9 @@ const (
 
 // ErrUnknown is wrapped by the error for a name that stands for nothing.
 var ErrUnknown = errors.New("not found")
+
+// Codes about prices.
+const (
+	BadPrice        fault.Code = "bad-price"         // an error
+	PriceNotTotaled fault.Code = "price-not-totaled" // a warning
+)

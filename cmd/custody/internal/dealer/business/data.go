@@ -7,7 +7,6 @@ import (
 )
 
 // Data is the part of the book that front ends may use. Nothing in it changes goods, trade or the outbox.
-// It groups the parts of one book.
 type Data struct {
 	Party    ledger.PartyID // zero for a reader that has none
 	Settings Settings

@@ -35,8 +35,8 @@ func (r Lookups) ScansCount() (int, error) { return r.book.ScansCount() }
 // Sales returns the sales in the form in which backups are compared.
 func (r Lookups) Sales() (backup.Sales, error) { return backup.SalesOf(r.book) }
 
-// Lacks names those of the sales that the book does not have.
+// Lacks reports which of the given sales the book does not have.
 func (r Lookups) Lacks(sales backup.Sales) (backup.SalesLack, error) { return sales.NotIn(r.book) }
 
-// Inventory returns all else in the form in which backups are compared.
+// Inventory returns the book's contents other than sales, in the form in which backups are compared.
 func (r Lookups) Inventory() (book.Inventory, error) { return r.book.Inventory() }

@@ -13,16 +13,6 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file defines the file that an event lies in until everybody who has to sign
-// it has signed: two partners who agree on shares, an association that
-// countersigns. The event is fixed to the byte; the file holds no secret.
-//
-//	{
-//	  "format": "custody-draft/v1",
-//	  "event": "...",                          base64
-//	  "signatures": {"<key id>": "...", ...}   base64, by key id
-//	}
-
 // DraftFormat is the value of "format" in every draft.
 const DraftFormat = "custody-draft/v1"
 
@@ -32,14 +22,22 @@ const DraftBytesMax = 128 << 10
 // ErrDraft is wrapped by every error about the content of a draft.
 var ErrDraft = errors.New("not a valid draft of an event")
 
-// DraftFile is a draft as JSON. Files of other formats embed it.
+// DraftFile is the JSON file that holds an event until all its signers have signed, such as two partners who agree on
+// shares, or an association that countersigns. The event's bytes are fixed, and the file holds no secret. Files of
+// other formats embed it.
+//
+//	{
+//	  "format": "custody-draft/v1",
+//	  "event": "...",                          base64
+//	  "signatures": {"<key id>": "...", ...}   base64, by key id
+//	}
 type DraftFile struct {
 	Format     string            `json:"format"`
 	Event      []byte            `json:"event"`
 	Signatures map[string][]byte `json:"signatures"`
 }
 
-// NewDraftFile gives a draft with the signatures that it has.
+// NewDraftFile returns the file of a draft, with the signatures made so far.
 func NewDraftFile(format string, draft *ledger.Draft) DraftFile {
 	f := DraftFile{Format: format, Event: draft.Event, Signatures: map[string][]byte{}}
 	for i, key := range draft.Signers {
@@ -56,9 +54,8 @@ func EncodeDraft(draft *ledger.Draft) ([]byte, error) {
 	return append(b, '\n'), err
 }
 
-// DecodeDraft reads a draft and checks what is in it: the event has the form of the rules
-// version, and every signature there is holds. It gives the event as it would be
-// read if the missing signatures were there.
+// DecodeDraft decodes a draft. It checks that the event is well-formed under the rules version, and that every
+// signature present is valid. It returns the event as it would be decoded with all its signatures.
 func DecodeDraft(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, error) {
 	var f DraftFile
 	if err := strict.JSON(b, &f); err != nil {
@@ -71,7 +68,7 @@ func DecodeDraft(rulesVersion uint32, b []byte) (*ledger.Draft, *ledger.Event, e
 	return draft, event, nil
 }
 
-// Open is Decode for a file that has been read.
+// Open is DecodeDraft for a file whose JSON is already decoded. It removes the verified signatures from f.
 func (f DraftFile) Open(format string, rulesVersion uint32) (*ledger.Draft, *ledger.Event, error) {
 	if f.Format != format {
 		return nil, nil, fmt.Errorf("format %.40q, expected %q", f.Format, format)
@@ -80,6 +77,8 @@ func (f DraftFile) Open(format string, rulesVersion uint32) (*ledger.Draft, *led
 	if err := proto.Unmarshal(f.Event, &message); err != nil {
 		return nil, nil, fmt.Errorf("its event cannot be decoded: %w", err)
 	}
+
+	// The decoder requires a signature for each signer, so pass placeholders, and verify the real signatures below.
 	shaped := ledger.SignedEvent{Event: f.Event, Signatures: make([][]byte, len(message.Signers))}
 	for i := range shaped.Signatures {
 		shaped.Signatures[i] = make([]byte, sign.SignatureSize)

@@ -25,8 +25,9 @@ func Fold(texts ...string) string {
 			if digit != inNumber || r > unicode.MaxLatin1 && unicode.Is(unicode.Han, r) {
 				space()
 			}
-			out, inNumber = utf8.AppendRune(out, r), digit
-		case inNumber && (r == '.' || r == ',') && i+1 < len(text) && IsDigit(text[i+1]):
+			out = utf8.AppendRune(out, r)
+			inNumber = digit
+		case inNumber && isDecimalMark(text, i):
 			out = append(out, '.')
 		case r == ' ' || !unicode.IsMark(r):
 			space()
@@ -37,4 +38,11 @@ func Fold(texts ...string) string {
 	return string(out)
 }
 
+// isDecimalMark reports whether text[i] is a period or a comma that is followed by a digit.
+func isDecimalMark(text string, i int) bool {
+	isMark := text[i] == '.' || text[i] == ','
+	return isMark && i+1 < len(text) && IsDigit(text[i+1])
+}
+
+// IsDigit reports whether c is an ASCII digit.
 func IsDigit(c byte) bool { return c >= '0' && c <= '9' }

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
+// SetOf returns items as a set.
 func SetOf(items []ledger.ItemID) map[ledger.ItemID]bool {
 	set := make(map[ledger.ItemID]bool, len(items))
 	for _, item := range items {
@@ -17,11 +18,12 @@ func SetOf(items []ledger.ItemID) map[ledger.ItemID]bool {
 }
 
 const (
-	// PrefixMin is the shortest start of an id that is taken. In a book of more than smallBook
-	// items it is ShortDigits, or a mistyped stock number might hit an id by chance.
+	// PrefixMin is the length of the shortest accepted prefix of an id.
 	PrefixMin = 4
+	// SmallBook is the number of items above which a prefix needs ShortDigits characters, so that a mistyped stock
+	// number does not match an id by chance.
 	SmallBook = 100
-	// From this length on, text that stands for nothing is taken for a damaged id.
+	// NearlyID is the length from which text that matches nothing is treated as a damaged id.
 	NearlyID = 28
 )
 
@@ -32,12 +34,13 @@ var (
 
 var idLike = lazyregexp.New(`^[0-9A-Za-z-]+$`)
 
-// DamagedID tells whether text that is no id was probably meant as one.
+// DamagedID reports whether text, which is not a valid id, was probably meant as an id.
 func DamagedID(text string) bool { return len(text) >= NearlyID && idLike.MatchString(text) }
 
-// IDPrefix reads text as the start of an id; "" if it cannot be one.
+// IDPrefix normalizes text as the start of an id. It returns "" if no id can start with text.
 func IDPrefix(text string) string {
-	if text = crockford.Replace(strings.ToUpper(words.Unspaced(text))); len(text) >= PrefixMin && idDigits.MatchString(text) {
+	text = crockford.Replace(strings.ToUpper(words.Unspaced(text)))
+	if len(text) >= PrefixMin && idDigits.MatchString(text) {
 		return text
 	}
 	return ""

@@ -19,12 +19,12 @@ type Label struct {
 	Picture []byte            `json:"picture,omitzero"`
 }
 
-// Empty tells whether it says nothing.
+// Empty reports whether no field of the label is set.
 func (l Label) Empty() bool {
 	return l.Stock+l.Name+l.Price.String() == "" && len(l.Details)+len(l.Picture) == 0
 }
 
-// CheckLabel refuses a picture that is none, and the stock number of another item that the shop has.
+// CheckLabel refuses an invalid picture, and a stock number that another of the shop's items has.
 func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
 	if len(l.Picture) > 0 {
 		if err := book.CheckPicture(l.Picture); err != nil {
@@ -35,12 +35,15 @@ func (s *Business) CheckLabel(item ledger.ItemID, l Label) error {
 		return nil
 	}
 	rows, err := s.Book.Rows(book.WithStock(l.Stock))
+	if err != nil {
+		return err
+	}
 	for _, row := range rows {
 		if row.ID != item && row.Place != book.Gone && !AreDeliveries(s.Book, item, row.ID) {
 			return fault.New(fault.Invalid, "stock", "%q is the stock number of your %s; choose another one", l.Stock, row.Stone)
 		}
 	}
-	return err
+	return nil
 }
 
 // SetLabel changes what the book says of an item. Nothing is signed or sent.
@@ -54,6 +57,7 @@ func (s *Business) SetLabel(item ledger.ItemID, l Label) error {
 	})
 }
 
+// Write stores the label of an item without checking the label.
 func (l Label) Write(t *book.Tx, item ledger.ItemID) {
 	private := book.Private{Stock: l.Stock, Name: l.Name, Price: l.Price}
 	if len(l.Details) > 0 {

@@ -11,14 +11,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ShortDigits is the least that is shown of an id.
+// ShortDigits is the fewest characters that are shown of an id.
 const ShortDigits = 6
 
-// Namer words one answer, with one reading of the address book and the clock.
+// Namer formats names and times for one response, from a single reading of the address book and the clock.
 type Namer struct {
 	*Business
 	Known map[ledger.PartyID]string
@@ -27,7 +26,7 @@ type Namer struct {
 	locale format.Locale
 }
 
-// Namer starts the wording of one answer.
+// Namer returns a Namer with the current address book and time.
 func (s *Business) Namer() Namer {
 	n := Namer{Business: s, Known: s.Contacts(), At: s.Now()}
 	if !s.ForPrograms {
@@ -45,10 +44,10 @@ func (s *Business) Contacts() map[ledger.PartyID]string {
 	return names
 }
 
-// PartyName gives a party's name or, if it has none, as much of its id as has to be typed.
+// PartyName returns a party's name or, if it has none, as much of its id as has to be typed.
 func (s *Business) PartyName(id ledger.PartyID) string { return s.Namer().PartyName(id) }
 
-// PartyName is like Service.PartyName.
+// PartyName is like Business.PartyName, but does not read the address book again.
 func (n Namer) PartyName(id ledger.PartyID) string {
 	name, known := n.Known[id]
 	switch {
@@ -78,7 +77,7 @@ func (n Namer) NamedTrade(t book.Trade) book.Trade {
 	return t
 }
 
-// ItemName gives an item's Label; its id if the book does not have it.
+// ItemName returns the RowLabel of an item. If the book has no row for it, it returns its stock number or id.
 func (s *Business) ItemName(id ledger.ItemID) string {
 	if rows, _ := s.Book.Rows(book.WithID(id).Brief()); len(rows) > 0 {
 		return s.RowLabel(rows[0])
@@ -87,18 +86,19 @@ func (s *Business) ItemName(id ledger.ItemID) string {
 	return cmp.Or(words.OneLine(private.Stock), id.String())
 }
 
-// RowLabel returns the Line.Label of a row.
+// RowLabel returns the short name of an item: its stock number, else its only report number, else its ShortID.
 func (s *Business) RowLabel(row *book.Row) string {
+	hasOneReport := row.Report != "" && !strings.Contains(row.Report, ",")
 	switch {
 	case row.Stock != "":
 		return words.OneLine(row.Stock)
-	case row.Report != "" && row.Micrograms > 0 && !row.Contested && !strings.Contains(row.Report, ","):
+	case hasOneReport && row.Micrograms > 0 && !row.Contested:
 		return row.Report
 	}
 	return s.ShortID(row.ID)
 }
 
-// ShortID gives the start of an item's id that no other item in the book shares.
+// ShortID returns a prefix of an item's id that no other item in the book shares.
 func (s *Business) ShortID(id ledger.ItemID) string {
 	others, err := s.Book.Neighbours(id)
 	if err != nil {
@@ -119,14 +119,15 @@ func shorten(id string, others []string) string {
 
 const idLength = 33
 
-// idInText leaves out ids that are part of a link or of a file's name.
+// idInText matches an id. The match includes the punctuation of a link or a file name, so that such ids stay unnamed.
 const idInText = `[/:=-]?\b[0-9A-Z]{33}\b(\.\w|/)?`
 
 // MayHaveID reports whether a text has a run of capitals and digits that is as long as an id.
 func MayHaveID(text string) bool {
 	run := 0
 	for i := 0; i < len(text) && run < idLength; i++ {
-		if run++; !IsDigit(text[i]) && (text[i] < 'A' || text[i] > 'Z') {
+		run++
+		if !IsDigit(text[i]) && (text[i] < 'A' || text[i] > 'Z') {
 			run = 0
 		}
 	}
@@ -165,13 +166,16 @@ func (s *Business) nameIDs(text string, name func(id string) string) string {
 	if !MayHaveID(text) {
 		return text
 	}
-	withIDs, _ := s.Book.TypedTexts("*" + strings.Repeat("[0-9A-Z]", idLength) + "*") // an unreadable book has no names either
+	// Find the typed texts that contain an id. The error is ignored, because an unreadable book has no names either.
+	withIDs, _ := s.Book.TypedTexts("*" + strings.Repeat("[0-9A-Z]", idLength) + "*")
 	var typed, patterns []string
 	for _, t := range withIDs {
 		if line := words.OneLine(t.Text); strings.Contains(text, line) {
 			typed = words.AppendOnce(typed, line)
 		}
 	}
+
+	// Match typed texts, longest first, and quoted texts as a whole, so that the ids within them are skipped.
 	slices.SortFunc(typed, func(a, b string) int { return len(b) - len(a) })
 	for _, line := range typed {
 		patterns = append(patterns, regexp.QuoteMeta(line))
@@ -188,35 +192,6 @@ func (s *Business) nameIDs(text string, name func(id string) string) string {
 	})
 }
 
-// When writes a moment of the past: "today at 04:17", "on 3 December 2026".
-func (n Namer) When(ms uint64) string {
-	text, near := n.moment(time.UnixMilli(int64(ms)))
-	if near {
-		return text
-	}
-	return "on " + text
-}
-
-// Deadline words a time by which something is due.
-func (n Namer) Deadline(t time.Time) string {
-	text, near := n.moment(t)
-	// A day that was typed ends at midnight in UTC, which is the next day further east.
-	if ms := uint64(t.UnixMilli()); !near && telling.Date(ms) != telling.Date(ms+1) {
-		return n.locale.DayOf(ms)
-	}
-	return text
-}
-
-func (n Namer) moment(t time.Time) (text string, near bool) {
-	t = t.In(n.At.Location())
-	for i, day := range []string{"yesterday", "today", "tomorrow"} {
-		if other := n.At.AddDate(0, 0, i-1); other.Year() == t.Year() && other.YearDay() == t.YearDay() {
-			return day + " at " + n.locale.Clock(t), true
-		}
-	}
-	return n.locale.Day(t), false
-}
-
 // ModeTexts say how goods are sent or held.
 var ModeTexts = map[custodyv1.Mode]string{
 	custodyv1.Mode_MODE_SALE:         "as a sale",
@@ -229,7 +204,7 @@ var ModeTexts = map[custodyv1.Mode]string{
 	custodyv1.Mode_MODE_TITLE:        "as a sale of ownership alone",
 }
 
-// Terms words the mode, due date and part of an offer.
+// Terms describes the mode, due date and part of an offer.
 func (n Namer) Terms(mode custodyv1.Mode, until time.Time, part *custodyv1.Portion, of *custodyv1.MatterView) string {
 	text := ModeTexts[mode]
 	if until.UnixMilli() > 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -19,7 +20,7 @@ func (s *Business) SellsToMe(o *custodyv1.OpenOffer) bool {
 
 // CustomerOf names who bought an item and has not brought it back.
 func (s *Business) CustomerOf(item ledger.ItemID) string {
-	sales, _ := s.Book.TradesOf(item, book.CustomerSales) // the sentence holds without the name
+	sales, _ := s.Book.TradesOf(item, book.CustomerSales) // on an error, "a customer" is still true
 	for _, sale := range sales {
 		if sale.TakenBack.IsZero() && sale.Name != "" {
 			return words.OneLine(sale.Name)
@@ -53,7 +54,7 @@ func (s *Business) Owns(v *custodyv1.ItemView) bool {
 		func(share *custodyv1.TitleShare) bool { return s.IsMe(share.GetOwner().GetParty()) })
 }
 
-// LendingTerm gives the term under which the party gave an item to another; nil if it did not.
+// LendingTerm returns the term under which the business handed an item to another party, or nil if it did not.
 func (s *Business) LendingTerm(v *custodyv1.ItemView) *custodyv1.Term {
 	for _, term := range slices.Backward(v.GetTerms()) { // the first term of a repair is the shop's own
 		if s.IsMe(term.From) {
@@ -66,4 +67,10 @@ func (s *Business) LendingTerm(v *custodyv1.ItemView) *custodyv1.Term {
 // IsCustomers reports whether an item that the business sold is still whole, and its customer's.
 func (s *Business) IsCustomers(v *custodyv1.ItemView) bool {
 	return s.SoldToCustomer(v) && v.Status == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(v.Within) == 0
+}
+
+// Outwork says who has goods outside the ledger, and until when. The book stores it as JSON, by item.
+type Outwork struct {
+	With string    `json:"with"`
+	Due  time.Time `json:"due,omitzero"`
 }

@@ -20,7 +20,7 @@ func (s *Business) Oversees(ctx context.Context) (bool, error) {
 	return own.GetParty().GetAssociation() || own.GetParty().GetRole() == custodyv1.Role_ROLE_AUDITOR, err
 }
 
-// Home returns the business's country as a node last told it, or "".
+// Home returns the business's country as copied from the ledger, or "".
 func (s *Business) Home() string { return OwnRecord(s.Book).Country }
 
 const ownRecordSetting book.Setting = "own record" // the party's role and country on the ledger
@@ -29,7 +29,7 @@ const ownRecordSetting book.Setting = "own record" // the party's role and count
 func OwnRecord(b *book.Book) rules.Party {
 	me := rules.Party{ID: b.Party}
 	text, _ := b.Setting(ownRecordSetting)
-	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // without them, summarizeView names no owner
+	_, _ = fmt.Sscan(text, &me.Role, &me.Country) // both stay zero before the first sync
 	return me
 }
 

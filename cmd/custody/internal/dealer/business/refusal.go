@@ -5,7 +5,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Refusal is a refusal by the ledger, told as what happened to the item.
+// Refusal is a refusal by the ledger, with a message that explains what happened to the item.
 type Refusal struct {
 	*client.Refused
 	Fault *fault.Error // AL-101 (round diamond 1.01 ct): you sold it to North Gems today at 04:17.
@@ -16,11 +16,13 @@ func NewRefusal(refused *client.Refused, code fault.Code, what string) *Refusal 
 	return &Refusal{Refused: refused, Fault: fault.New(code, "", "%s", what)}
 }
 
+// Error returns the explanation.
 func (r *Refusal) Error() string { return r.Fault.Error() }
 
+// Unwrap returns both the ledger's refusal and the explanation.
 func (r *Refusal) Unwrap() []error { return []error{r.Refused, r.Fault} }
 
-// Codes of refusals. Those of an item's state have its label as the value "item".
+// Codes of refusals. A refusal because of an item's state has the item's label as the value "item".
 const (
 	OfferEnded     fault.Code = "offer-ended"
 	NamedTwice     fault.Code = "named-twice"

@@ -30,11 +30,15 @@ func (s *Business) WasRestored() bool {
 // cause, or as a possible one. On a ledger without a recovery, and for any other error, it returns err.
 func (s *Business) ExplainLoss(item ledger.ItemID, err error) error {
 	refused, ok := errors.AsType[*client.Refused](err)
-	if _, done := errors.AsType[*Refusal](err); !ok || done || refused.EarlierSendUnknown ||
-		refused.Reason != contract.ReasonNotFound && refused.Reason != ledger.UnknownItem {
+	if !ok || refused.EarlierSendUnknown {
 		return err
 	}
-	losses, _ := s.Book.Losses() // without them the cause is only possible
+	_, isExplained := errors.AsType[*Refusal](err)
+	isNotFound := refused.Reason == contract.ReasonNotFound || refused.Reason == ledger.UnknownItem
+	if isExplained || !isNotFound {
+		return err
+	}
+	losses, _ := s.Book.Losses() // on an error, the recovery is named only as a possible cause
 	if slices.ContainsFunc(losses, func(l book.Loss) bool { return !l.Settled && l.Item == item }) {
 		return NewRefusal(refused, LostInRecovery,
 			"The ledger was restored after a breakdown, and has lost your entries on "+s.ItemName(item)+".")

@@ -1,7 +1,6 @@
 package business
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,15 +12,15 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// noneRewordedSetting is set once this computer has looked for such texts, and found none.
+// noneRewordedSetting is set once RewordedTexts has found nothing on this computer.
 const noneRewordedSetting book.Setting = "none reworded"
 
 // TextReworded is the code of a warning about a stored text that release 350d5ede may have changed. Its page reworded
 // all that it showed to a shop on its own, and saving a form stored the result.
 const TextReworded fault.Code = "text-reworded"
 
-// rewordings are the phrases that this page wrote, each with what it took the place of. It also deleted some
-// phrases, which leaves no trace.
+// rewordings pairs each phrase that the page of that release wrote with the phrase that it replaced. The page also
+// deleted some phrases, which leaves no trace.
 var rewordings = [][2]string{
 	{"ot recorded for certain yet", "ot confirmed yet"},
 	{"Ask a lawyer", "Ask your association or a lawyer"},
@@ -57,22 +56,48 @@ var rewordings = [][2]string{
 	{"try again later", "try again when the node answers"},
 }
 
-// RewordedTexts warns of each text with such a phrase, in a book that the page may have changed: that of a shop on
-// its own, or one that its stock was carried to.
+// RewordedTexts returns a warning for each stored text that contains one of the rewordings.
 func (s *Business) RewordedTexts() ([]Warning, error) {
-	checked, checkedErr := s.Book.Note(book.TextsChecked, "")
-	none, noneErr := s.Book.Setting(noneRewordedSetting)
-	carried, err := s.Book.Notes(book.CarriedFrom)
-	if err := cmp.Or(checkedErr, noneErr, err); err != nil || checked != "" || none != "" || !s.IsSelfKept() && len(carried) == 0 {
+	if needed, err := s.needsRewordingCheck(); err != nil || !needed {
 		return nil, err
-	}
-	if slices.Contains(slices.Collect(maps.Values(carried)), "") { // the names are still being carried over
-		return nil, nil
 	}
 	all, err := s.Book.TypedTexts("* *")
 	if err != nil {
 		return nil, err
 	}
+	warnings := s.rewordingWarnings(all)
+	if len(warnings) == 0 {
+		_ = s.Book.UpdateCopy(func(t *book.Tx) error { // else the next call looks again
+			t.SetSetting(noneRewordedSetting, "true")
+			return nil
+		})
+	}
+	return warnings, nil
+}
+
+// needsRewordingCheck reports whether the book may have reworded texts that nobody has checked. Only the book of a
+// shop on its own can have them, or a book to which such a shop's stock was carried.
+func (s *Business) needsRewordingCheck() (bool, error) {
+	checked, err := s.Book.Note(book.TextsChecked, "")
+	if err != nil {
+		return false, err
+	}
+	none, err := s.Book.Setting(noneRewordedSetting)
+	if err != nil {
+		return false, err
+	}
+	carried, err := s.Book.Notes(book.CarriedFrom)
+	if err != nil {
+		return false, err
+	}
+	isDone := checked != "" || none != ""
+	isAffected := s.IsSelfKept() || len(carried) > 0
+	isStillCarrying := slices.Contains(slices.Collect(maps.Values(carried)), "")
+	return isAffected && !isDone && !isStillCarrying, nil
+}
+
+// rewordingWarnings returns one warning for each distinct reworded text, with the places where the text is stored.
+func (s *Business) rewordingWarnings(all []book.TypedText) []Warning {
 	var warnings []Warning
 	places := map[string][]string{}
 	for _, t := range all {
@@ -96,15 +121,10 @@ func (s *Business) RewordedTexts() ([]Warning, error) {
 	}
 	for i, w := range warnings {
 		warnings[i].Message = fmt.Sprintf("An earlier version of this program may have changed your words in the %s: “%s”. You may have typed “%s”.",
-			words.Some(places[w.Values["text"]], rewordedPlacesShown, "and"), words.OneLine(w.Values["text"]), words.OneLine(w.Values["typed"]))
+			words.Some(places[w.Values["text"]], rewordedPlacesShown, "and"), words.OneLine(w.Values["text"]),
+			words.OneLine(w.Values["typed"]))
 	}
-	if len(warnings) == 0 {
-		_ = s.Book.UpdateCopy(func(t *book.Tx) error { // else the next call looks again
-			t.SetSetting(noneRewordedSetting, "true")
-			return nil
-		})
-	}
-	return warnings, nil
+	return warnings
 }
 
 const rewordedPlacesShown = 10

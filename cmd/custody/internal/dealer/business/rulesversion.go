@@ -2,6 +2,7 @@ package business
 
 import (
 	"context"
+	"sync"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protopath"
@@ -12,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/sign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -47,7 +49,7 @@ func (s *Business) FitRules(ctx context.Context, body proto.Message) error {
 }
 
 // NeedRules returns nil if the ledger follows at least the given rules version. Otherwise its
-// account.OldRules error says that what needs that version, and which votes are missing.
+// account.OldRules error names the feature (what), the version that it needs, and the votes that are missing.
 func (s *Business) NeedRules(ctx context.Context, version uint32, what string) error {
 	inForce, err := s.rulesInForce(ctx, version)
 	if err != nil {
@@ -56,8 +58,8 @@ func (s *Business) NeedRules(ctx context.Context, version uint32, what string) e
 	return account.RequireRules(inForce, version, what)
 }
 
-// rulesInForce returns the rules version in force. If the client has proof of one that is
-// at least enough, it returns that one without asking a node.
+// rulesInForce returns the rules version in force. If the client already has proof of version enough or a later
+// version, it returns the proven version without asking a node.
 func (s *Business) rulesInForce(ctx context.Context, enough uint32) (uint32, error) {
 	known := s.Client.Members().RulesVersion()
 	if known >= enough {
@@ -66,3 +68,39 @@ func (s *Business) rulesInForce(ctx context.Context, enough uint32) (uint32, err
 	status, err := s.Client.Status(ctx)
 	return max(known, status.GetRulesVersion()), err
 }
+
+// anySigner stands in for the key of an event whose form alone is checked.
+var anySigner = sync.OnceValues(func() (sign.PrivateKey, error) { return sign.NewPrivateKey(make([]byte, sign.SeedSize)) })
+
+// NeedRulesOf is NeedRules for the version that a body needs. It leaves a malformed body to the ledger.
+func (s *Business) NeedRulesOf(ctx context.Context, body proto.Message, what string) error {
+	key, err := anySigner()
+	if err != nil {
+		return err
+	}
+	message := ledger.EventOf(body)
+	message.LedgerId = s.Book.Ledger[:]
+	message.Party = s.Book.Party[:]
+	message.Nonce = make([]byte, 16)
+	message.OccurredAtMs = 1
+	message.NotAfterMs = 1
+	draft, err := ledger.NewDraft(message, key.Public())
+	if err != nil {
+		return nil
+	}
+	unsigned := ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}}
+	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, unsigned)
+	if rejection != nil || event.RulesVersion() < ledger.RulesVersion3 { // FitRules knows what needs version 2
+		return nil
+	}
+	return s.NeedRules(ctx, event.RulesVersion(), what)
+}
+
+// OnVersion3 reports whether rules version 3 or a later one is in force.
+func (s *Business) OnVersion3(ctx context.Context) (bool, error) {
+	version, err := s.rulesInForce(ctx, ledger.RulesVersion3)
+	return version >= ledger.RulesVersion3, err
+}
+
+// UnknownValuesText names what older rules cannot record of a piece.
+const UnknownValuesText = "leaving out a weight, fineness or nature"

@@ -16,8 +16,10 @@ var scopeWords = []struct {
 	scope ledger.Scopes
 	text  string
 }{
-	{ledger.ScopeRegister, "add goods"}, {ledger.ScopeReceive, "receive"}, {ledger.ScopeHandOver, "send"}, {ledger.ScopePassTitle, "sell"},
-	{ledger.ScopeTransform, "record work on goods"}, {ledger.ScopeAttest, "add documents"}, {ledger.ScopeAdminister, "let computers in"},
+	{ledger.ScopeRegister, "add goods"}, {ledger.ScopeReceive, "receive"}, {ledger.ScopeHandOver, "send"},
+	{ledger.ScopePassTitle, "sell"},
+	{ledger.ScopeTransform, "record work on goods"}, {ledger.ScopeAttest, "add documents"},
+	{ledger.ScopeAdminister, "let computers in"},
 }
 
 // CheckScopes fails if a key is known to lack one of the needed scopes.

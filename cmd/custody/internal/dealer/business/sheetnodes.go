@@ -10,11 +10,12 @@ import (
 )
 
 const (
-	// sheetNodes is the setting with the nodes' addresses as this computer saw them last, and sheetNodesChanged that
-	// with the day on which it saw a new one.
-	sheetNodes        book.Setting = "sheet nodes"
+	// sheetNodes holds the nodes' addresses as this computer last saw them.
+	sheetNodes book.Setting = "sheet nodes"
+	// sheetNodesChanged holds the day on which this computer saw a new address.
 	sheetNodesChanged book.Setting = "sheet nodes changed"
 
+	// sheetNews is how long the recovery sheet is reported as outdated.
 	sheetNews = 30 * 24 * time.Hour
 )
 
@@ -26,7 +27,7 @@ func NodeAddresses(members client.Members) (addresses []string) {
 	return addresses
 }
 
-// NoteSheetNodes notes a new address. After a failure, the next sync does.
+// NoteSheetNodes stores the nodes' addresses if any address is new. After a failure, the next sync tries again.
 func NoteSheetNodes(b *book.Book, members client.Members, now time.Time) {
 	seen, err := b.Setting(sheetNodes)
 	isNew := func(address string) bool { return !slices.Contains(strings.Fields(seen), address) }
@@ -53,6 +54,8 @@ func saveSheetNodes(b *book.Book, members client.Members, changed string) error 
 	})
 }
 
+// IsSheetOutdated reports whether a node has recently gotten an address that the printed recovery sheet lacks.
+// It calls NoteSheetNodes first.
 func IsSheetOutdated(b *book.Book, members client.Members, now time.Time) bool {
 	NoteSheetNodes(b, members, now)
 	text, _ := b.Setting(sheetNodesChanged)

@@ -7,6 +7,18 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
+// Warning is something that a person must decide on before a plan is signed.
+type Warning struct {
+	Code    fault.Code
+	Field   string // of the request; may be empty
+	Message string
+	Values  map[string]string
+	Concern *summary.Concern `json:"-"` // the concern that caused the warning, if any
+	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
+	// A script accepts it by making the request.
+	Routine bool
+}
+
 // CodedWarning is a warning for programs. It has no sentence: results are stored, and would keep a deleted name.
 type CodedWarning struct {
 	Code    fault.Code   `json:"code"`
@@ -29,21 +41,10 @@ func (w Warning) Err() error {
 	return &fault.Error{Code: w.Code, Values: w.Values, Err: errors.New(w.Message)}
 }
 
+// CodedWarnings returns the Coded form of each warning.
 func CodedWarnings(warnings []Warning) (all []CodedWarning) {
 	for _, w := range warnings {
 		all = append(all, w.Coded())
 	}
 	return all
-}
-
-// Warning is something that a person must decide on before a plan is signed.
-type Warning struct {
-	Code    fault.Code
-	Field   string // of the request; may be empty
-	Message string
-	Values  map[string]string
-	Concern *summary.Concern `json:"-"` // that it is about, if any
-	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
-	// A script accepts it by making the request.
-	Routine bool
 }
