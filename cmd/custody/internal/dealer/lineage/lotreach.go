@@ -1,7 +1,6 @@
 package lineage
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -16,18 +15,24 @@ import (
 // Reach is what became of goods that the business registered.
 type Reach struct {
 	Lot []ledger.ItemID // the goods, and all that was split off them
-	// Sold has the items that others own now: parts of the lot, pieces that those are set in, and what was made of them.
+	// Sold has the items that others own now: parts of the lot, pieces in which parts are set, and goods made of parts.
 	Sold []ledger.ItemID
 	// Worked means that some of the lot was merged, cut, melted or taken apart.
 	Worked bool
 }
 
-// ReachOf returns that of each item. It asks no node.
+// ReachOf returns the Reach of each registered item. It asks no node.
 func (s *Tracer) ReachOf(registered ...ledger.ItemID) (map[ledger.ItemID]*Reach, error) {
-	splits, splitsErr := s.Book.Splits()
-	heirs, heirsErr := s.HeirsOf(registered)
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	heirs, err := s.HeirsOf(registered)
+	if err != nil {
+		return nil, err
+	}
 	rows, err := s.rowsWithPieces(slices.Concat(slices.Collect(maps.Values(heirs))...))
-	if err := cmp.Or(splitsErr, heirsErr, err); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	wasSplit := map[ledger.ItemID]bool{}
@@ -36,25 +41,33 @@ func (s *Tracer) ReachOf(registered ...ledger.ItemID) (map[ledger.ItemID]*Reach,
 	}
 	all := map[ledger.ItemID]*Reach{}
 	for root, items := range heirs {
-		r, seen := &Reach{}, map[ledger.ItemID]bool{}
+		r := &Reach{}
+		seen := map[ledger.ItemID]bool{}
 		for _, item := range items {
 			_, isPart := splits[item]
-			inLot := item == root || isPart && slices.ContainsFunc(splits.Of(item), func(s book.Split) bool { return s.From == root })
+			isOffRoot := func(split book.Split) bool { return split.From == root }
+			inLot := item == root || isPart && slices.ContainsFunc(splits.Of(item), isOffRoot)
 			if inLot && !seen[item] {
 				r.Lot = append(r.Lot, item)
 			}
+
+			// An item that is set in a piece has the owner and the status of the outermost piece.
 			outer := item
 			for n := 0; n < wire.NestingMax && rows[outer] != nil && len(rows[outer].View.Within) > 0; n++ {
 				outer = wire.ItemID(rows[outer].View.Within)
 			}
 			switch row := rows[outer]; {
-			case row == nil && wasSplit[outer]:
+			case row == nil && wasSplit[outer]: // the outputs of the split are counted instead
 			case row != nil && row.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE:
-				r.Worked = r.Worked || inLot && !wasSplit[item] && row.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+				isConsumed := row.View.Status == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED
+				if inLot && isConsumed && !wasSplit[item] {
+					r.Worked = true
+				}
 			case (row == nil || !s.Owns(row.View)) && !seen[outer]:
 				r.Sold = append(r.Sold, outer)
 			}
-			seen[item], seen[outer] = true, true
+			seen[item] = true
+			seen[outer] = true
 		}
 		all[root] = r
 	}
@@ -80,23 +93,29 @@ func (s *Tracer) rowsWithPieces(items []ledger.ItemID) (map[ledger.ItemID]*book.
 	return all, nil
 }
 
-// Told says whom news on a part of a lot reaches.
+// Told describes who receives news that is reported about a part of a lot.
 type Told struct {
 	Registered ledger.ItemID // the first item of the lot
-	Items      int           // that others own; 0 unless the business is the lot's first recorder
+	Items      int           // the number of items that others own; 0 unless the business registered the lot
 	Buyers     []string
 }
 
-// WhoIsTold returns the buyers of the lot that an item is of, if the business registered it. It asks no node.
+// WhoIsTold returns the buyers of the lot that an item belongs to, if the business registered the lot. It asks no node.
 func (s *Tracer) WhoIsTold(item ledger.ItemID) (told Told, err error) {
-	splits, splitsErr := s.Book.Splits()
 	told.Registered = item
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return told, err
+	}
 	for _, split := range splits.Of(item) {
 		told.Registered = split.From
 	}
 	rows, err := s.Book.Rows(book.WithID(told.Registered))
+	if err != nil {
+		return told, err
+	}
 	if len(rows) == 0 || rows[0].View.Registration == nil || !s.IsMe(rows[0].View.RegisteredBy) {
-		return told, cmp.Or(splitsErr, err)
+		return told, nil
 	}
 	reach, err := s.ReachOf(told.Registered)
 	if err != nil {
@@ -105,12 +124,15 @@ func (s *Tracer) WhoIsTold(item ledger.ItemID) (told Told, err error) {
 	r := reach[told.Registered]
 	told.Items = len(r.Sold)
 	sales, err := s.Book.TradesAbout(slices.Concat(r.Lot, r.Sold), book.Sales)
+	if err != nil {
+		return told, err
+	}
 	for _, sale := range sales {
 		if sale.TakenBack.IsZero() && sale.WithMember() {
 			told.Buyers = words.AppendOnce(told.Buyers, s.PartyName(sale.Partner))
 		}
 	}
-	return told, err
+	return told, nil
 }
 
 // String names the goods and their owners: "3 items that you sold (bought by Example Jewels)".

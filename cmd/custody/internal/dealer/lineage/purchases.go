@@ -1,7 +1,6 @@
 package lineage
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -11,11 +10,16 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
-// InheritedPurchases returns, for each item that has no purchase of its own, that of the goods it came out of.
-// Such a trade keeps the Item that was bought, and its price is for all of that. It looks only among the given items,
-// if there are any.
-func (s *Tracer) InheritedPurchases(own map[ledger.ItemID]book.Trade, among ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
+// InheritedPurchases returns, for each item that has no purchase in own, the purchase of the goods that the item came
+// from. The Item and the price of such a trade remain those of the whole purchase. If among is not empty, only these
+// items are considered.
+func (s *Tracer) InheritedPurchases(
+	own map[ledger.ItemID]book.Trade, among ...ledger.ItemID,
+) (map[ledger.ItemID]book.Trade, error) {
 	splits, err := s.Book.Descents()
+	if err != nil {
+		return nil, err
+	}
 	if len(among) == 0 {
 		among = slices.Collect(maps.Keys(splits))
 	}
@@ -31,7 +35,7 @@ func (s *Tracer) InheritedPurchases(own map[ledger.ItemID]book.Trade, among ...l
 			}
 		}
 	}
-	return inherited, err
+	return inherited, nil
 }
 
 // TradesBehind returns the trades of items and of all that they came out of, in the order of the ledger.
@@ -40,10 +44,12 @@ func (s *Tracer) TradesBehind(items []ledger.ItemID) ([]book.Trade, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, seen := slices.Clone(items), business.SetOf(items)
+	all := slices.Clone(items)
+	seen := business.SetOf(items)
 	for i := 0; i < len(all); i++ {
 		if split, ok := splits[all[i]]; ok && !seen[split.From] {
-			seen[split.From], all = true, append(all, split.From)
+			seen[split.From] = true
+			all = append(all, split.From)
 		}
 	}
 	return s.Book.TradesAbout(all, book.AllTrades)
@@ -58,11 +64,15 @@ func LatestByItem(trades []book.Trade) map[ledger.ItemID]book.Trade {
 	return latest
 }
 
-// InheritedPurchase returns the purchase of the goods that an item was split off; nil if there is none, or the item has its own.
+// InheritedPurchase returns the purchase of the goods that an item came from. It returns nil if there is no such
+// purchase, or if the item has a purchase of its own.
 func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
-	splits, splitsErr := s.Book.Descents()
+	splits, err := s.Book.Descents()
+	if err != nil {
+		return nil, err
+	}
 	own, err := s.Book.TradesOf(item, book.Purchases)
-	if err := cmp.Or(splitsErr, err); err != nil || len(own) > 0 {
+	if err != nil || len(own) > 0 {
 		return nil, err
 	}
 	for _, split := range splits.Of(item) {
@@ -79,13 +89,19 @@ func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
 
 // SupplierOf returns the supplier and invoice of an item or of the goods that it came out of, or "".
 func (s *Tracer) SupplierOf(item ledger.ItemID) (string, error) {
-	own, ownErr := s.TradesOf(item, book.Purchases)
+	own, err := s.TradesOf(item, book.Purchases)
+	if err != nil {
+		return "", err
+	}
 	purchase, err := s.InheritedPurchase(item)
+	if err != nil {
+		return "", err
+	}
 	if len(own) > 0 {
 		purchase = &own[len(own)-1]
 	}
-	if err := cmp.Or(ownErr, err); err != nil || purchase == nil {
-		return "", err
+	if purchase == nil {
+		return "", nil
 	}
 	return words.OneLine(words.Join(", ", purchase.Name, words.After("invoice ", purchase.Invoice))), nil
 }

@@ -20,13 +20,13 @@ import (
 type sourceFinder struct {
 	*Tracer
 	splits book.Splits
-	known  sync.Map // of func() (pastLinks, error), by item
+	known  sync.Map // caches linksOf: a func() (pastLinks, error) for each ledger.ItemID
 }
 
 // pastLinks are what an item was made of, and the pieces that it was set in.
 type pastLinks struct{ inputs, pieces []ledger.ItemID }
 
-// AddSources extends the Sources of summaries from their parts to all that those came from.
+// AddSources extends the Sources of each summary, which list its parts, by all items that the parts came from.
 func (s *Tracer) AddSources(ctx context.Context, all []book.Summary) error {
 	splits, err := s.Book.Splits()
 	if err != nil {
@@ -39,7 +39,7 @@ func (s *Tracer) AddSources(ctx context.Context, all []book.Summary) error {
 	})
 }
 
-// SourcesOf returns all that went into goods since the business got them, as far as a node tells. goods may be nil.
+// SourcesOf returns all items that went into goods since the business got them, or nil on an error. goods may be nil.
 func (s *Tracer) SourcesOf(ctx context.Context, goods *records.Record) []ledger.ItemID {
 	if goods == nil {
 		return nil
@@ -48,7 +48,8 @@ func (s *Tracer) SourcesOf(ctx context.Context, goods *records.Record) []ledger.
 	return sources
 }
 
-// find leaves out the rests of a lot: there may be thousands, and book.Splits has them.
+// find returns the given items and their sources, breadth first. It omits the intermediate remainders of a lot: there
+// may be thousands, and book.Splits has them.
 func (f *sourceFinder) find(ctx context.Context, open []ledger.ItemID) (sources []ledger.ItemID, _ error) {
 	for seen := map[ledger.ItemID]bool{}; len(open) > 0; open = open[1:] {
 		item := open[0]
@@ -67,14 +68,15 @@ func (f *sourceFinder) find(ctx context.Context, open []ledger.ItemID) (sources 
 	return sources, nil
 }
 
+// linksOf reads an item's direct links from the book's splits, and from as much of its history as a node shows.
 func (f *sourceFinder) linksOf(ctx context.Context, item ledger.ItemID) (links pastLinks, _ error) {
 	chain := f.splits.Of(item)
 	if len(chain) > 0 {
 		links.inputs = append(links.inputs, chain[len(chain)-1].From)
 	}
 	for entry, err := range f.Client.History(ctx, item, client.Linearizable) {
-		if errors.Is(err, client.ErrPartial) || wire.RefusedFor(err, client.ReasonNotFound) ||
-			wire.RefusedFor(err, client.ReasonNotPermitted) || proof.IsConfidential(err) {
+		isRefused := wire.RefusedFor(err, client.ReasonNotFound) || wire.RefusedFor(err, client.ReasonNotPermitted)
+		if isRefused || errors.Is(err, client.ErrPartial) || proof.IsConfidential(err) {
 			break
 		}
 		if err != nil {
@@ -93,6 +95,7 @@ func (f *sourceFinder) linksOf(ctx context.Context, item ledger.ItemID) (links p
 				}
 			}
 		default:
+			// Follow the event that made the item, if the business signed the event or has had one of its inputs.
 			if !made || len(chain) > 0 || len(e.Items) == 0 {
 				continue
 			}

@@ -1,7 +1,6 @@
 package lineage
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -14,29 +13,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// HeirsOfLots is like HeirsOf, but begins at the lot that each source was split off. The rest of a lot keeps the lot's
-// number, so an answer that names the lot is kept on that rest. It is also about the parts that were sold or set earlier.
-func (s *Tracer) HeirsOfLots(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
-	splits, err := s.Book.Splits()
-	if err != nil {
-		return nil, err
-	}
-	lotOf := map[ledger.ItemID]ledger.ItemID{}
-	for _, source := range sources {
-		lotOf[source] = splits.LotOf(source)
-	}
-	ofLots, err := s.HeirsOf(slices.Collect(maps.Values(lotOf)))
-	if err != nil {
-		return nil, err
-	}
-	heirs := map[ledger.ItemID][]ledger.ItemID{}
-	for source, lot := range lotOf {
-		heirs[source] = ofLots[lot]
-	}
-	return heirs, nil
-}
-
-// KeepSplits notes the items that an entry parted from another: by a split, at the bench, or by the receipt of less than all.
+// KeepSplits notes the items that an entry separated from another item: by a split, by bench work, or by accepting
+// only part of an offer.
 func KeepSplits(t *book.Tx, entry client.Entry) {
 	add := func(from *custodyv1.ItemRef, output int, sent uint64) {
 		t.AddSplit(ledger.NewItemID(entry.Event.ID, uint32(output)),
@@ -62,29 +40,35 @@ func KeepSplits(t *book.Tx, entry client.Entry) {
 	}
 }
 
-// TraceSplits returns the splits that led to an item. It first copies those that no sync has seen, because their
-// outputs were split again before it.
+// TraceSplits returns the splits that led to an item. It first copies the splits that no sync has seen, because their
+// outputs were split again before the next sync.
 func (s *Tracer) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.Split, error) {
+	// Each round copies the history of the oldest known ancestor, until no older ancestor turns up.
 	for asked := (ledger.ItemID{}); ; {
 		splits, err := s.Book.Splits()
-		chain, top := splits.Of(item), item
+		if err != nil {
+			return nil, err
+		}
+		chain := splits.Of(item)
+		top := item
 		if len(chain) > 0 {
 			top = chain[len(chain)-1].From
 		}
-		if err != nil || top == asked {
-			return chain, err
+		if top == asked {
+			return chain, nil
 		}
 		asked = top
 		for entry, err := range s.Client.History(ctx, top, client.Linearizable) {
-			if errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrPartial) { // it was another's
+			if errors.Is(err, client.ErrRefused) || errors.Is(err, client.ErrPartial) { // another business's item
 				break
 			}
-			if err == nil {
-				err = s.Book.UpdateCopy(func(t *book.Tx) error {
-					KeepSplits(t, entry)
-					return nil
-				})
+			if err != nil {
+				return nil, err
 			}
+			err = s.Book.UpdateCopy(func(t *book.Tx) error {
+				KeepSplits(t, entry)
+				return nil
+			})
 			if err != nil {
 				return nil, err
 			}
@@ -92,9 +76,12 @@ func (s *Tracer) TraceSplits(ctx context.Context, item ledger.ItemID) ([]book.Sp
 	}
 }
 
-// HeirsOf returns, for each source, itself and all that was split off it, made of it or set with it.
+// HeirsOf returns the heirs of each source: the source itself, and all items split off it, made of it or set with it.
 func (s *Tracer) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
-	splits, splitsErr := s.Book.Splits()
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
 	heirs := map[ledger.ItemID][]ledger.ItemID{}
 	for _, source := range sources {
 		heirs[source] = []ledger.ItemID{source}
@@ -107,10 +94,36 @@ func (s *Tracer) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.It
 		}
 	}
 	made, err := s.Book.MadeOf(slices.Concat(slices.Collect(maps.Values(heirs))...))
+	if err != nil {
+		return nil, err
+	}
 	for source, parts := range heirs {
 		for _, part := range parts {
 			heirs[source] = append(heirs[source], made[part]...)
 		}
 	}
-	return heirs, cmp.Or(splitsErr, err)
+	return heirs, nil
+}
+
+// HeirsOfLots is like HeirsOf, but begins at the lot that each source was split off. The remainder of a lot keeps the
+// lot's stock number, so a supplier's answer about the lot is stored on the remainder. The answer also applies to the
+// parts that were sold or set earlier.
+func (s *Tracer) HeirsOfLots(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.ItemID, error) {
+	splits, err := s.Book.Splits()
+	if err != nil {
+		return nil, err
+	}
+	lotOf := map[ledger.ItemID]ledger.ItemID{}
+	for _, source := range sources {
+		lotOf[source] = splits.LotOf(source)
+	}
+	ofLots, err := s.HeirsOf(slices.Collect(maps.Values(lotOf)))
+	if err != nil {
+		return nil, err
+	}
+	heirs := map[ledger.ItemID][]ledger.ItemID{}
+	for source, lot := range lotOf {
+		heirs[source] = ofLots[lot]
+	}
+	return heirs, nil
 }

@@ -24,6 +24,7 @@ func (s *Tracer) TradesOf(item ledger.ItemID, kind book.TradeKind) ([]book.Trade
 	return all, err
 }
 
+// completeTrades fills in the partners' names, and turns prices per carat into totals.
 func (s *Tracer) completeTrades(all []book.Trade) {
 	var perCarat []ledger.ItemID
 	for _, t := range all {
