@@ -13,7 +13,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ListAdvisories returns a node's advisories on a party's goods; nil if it runs a release that has none.
+// ListAdvisories returns a node's advisories on a party's goods. It returns nil if the node is too old to have any.
 func (s *Reader) ListAdvisories(ctx context.Context, party ledger.PartyID) (map[ledger.ItemID]book.Advisories, error) {
 	var notices []client.Notice
 	err := AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
@@ -28,12 +28,15 @@ func (s *Reader) ListAdvisories(ctx context.Context, party ledger.PartyID) (map[
 	}
 	all := map[ledger.ItemID]book.Advisories{}
 	for _, n := range notices {
-		all[n.Item] = book.Advisories{Counted: n.Advisories, Unconfirmed: n.Unconfirmed, News: n.News, HasPredecessor: n.HasPredecessor}
+		all[n.Item] = book.Advisories{
+			Counted: n.Advisories, Unconfirmed: n.Unconfirmed, News: n.News, HasPredecessor: n.HasPredecessor,
+		}
 	}
 	return all, nil
 }
 
-// AdvisoriesOf asks for an item's advisories. Those of offered goods are signed by a quorum; others are one node's word.
+// AdvisoriesOf fetches an item's advisories. For goods that are offered to the business, a quorum signs the
+// advisories. For other goods, one node supplies them without proof.
 func (s *Reader) AdvisoriesOf(ctx context.Context, view *custodyv1.ItemView) (book.Advisories, error) {
 	item := wire.ItemID(view.Item)
 	if !s.Owns(view) && slices.ContainsFunc(view.OpenOffers, func(o *custodyv1.OpenOffer) bool { return s.IsMe(o.To) }) {
@@ -41,9 +44,13 @@ func (s *Reader) AdvisoriesOf(ctx context.Context, view *custodyv1.ItemView) (bo
 		return book.Advisories{Counted: lists[item].Advisories}, err
 	}
 	notice, err := s.Client.ItemNotice(ctx, item)
-	return book.Advisories{Counted: notice.Advisories, Unconfirmed: notice.Unconfirmed, HasPredecessor: notice.HasPredecessor}, err
+	return book.Advisories{
+		Counted: notice.Advisories, Unconfirmed: notice.Unconfirmed, HasPredecessor: notice.HasPredecessor,
+	}, err
 }
 
+// Notices fetches the advisories and late news of an item or, for the zero item, of a party's goods. The zero party
+// stands for the business itself, unless the business oversees others; see business.Business.Oversees.
 func (s *Reader) Notices(ctx context.Context, item ledger.ItemID, party ledger.PartyID) ([]client.Notice, error) {
 	if item != (ledger.ItemID{}) {
 		notice, err := s.Client.ItemNotice(ctx, item)

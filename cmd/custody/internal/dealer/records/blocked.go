@@ -6,7 +6,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Use is a set of things to do with goods, as section 14 of the specification tells them apart.
+// Use is a set of operations on goods, as section 14 of the specification distinguishes them.
 type Use uint8
 
 // The uses.

@@ -16,7 +16,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// DismissedText names what a dismissal ends. event is nil if the node does not show it.
+// DismissedText describes the recall or warning that a dismissal ends. event is nil if the node does not show it.
 func DismissedText(id ledger.EventID, event *ledger.Event) string {
 	if event == nil {
 		return "the recall or warning of event " + id.String()
@@ -35,9 +35,11 @@ type LateStatement struct {
 	Text      string `json:"text"`
 }
 
+// LateStatements describes the late documents and corrections that a notice lists.
 func (s *Reader) LateStatements(n client.Notice) (list []LateStatement) {
 	for _, m := range n.Late {
-		what, party := "a correction", wire.PartyID(m.Party)
+		what := "a correction"
+		party := wire.PartyID(m.Party)
 		if m.Kind != 0 {
 			what = vocabulary.WithArticle(telling.Declared(m.Kind))
 		}
@@ -54,12 +56,12 @@ func (s *Reader) LateStatements(n client.Notice) (list []LateStatement) {
 	return list
 }
 
-// LateStatementText describes an event on an item if the node lists it as late news, and is otherwise "".
+// LateStatementText describes an event if the node lists it as late news on an item. Otherwise it returns "".
 func (s *Reader) LateStatementText(ctx context.Context, event ledger.EventID, item ledger.ItemID) string {
 	if item == (ledger.ItemID{}) {
 		return ""
 	}
-	notice, _ := s.Client.ItemNotice(ctx, item) // the caller has other words
+	notice, _ := s.Client.ItemNotice(ctx, item) // on an error, the caller falls back to a general description
 	for _, late := range s.LateStatements(notice) {
 		if late.Event == event.String() {
 			return "the late news of event " + late.Event + " (" + late.Text + ")"

@@ -29,8 +29,8 @@ type Duplicate struct {
 // IsContested reports whether a node knows of other goods, stolen or not, with a number of an item.
 func IsContested(view *custodyv1.ItemView) bool { return view.Contested || len(view.StolenNumbers) > 0 }
 
-// DuplicatesOf looks at an item and the stones set in it. A node says without being asked which
-// are contested, so that ordinary trade uses up none of the day's questions.
+// DuplicatesOf returns the duplicate numbers of an item and of the stones set in it. It looks up only the items whose
+// view is marked as contested, so that ordinary trade does not use up the node's daily limit of lookups.
 func (s *Reader) DuplicatesOf(ctx context.Context, f *Record) (found []Duplicate, err error) {
 	for _, number := range f.View.StolenNumbers {
 		found = append(found, *s.stolen(number, "your association"))
@@ -44,7 +44,9 @@ func (s *Reader) DuplicatesOf(ctx context.Context, f *Record) (found []Duplicate
 		}
 		if len(found) == 0 {
 			step := s.Reader().Choose("Call your association about it.", "Check both records.")
-			found = append(found, Duplicate{Number: f.Report, Text: "Another item on the ledger has the same report number. " + step})
+			found = append(found, Duplicate{
+				Number: f.Report, Text: "Another item on the ledger has the same report number. " + step,
+			})
 		}
 	}
 	for _, part := range f.Parts {
@@ -57,13 +59,15 @@ func (s *Reader) DuplicatesOf(ctx context.Context, f *Record) (found []Duplicate
 	return found, nil
 }
 
-// Duplicates finds other items than self, which is zero for new goods, with one of the numbers.
-func (s *Reader) Duplicates(ctx context.Context, self ledger.ItemID, numbers []*custodyv1.OutsideId) (found []Duplicate, err error) {
+// Duplicates finds the items other than self that have one of the numbers. self is zero for new goods.
+func (s *Reader) Duplicates(
+	ctx context.Context, self ledger.ItemID, numbers []*custodyv1.OutsideId,
+) (found []Duplicate, err error) {
 	for _, number := range numbers {
 		d, err := s.ownDuplicate(ctx, self, number)
 		if d == nil && err == nil {
 			d, err = s.othersDuplicate(ctx, self, number)
-		} else if d != nil && self == (ledger.ItemID{}) { // it may have been stolen since it left the shop
+		} else if d != nil && self == (ledger.ItemID{}) { // the shop's earlier item may have been stolen since it left
 			if other, _ := s.othersDuplicate(ctx, self, number); other != nil && other.Stolen {
 				d.Stolen = true
 				d.Text += " " + other.Text
@@ -71,8 +75,11 @@ func (s *Reader) Duplicates(ctx context.Context, self ledger.ItemID, numbers []*
 		}
 		switch {
 		case wire.RefusedFor(err, contract.ReasonTooManyQuestions) && self == ledger.ItemID{}:
-			d = &Duplicate{Number: NumberText(number), Text: NumberText(number) + " could not be checked: you have asked about as many numbers as you may today."}
-		case errors.Is(err, client.ErrRefused): // a node may take events and answer no questions
+			d = &Duplicate{
+				Number: NumberText(number), Text: NumberText(number) +
+					" could not be checked: you have asked about as many numbers as you may today.",
+			}
+		case errors.Is(err, client.ErrRefused): // a node may accept events and still refuse lookups
 		case err != nil:
 			return nil, err
 		}
@@ -115,6 +122,8 @@ func (s *Reader) ownDuplicate(ctx context.Context, self ledger.ItemID, number *c
 	return nil, nil
 }
 
+// DuplicateAt describes the item id as a duplicate of a number. It returns nil if the item is no longer live, or if
+// the business took no part in its history.
 func (s *Reader) DuplicateAt(ctx context.Context, id ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
 	f, err := s.Fetch(ctx, id, nil, 0)
 	if err != nil || f.View.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE {
@@ -134,21 +143,26 @@ func (s *Reader) DuplicateAt(ctx context.Context, id ledger.ItemID, number *cust
 	return duplicate(number, story), nil
 }
 
-// othersDuplicate uses one of the questions that a node allows in a day.
+// othersDuplicate asks whether other businesses have goods with a number. It counts toward the node's daily limit.
 func (s *Reader) othersDuplicate(ctx context.Context, self ledger.ItemID, number *custodyv1.OutsideId) (*Duplicate, error) {
 	claim, err := s.Client.FindClaim(ctx, number, client.Linearizable)
-	if err != nil || claim.Claims == 0 || claim.Claims == 1 && self != (ledger.ItemID{}) {
+	if err != nil {
 		return nil, err
 	}
-	if claim.Stolen && self == (ledger.ItemID{}) { // the view of a recorded item says whether a theft counts against it
+	isRecorded := self != ledger.ItemID{}
+	isOnlyOwnClaim := isRecorded && claim.Claims == 1
+	if claim.Claims == 0 || isOnlyOwnClaim {
+		return nil, nil
+	}
+	if claim.Stolen && !isRecorded { // the view of a recorded item says whether a theft counts against it
 		return s.stolen(number, s.AddressBook.WhomToCall(claim.Associations...)), nil
 	}
 	return duplicate(number,
 		"somebody else has goods with this number. Call "+s.AddressBook.WhomToCall(claim.Associations...)+" about it"), nil
 }
 
-// Claims says whether anybody has goods with a report number, whether they are stolen, and whom to call; no more than that.
-// Text that is no report number is not sent to a node.
+// Claims reports only whether anybody has goods with a report number, whether the goods are stolen, and whom to call.
+// Text that is not a report number is not sent to a node.
 func (s *Reader) Claims(ctx context.Context, text string) (found []Duplicate, err error) {
 	for _, number := range ReportNumbers(text) {
 		d, err := s.othersDuplicate(ctx, ledger.ItemID{}, number)
@@ -168,7 +182,8 @@ var bareReport = lazyregexp.New(`^(?i:LG)?\d{7,14}$`)
 func ReportNumbers(text string) (numbers []*custodyv1.OutsideId) {
 	lab, number, _ := parse.Report(text)
 	if name, rest, named := strings.Cut(text, ":"); named && name != "stock" {
-		lab, number = name, rest
+		lab = name
+		number = rest
 	}
 	switch {
 	case parse.Key(lab) != "" && parse.Key(number) != "" && len(text) <= ledger.StringBytesMax:

@@ -13,7 +13,7 @@ import (
 )
 
 // Entries returns the graph of an item's verified bundle, with the item as its first subject. It returns nil if the
-// business may not have the record. If the associations do not give it soon, it also reports it as unavailable.
+// business may not read the bundle, or on any other error. unavailable reports that no answer came in time.
 func Entries(ctx context.Context, c *client.Client, item ledger.ItemID) (g *provenance.Graph, unavailable bool) {
 	ctx, cancel := context.WithTimeout(ctx, NewsTimeout)
 	defer cancel()

@@ -20,11 +20,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Record is an item as a node has just shown it.
+// Record is an item as the ledger has it, without the book's corrections.
 type Record struct {
 	book.Copy
 	History []client.Entry
-	Parts   []*Record // set in it
+	Parts   []*Record // the items that are set in this item
 }
 
 // Items returns the item and all that is set in it.
@@ -36,7 +36,8 @@ func (f *Record) Items() []ledger.ItemID {
 	return items
 }
 
-// Fetch asks for an item, unless its view is given, and for what is set in it.
+// Fetch reads an item and its parts from a node. view may be nil; passing it saves a request. depth is the item's
+// nesting level, which is 0 unless the item is fetched as a part.
 func (s *Reader) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int) (*Record, error) {
 	return s.FetchListed(ctx, id, view, depth, Known{})
 }
@@ -44,11 +45,13 @@ func (s *Reader) Fetch(ctx context.Context, id ledger.ItemID, view *custodyv1.It
 // Known is what a sync knows before it fetches items.
 type Known struct {
 	Views    map[ledger.ItemID]*custodyv1.ItemView
-	Unsealed bool // the book has nothing to add to any goods
+	Unsealed bool // the book has no private descriptions to add; see HasSealed
 }
 
-// FetchListed is like Fetch, but does not ask for what is known.
-func (s *Reader) FetchListed(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed Known) (f *Record, err error) {
+// FetchListed is like Fetch, but skips the requests whose answers are in listed.
+func (s *Reader) FetchListed(
+	ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView, depth int, listed Known,
+) (f *Record, err error) {
 	if view == nil {
 		response, err := s.Client.GetItem(ctx, id, client.Linearizable)
 		if err != nil {
@@ -70,7 +73,7 @@ func (s *Reader) FetchListed(ctx context.Context, id ledger.ItemID, view *custod
 			break
 		}
 		known := listed.Views[wire.ItemID(child)]
-		if wire.ItemID(known.GetWithin()) != id { // it was set in after it was listed
+		if wire.ItemID(known.GetWithin()) != id { // the part was set in the piece after its view was listed
 			known = nil
 		}
 		part, err := s.FetchListed(ctx, wire.ItemID(child), known, depth+1, listed)
@@ -80,32 +83,42 @@ func (s *Reader) FetchListed(ctx context.Context, id ledger.ItemID, view *custod
 		if err != nil {
 			return nil, err
 		}
-		f.Parts, f.Contested = append(f.Parts, part), f.Contested || part.Contested
+		f.Parts = append(f.Parts, part)
+		f.Contested = f.Contested || part.Contested
 	}
 	f.Place = s.placeOf(f)
 	f.describe()
 	return f, nil
 }
 
-// FetchWhole gives, for a set stone, the piece: its line describes the stone too.
+// FetchWhole is like Fetch, but for a set stone it returns the outermost piece that the node shows. The piece's record
+// includes the stone.
 func (s *Reader) FetchWhole(ctx context.Context, id ledger.ItemID, view *custodyv1.ItemView) (*Record, error) {
 	f, err := s.Fetch(ctx, id, view, 0)
-	for depth := 0; err == nil && len(f.View.Within) > 0 && depth < wire.NestingMax; depth++ {
-		piece, pieceErr := s.Fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
-		if wire.RefusedFor(pieceErr, contract.ReasonNotFound) {
+	if err != nil {
+		return nil, err
+	}
+	for depth := 0; len(f.View.Within) > 0 && depth < wire.NestingMax; depth++ {
+		piece, err := s.Fetch(ctx, wire.ItemID(f.View.Within), nil, 0)
+		if wire.RefusedFor(err, contract.ReasonNotFound) {
 			break
 		}
-		f, err = piece, pieceErr
+		if err != nil {
+			return nil, err
+		}
+		f = piece
 	}
-	return f, err
+	return f, nil
 }
 
+// placeOf returns where the book lists an item.
 func (s *Reader) placeOf(f *Record) book.Place {
 	v := f.View
+	isAtHand := s.Holds(v) && s.Owns(v) && len(v.OpenOffers) == 0
 	switch {
 	case v.Status != custodyv1.ItemStatus_ITEM_STATUS_LIVE || len(v.Within) > 0:
 		return book.Gone
-	case s.Holds(v) && s.Owns(v) && len(v.OpenOffers) == 0 && len(ViewConcerns(f.Copy)) == 0:
+	case isAtHand && len(ViewConcerns(f.Copy)) == 0:
 		return book.Shelf
 	case s.Holds(v) || s.Owns(v) || s.LendingTerm(v) != nil:
 		return book.Busy
@@ -115,7 +128,8 @@ func (s *Reader) placeOf(f *Record) book.Place {
 	return book.Gone
 }
 
-// describe fills in the words, of a piece from those of its parts.
+// describe sets the record's description, weight, report numbers and search keywords. Its parts must be described
+// already.
 func (f *Record) describe() {
 	g := f.Goods
 	var parts, reports []string
@@ -132,7 +146,8 @@ func (f *Record) describe() {
 		}
 	}
 	for _, part := range f.Parts {
-		parts, keywords = append(parts, part.Stone), append(keywords, part.Keywords)
+		parts = append(parts, part.Stone)
+		keywords = append(keywords, part.Keywords)
 		if part.Report != "" {
 			reports = append(reports, part.Report)
 		}
@@ -147,10 +162,13 @@ func (f *Record) describe() {
 	f.Keywords = words.OneLine(strings.Join(keywords, " "))
 }
 
+// NumberText returns an outside number with its issuer, such as "GIA 2141438171".
 func NumberText(id *custodyv1.OutsideId) string { return words.Join(" ", id.Issuer, id.Number) }
 
-// FetchEach fetches several items at a time.
-func FetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*Record, error)) ([]*Record, error) {
+// FetchEach calls fetch for each id, up to ParallelRequests at a time. The records are in the order of ids.
+func FetchEach(
+	ctx context.Context, ids []ledger.ItemID, fetch func(context.Context, ledger.ItemID) (*Record, error),
+) ([]*Record, error) {
 	found := make([]*Record, len(ids))
 	askers, ctx := errgroup.WithContext(ctx)
 	step := meter.Begin(ctx, "Reading goods from the ledger", len(ids))
@@ -172,8 +190,9 @@ func FetchEach(ctx context.Context, ids []ledger.ItemID, fetch func(context.Cont
 	return found, askers.Wait()
 }
 
+// lineNames describes each line of a piece's bill of materials.
 func lineNames(g *custodyv1.ItemRegister, tag telling.Tag) (names []string) {
-	tag.Terse = g.Mass.GetMicrograms() == 0 // the piece's own name says so once
+	tag.Terse = g.Mass.GetMicrograms() == 0 // the piece's own name already says that the weight is unknown
 	for _, line := range g.Bill {
 		names = append(names, format.NameIn(line, tag))
 	}
@@ -184,7 +203,7 @@ func withParts(name string, parts []string) string {
 	return words.OneLine(name + words.After(" with ", words.Some(parts, 3, "and")))
 }
 
-// NameIn returns Stone with the weights of a tag.
+// NameIn returns the item's description, like the field Stone, with weights written as tag specifies.
 func (f *Record) NameIn(tag telling.Tag) string {
 	var parts []string
 	for _, part := range f.Parts {
@@ -193,7 +212,7 @@ func (f *Record) NameIn(tag telling.Tag) string {
 	return withParts(format.NameIn(f.Goods, tag), append(parts, lineNames(f.Goods, tag)...))
 }
 
-// WithParts returns an item with what is set in it, as far as the book has that.
+// WithParts returns the record of an item with the parts that the book has. It asks no node.
 func (s *Reader) WithParts(item book.Copy, depth int) *Record {
 	f := &Record{Copy: item}
 	var ids []ledger.ItemID
@@ -203,7 +222,7 @@ func (s *Reader) WithParts(item book.Copy, depth int) *Record {
 	if len(ids) == 0 || depth == wire.NestingMax {
 		return f
 	}
-	rows, _ := s.Book.Rows(book.WithID(ids...)) // a plan fetches them again
+	rows, _ := s.Book.Rows(book.WithID(ids...)) // on an error the parts are omitted; a plan fetches them again
 	slices.SortFunc(rows, func(a, b *book.Row) int { return slices.Index(ids, a.ID) - slices.Index(ids, b.ID) })
 	for _, row := range rows {
 		f.Parts = append(f.Parts, s.WithParts(row.Copy, depth+1))
@@ -218,7 +237,7 @@ func Unregistered(goods *custodyv1.ItemRegister) book.Copy {
 	return f.Copy
 }
 
-// ReadableRows reads the rows of items in one batch. It omits those that the book lacks or cannot read.
+// ReadableRows reads the rows of items in one batch. It omits the rows that the book lacks or cannot read.
 func (s *Reader) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row {
 	if len(ids) == 0 {
 		return nil
@@ -239,4 +258,5 @@ func (s *Reader) ReadableRows(ids []ledger.ItemID) map[ledger.ItemID]*book.Row {
 // ParallelRequests is the number of requests to a node that are open at a time.
 const ParallelRequests = 16
 
+// Everywhere selects a brief row of every item in the book.
 var Everywhere = book.In(book.Shelf, book.Busy, book.Offered, book.Gone).Brief()

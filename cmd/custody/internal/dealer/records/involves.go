@@ -11,19 +11,23 @@ import (
 )
 
 // Involves reports whether an entry from a node may concern the business: it names the business, an item in its book,
-// or a part of one. A node with open reads sends others too, if it is of an earlier version or was shown no login.
-// Call Sync first.
+// or a part of such an item. A node with open reads also sends unrelated entries, if it is of an earlier version or the
+// client has not logged in. Sync the book first.
 func (s *Reader) Involves(ctx context.Context, entry client.Entry) (bool, error) {
 	if me := s.Book.Party; entry.Event.Subject() == me || slices.Contains(entry.Event.Parties(), me) {
 		return true, nil
 	}
 	for _, item := range entry.Event.Touches() {
 		for range wire.NestingMax {
-			if rows, err := s.Book.Rows(book.WithID(item).Brief()); len(rows) > 0 || err != nil {
-				return err == nil, err
+			rows, err := s.Book.Rows(book.WithID(item).Brief())
+			if err != nil {
+				return false, err
+			}
+			if len(rows) > 0 {
+				return true, nil
 			}
 			now, err := s.Client.GetItem(ctx, item, client.Stale)
-			if errors.Is(err, client.ErrRefused) { // this node chooses what it shows
+			if errors.Is(err, client.ErrRefused) { // a node that restricts reads sends only relevant entries
 				return true, nil
 			}
 			if err != nil {

@@ -12,15 +12,21 @@ const newsTimedOutSetting book.Setting = "news timeout" // when advisories or re
 
 // Records and advisories need a quorum and a current index, and no command may hang on them.
 const (
-	NewsTimeout      = 5 * time.Second
-	newsRetryTimeout = 750 * time.Millisecond // for newsRetryPeriod after a timeout
+	// NewsTimeout is the usual wait for advisories or summaries.
+	NewsTimeout = 5 * time.Second
+	// newsRetryTimeout replaces NewsTimeout for newsRetryPeriod after a request has timed out.
+	newsRetryTimeout = 750 * time.Millisecond
 	newsRetryPeriod  = 5 * time.Minute
-	recordTimeout    = 30 * time.Second // for each request, once a quorum has answered
-	UncheckedExpiry  = time.Hour        // of a summary that no quorum signed
+	// recordTimeout is the wait for each further summary, once a quorum has answered.
+	recordTimeout = 30 * time.Second
 )
 
-// patience returns the timeout for news, which is short if the last one ran out, and a function to call if this one does.
-func patience(b *book.Book) (timeout time.Duration, ranOut func()) {
+// UncheckedExpiry is the lifetime of a cached summary that no quorum has signed.
+const UncheckedExpiry = time.Hour
+
+// currentNewsTimeout returns the timeout for news, which is short if a recent request timed out. The caller calls
+// ranOut if its own request times out.
+func currentNewsTimeout(b *book.Book) (timeout time.Duration, ranOut func()) {
 	text, _ := b.Setting(newsTimedOutSetting)
 	if last, _ := time.Parse(time.RFC3339, text); time.Since(last).Abs() < newsRetryPeriod {
 		return newsRetryTimeout, func() {}
@@ -30,7 +36,7 @@ func patience(b *book.Book) (timeout time.Duration, ranOut func()) {
 
 // AwaitNews calls ask with the timeout for news.
 func AwaitNews(ctx context.Context, b *book.Book, ask func(context.Context) error) error {
-	timeout, ranOut := patience(b)
+	timeout, ranOut := currentNewsTimeout(b)
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	began := time.Now()

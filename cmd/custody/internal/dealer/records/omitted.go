@@ -12,7 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// Omitted is an item that a result leaves out, because nodes refuse its record or it has ended.
+// Omitted is an item that a result leaves out, because nodes refuse its record or the item no longer exists.
 type Omitted struct {
 	Item   string        `json:"item"`
 	Label  string        `json:"label"`

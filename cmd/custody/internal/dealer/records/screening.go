@@ -22,40 +22,64 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-const listedNamesSetting book.Setting = "listed names" // the last comparison of partners with sanctions lists, as hashes
+// listedNamesSetting caches the last comparison of partners with sanctions lists: a hash of its inputs, followed by a
+// hash of each listed name.
+const listedNamesSetting book.Setting = "listed names"
 
-// Screening is all that private concerns depend on, at one state of the book.
+// Screening is a snapshot of the business's screening rules and sanctions lists, and of the partners on the lists.
 type Screening struct {
-	service   *Reader
-	version   string // of the book and the day
-	Key       string // changes with whatever changes the result of summary.Of or of flag
-	Screens   bool   // there is a rule or a list
-	hasRules  bool
-	asOf      uint64
-	me        rules.Party
-	Suppliers map[ledger.ItemID][]string // the listed ones, by the item bought
-	members   map[ledger.PartyID]string  // the listed ones in the address book
-	screener  func() (*screen.Screener, error)
+	Key       string                     // changes whenever the result of summary.Of or of Flag may change
+	Screens   bool                       // the business has a rule or a list
+	Suppliers map[ledger.ItemID][]string // the names of listed suppliers, by the item bought from them
+
+	service  *Reader
+	version  string // identifies the state of the book, and the day
+	hasRules bool
+	asOf     uint64
+	me       rules.Party
+	members  map[ledger.PartyID]string // the listed parties in the address book
+	screener func() (*screen.Screener, error)
 }
 
 // UnscreenedKey is the key of a setup without rules and lists.
 func UnscreenedKey() string { return business.Digest(business.ProgramID()) }
 
+// Screening returns the current screening setup. The result is shared until the book or the day changes, so callers
+// must not modify it.
 func (s *Reader) Screening() (*Screening, error) {
 	serial, err := s.Book.Serial()
+	if err != nil {
+		return nil, err
+	}
 	me := business.OwnRecord(s.Book)
 	version := fmt.Sprint(serial, me.Country, s.Now().UTC().Format(time.DateOnly))
-	if last := s.setup.Load(); err != nil || last != nil && last.version == version {
-		return last, err
+	if last := s.setup.Load(); last != nil && last.version == version {
+		return last, nil
 	}
-	chosen, rulesErr := s.Watchlists.Rules()
-	lists, listsErr := s.Book.NotesVersion(book.SanctionsList)
+	setup, err := s.readScreening(version, me)
+	if err != nil {
+		return nil, err
+	}
+	s.setup.Store(setup)
+	return setup, nil
+}
+
+// readScreening builds the screening setup from the book.
+func (s *Reader) readScreening(version string, me rules.Party) (*Screening, error) {
+	chosen, err := s.Watchlists.Rules()
+	if err != nil {
+		return nil, err
+	}
+	lists, err := s.Book.NotesVersion(book.SanctionsList)
+	if err != nil {
+		return nil, err
+	}
 	decisions, err := s.Book.NotesVersion(book.MatchDecision)
-	if err := cmp.Or(rulesErr, listsErr, err); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	policy, err := chosen.Parse()
-	if err != nil { // screening and receiving report that, and it must not stop a sync
+	if err != nil { // invalid rules must not stop a sync; screening and receiving report them
 		policy = screen.NoRules()
 	}
 	setup := &Screening{service: s, version: version, me: me, hasRules: len(policy.Rules) > 0}
@@ -65,6 +89,8 @@ func (s *Reader) Screening() (*Screening, error) {
 			return nil, err
 		}
 	}
+
+	// The key includes which rules are in force, so that goods are screened again when a rule starts or ends.
 	setup.Key = UnscreenedKey()
 	if setup.Screens {
 		var inForce []bool
@@ -79,11 +105,10 @@ func (s *Reader) Screening() (*Screening, error) {
 		return screen.NewScreener(policy).WithLists(watchlist, screen.Partners{Parties: setup.members}), err
 	})
 	setup.asOf = cmp.Or(policy.AsOf, uint64(s.Now().UnixMilli()))
-	s.setup.Store(setup)
 	return setup, nil
 }
 
-// findListed compares suppliers and the address book with the lists. Indexing those is slow, so the book keeps the result.
+// findListed sets p.members and p.Suppliers to the partners that are on a sanctions list.
 func (p *Screening) findListed(edition string) error {
 	s := p.service
 	suppliers, err := s.Book.SupplierNames()
@@ -92,52 +117,63 @@ func (p *Screening) findListed(edition string) error {
 	}
 	p.members = maps.Clone(s.Names())
 	delete(p.members, s.Book.Party)
-	listed := map[string]bool{}
-	for _, name := range p.members {
-		listed[name] = false
-	}
-	for _, name := range suppliers {
-		listed[name] = false
-	}
-	names := slices.Sorted(maps.Keys(listed))
-	key := business.Digest(business.ProgramID(), edition, names)
-	result, _ := s.Book.Setting(listedNamesSetting)
-	if !strings.HasPrefix(result, key) {
-		watchlist, err := s.Watchlists.Watchlist()
-		if err != nil {
-			return err
-		}
-		result = key
-		for _, name := range names {
-			if slices.ContainsFunc(watchlist.Check(words.OneLine(name)), func(m screen.Match) bool { return m.Verdict == screen.Flagged }) {
-				result += " " + business.Digest(name)
-			}
-		}
-		business.Remember(s.Book, listedNamesSetting, result)
-	}
-	for _, name := range names {
-		listed[name] = strings.Contains(result, business.Digest(name))
+	names := slices.AppendSeq(suppliers, maps.Values(p.members))
+	slices.Sort(names)
+	listed, err := s.listedNames(edition, slices.Compact(names))
+	if err != nil {
+		return err
 	}
 	maps.DeleteFunc(p.members, func(_ ledger.PartyID, name string) bool { return !listed[name] })
-	if result == key { // nobody is listed
+	if len(listed) == 0 {
 		return nil
 	}
 	purchases, err := s.Book.Trades(book.Purchases)
+	if err != nil {
+		return err
+	}
 	p.Suppliers = map[ledger.ItemID][]string{}
 	for _, t := range purchases {
 		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
 			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], words.OneLine(name))
 		}
 	}
-	return err
+	return nil
 }
 
-// NeedsEntries reports whether a rule asks what a signed summary does not say.
+// listedNames returns the set of the sorted names that are on a sanctions list. Indexing the lists is slow, so the
+// book caches the result for each edition of the lists and of the decisions on matches.
+func (s *Reader) listedNames(edition string, names []string) (map[string]bool, error) {
+	key := business.Digest(business.ProgramID(), edition, names)
+	result, _ := s.Book.Setting(listedNamesSetting)
+	if !strings.HasPrefix(result, key) {
+		watchlist, err := s.Watchlists.Watchlist()
+		if err != nil {
+			return nil, err
+		}
+		result = key
+		isFlagged := func(m screen.Match) bool { return m.Verdict == screen.Flagged }
+		for _, name := range names {
+			if slices.ContainsFunc(watchlist.Check(words.OneLine(name)), isFlagged) {
+				result += " " + business.Digest(name)
+			}
+		}
+		business.Remember(s.Book, listedNamesSetting, result)
+	}
+	listed := map[string]bool{}
+	for _, name := range names {
+		if strings.Contains(result, business.Digest(name)) {
+			listed[name] = true
+		}
+	}
+	return listed, nil
+}
+
+// NeedsEntries reports whether screening an item needs its entries, because a rule asks for more than its summary has.
 func (p *Screening) NeedsEntries(r *proof.Summarized) bool {
 	if !p.Screens {
 		return false
 	}
-	with, err := p.screener() // flag reports the error
+	with, err := p.screener() // Flag reports the error
 	return err == nil && r.Screen(with, p.asOf).NeedsEntries()
 }
 
@@ -189,7 +225,7 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	return listed.With(summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(causes, ", ")}), nil
 }
 
-// FlagView is like flag for a node's description.
+// FlagView is like Flag, but screens the views of an item and its parts instead of a verified summary.
 func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
 	for open := []*Record{f}; len(open) > 0 && p.Screens; open = append(open[1:], open[0].Parts...) {
 		item, err := p.service.GraphOfView(open[0].Copy, p.me)
@@ -205,14 +241,16 @@ func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
 	return list, nil
 }
 
-// learnedCountries returns those that late news or answers have added to a part. A disputed origin has its own warning.
+// learnedCountries returns the countries that late news or suppliers' answers have added to a part. It omits disputed
+// origins, which have their own warning.
 func learnedCountries(p summary.Part) []string {
 	countries := p.LateCountries()
 	isAnswer := func(d summary.Document) bool {
 		return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
 	}
 	for _, o := range p.Origins {
-		if !o.Disputed && (o.Recorded != nil || o.Unknown() && slices.ContainsFunc(p.Documents, isAnswer)) {
+		isLearned := o.Recorded != nil || o.Unknown() && slices.ContainsFunc(p.Documents, isAnswer)
+		if isLearned && !o.Disputed {
 			countries = slices.Concat(countries, strings.Fields(o.Countries), o.AlsoNamed().Countries)
 		}
 	}
@@ -229,7 +267,8 @@ func listedCountries(s *summary.Summary) (list summary.Concerns) {
 		listed := slices.DeleteFunc(policies.Listed(part), func(country string) bool { return !slices.Contains(late, country) })
 		c := summary.Concern{Code: summary.CountryListed, Found: summary.Finding{Countries: listed}}
 		if len(s.Parts) > 1 {
-			c.Part, c.Material = i+1, summary.MaterialOf(part.Matter)
+			c.Part = i + 1
+			c.Material = summary.MaterialOf(part.Matter)
 		}
 		if len(listed) > 0 {
 			list = append(list, c)

@@ -11,7 +11,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// HasSealed reports whether unseal may find something.
+// HasSealed reports whether the book may have descriptions or grades that the ledger does not show. It reports true if
+// the book cannot be read.
 func HasSealed(b *book.Book) bool {
 	return slices.ContainsFunc([]book.Kind{book.Sealed, book.Grades}, func(kind book.Kind) bool {
 		has, err := b.HasNotes(kind)
@@ -19,20 +20,27 @@ func HasSealed(b *book.Book) bool {
 	})
 }
 
-// unseal adds to goods what the book knows of them.
+// unseal adds to goods the description and the report numbers that only the book has.
 func (s *Reader) unseal(item ledger.ItemID, goods *custodyv1.ItemRegister) error {
 	if len(goods.OutsideIds) > 0 || goods.Description.GetShape() != "" { // never sealed, or published since
 		return nil
 	}
 	sealed, err := s.Book.Note(book.Sealed, item.String())
-	if sealed == "" && err == nil {
+	if err != nil {
+		return err
+	}
+	if sealed == "" {
 		sealed, err = s.Book.Note(book.Grades, item.String())
+		if err != nil {
+			return err
+		}
 	}
 	if said, parseErr := typedgoods.ParseGoods(sealed); parseErr == nil && sealed != "" {
-		goods.Description, goods.OutsideIds = proto.CloneOf(goods.Description), said.OutsideIDs
+		goods.Description = proto.CloneOf(goods.Description)
+		goods.OutsideIds = said.OutsideIDs
 		proto.Merge(goods.Description, said.Description)
 	}
-	return err
+	return nil
 }
 
 // IsDiscreet reports whether the book has a description of an item that the ledger does not show.

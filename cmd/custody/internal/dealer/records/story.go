@@ -13,7 +13,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Story tells the last movement of an item that the shop took part in; "" if there is none.
+// Story describes the last movement of an item that the shop took part in. It returns "" if there is none.
 func (s *Reader) Story(f *Record) (story string) {
 	n := s.Namer()
 	if s.IsMe(f.View.RegisteredBy) {
@@ -42,6 +42,7 @@ func (s *Reader) Story(f *Record) (story string) {
 	return story
 }
 
+// ownStep describes an entry that the business signed, or returns "" if the entry is not a movement.
 func ownStep(n business.Namer, f *Record, entry client.Entry, offers map[string]pastOffer) string {
 	switch body := entry.Event.Body.(type) {
 	case *custodyv1.Offer:
@@ -80,6 +81,7 @@ func ownStep(n business.Namer, f *Record, entry client.Entry, offers map[string]
 	return ""
 }
 
+// partnersStep describes another party's entry, or returns "" if the business took no part in it.
 func partnersStep(n business.Namer, entry client.Entry, offers map[string]pastOffer) string {
 	partner := n.PartyName(entry.Event.Party)
 	switch body := entry.Event.Body.(type) {
@@ -96,7 +98,8 @@ func partnersStep(n business.Namer, entry client.Entry, offers map[string]pastOf
 			return partner + " declined it"
 		}
 	case *custodyv1.Accept:
-		offer, it := offers[string(body.Offer)], "it"
+		offer := offers[string(body.Offer)]
+		it := "it"
 		if offer.GetPart() != nil {
 			it = "a part of it"
 		}

@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -26,9 +23,10 @@ import (
 
 // Summary is an item's summary as the book has it.
 type Summary struct {
-	// Summary has no private concern but unconfirmed advisories. Unless Current, it has summary.NotChecked.
+	// Summary has no private concerns except unconfirmed advisories. Unless Current is set, its concerns include
+	// summary.NotChecked.
 	*summary.Summary
-	// Places says what each of Parts is.
+	// Places identifies the parts, in the order of Parts.
 	Places []PartPlace `json:"places"`
 	// Basis is empty if the summary is made from the node's description.
 	Basis  proof.Basis `json:"basis,omitzero"`
@@ -39,13 +37,7 @@ type Summary struct {
 	Current bool `json:"-"`
 }
 
-// PartPlace identifies a part: an item, or a line of its bill.
-type PartPlace struct {
-	Item ledger.ItemID `json:"item"`
-	Line uint32        `json:"line,omitzero"` // from 1
-}
-
-// Summaries returns the summaries of those items that the book has. It asks no node.
+// Summaries returns the summaries of items, omitting the items that the book lacks. It asks no node.
 func (s *Reader) Summaries(items ...ledger.ItemID) (map[ledger.ItemID]*Summary, error) {
 	rows, err := s.Book.Rows(book.WithID(items...))
 	if err != nil {
@@ -70,15 +62,18 @@ func (s *Reader) SummariesOf(rows []*book.Row) (map[ledger.ItemID]*Summary, erro
 	if err != nil {
 		return nil, err
 	}
-	me, hasVersion1 := business.OwnRecord(s.Book), LateNewsOf(s.Book).Version == signed.Version
+	me := business.OwnRecord(s.Book)
+	hasVersion1 := LateNewsOf(s.Book).Version == signed.Version
 	for _, row := range rows {
 		found := all[row.ID]
 		if found != nil {
 			found.At = time.UnixMilli(row.Cached.At)
-		} else if found, err = s.SummarizeView(s.WithParts(row.Copy, 0), me); err != nil {
-			return nil, err
 		} else {
-			found.LateNews = s.IsPlain(row) && !hasVersion1 // it has no earlier owner or record
+			found, err = s.SummarizeView(s.WithParts(row.Copy, 0), me)
+			if err != nil {
+				return nil, err
+			}
+			found.LateNews = s.IsPlain(row) && !hasVersion1 // a plain item has no earlier owner, so no late news is missing
 		}
 		found.Current = s.IsCurrent(row)
 		found.Concerns = s.ConcernsOf(row).Filter(func(c summary.Concern) bool { return !IsFlag(c) }).With(found.Concerns...)
@@ -94,7 +89,8 @@ func (s *Reader) ConcernsOf(row *book.Row) summary.Concerns {
 	}
 	news := ViewConcerns(row.Copy).With(summary.OfNews(row.Advisories.News)...)
 	if s.IsCurrent(row) {
-		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil, row.Advisories.Unconfirmed)...)
+		return summary.List(row.Cached.Concerns...).WithView(news).With(summary.OfAdvisories(nil,
+			row.Advisories.Unconfirmed)...)
 	}
 	advised := summary.OfAdvisories(row.Advisories.Counted, row.Advisories.Unconfirmed)
 	list := summary.List(row.Cached.Concerns.Adverse().Filter(IsChecked)...).With(advised...).With(news...)
@@ -112,7 +108,8 @@ func IsFlag(c summary.Concern) bool {
 // ViewConcerns returns the concerns in the node's view of an item and its parts.
 func ViewConcerns(c book.Copy) summary.Concerns {
 	list := summary.OfView(c.View)
-	if slices.ContainsFunc(c.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetGoodsLeft) { // no signed summary tells of offers
+	// No signed summary covers offers, so only the view shows that goods are in transit.
+	if slices.ContainsFunc(c.View.GetOpenOffers(), (*custodyv1.OpenOffer).GetGoodsLeft) {
 		list = list.With(summary.Concern{Code: summary.InTransit})
 	}
 	if c.Contested {
@@ -123,62 +120,46 @@ func ViewConcerns(c book.Copy) summary.Concerns {
 
 // IsCurrent reports whether a row needs no new summary.
 func (s *Reader) IsCurrent(row *book.Row) bool {
-	return row.Cached.At != 0 && row.Cached.Stale == 0 && !s.HasLeft(row.Copy) || row.View == nil || s.IsPlain(row)
+	hasFreshSummary := row.Cached.At != 0 && row.Cached.Stale == 0 && !s.HasLeft(row.Copy)
+	return hasFreshSummary || row.View == nil || s.IsPlain(row)
 }
 
 // HasLeft reports whether syncs have stopped following the summary of goods.
 func (s *Reader) HasLeft(c book.Copy) bool { return c.Place == book.Gone && !s.IsCustomers(c.View) }
 
+// GetsRecord reports whether the business owns or holds goods, is offered them, or has sold them to a customer.
+func (s *Reader) GetsRecord(c book.Copy) bool { return !s.HasLeft(c) }
+
 // IsPlain reports whether the business's own registration is all that the ledger has on an item.
 func (s *Reader) IsPlain(row *book.Row) bool {
 	v := row.View
-	return row.Place == book.Shelf && v.Registration != nil && v.LastIndex == v.RegisteredIndex &&
-		len(v.GetTitle().GetShares()) == 1 && len(row.Advisories.Counted) == 0 && !row.Advisories.HasPredecessor &&
-		wire.PartyID(v.RegisteredBy) == s.Book.Party
+	if row.Place != book.Shelf || v.Registration == nil {
+		return false
+	}
+	isUnchanged := v.LastIndex == v.RegisteredIndex
+	isOnlyOurs := len(v.GetTitle().GetShares()) == 1 && wire.PartyID(v.RegisteredBy) == s.Book.Party
+	hasNews := len(row.Advisories.Counted) > 0 || row.Advisories.HasPredecessor
+	return isUnchanged && isOnlyOurs && !hasNews
 }
 
-// PlaceSummary says what each part of a summary is. The result is not Current if the views have other parts.
+// PlaceSummary adds the Places to a verified summary. The result is not Current if whole has other parts than the
+// summary. last is what the book has cached of the item.
 func PlaceSummary(r *proof.Summarized, whole *Record, last book.Cached) *Summary {
 	found := &Summary{Summary: new(*r.Summary), Basis: r.Basis(), Places: whole.Places()}
 	if r.Signed == nil {
 		found.Places = PlacesInEntries(r.Entries)
-		// No bundle has these, so their absence does not end them.
-		found.Concerns = found.Concerns.With(last.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.LotAmended })...)
+		// A bundle never shows that a lot was amended, so keep the cached concerns that say so.
+		isAmendment := func(c summary.Concern) bool { return c.Code == summary.LotAmended }
+		found.Concerns = found.Concerns.With(last.Concerns.Filter(isAmendment)...)
 	}
-	found.Current = slices.EqualFunc(found.Places, found.Parts, func(at PartPlace, p summary.Part) bool { return int(at.Line) == p.Line })
+	found.Current = slices.EqualFunc(found.Places, found.Parts, func(at PartPlace, p summary.Part) bool {
+		return int(at.Line) == p.Line
+	})
 	return found
 }
 
-// PlacesInEntries says what each part of an item in a verified graph is.
-func PlacesInEntries(item *provenance.Item) (places []PartPlace) {
-	for _, part := range item.Parts() {
-		places = append(places, PartPlace{part.Item.ID, uint32(part.Line)})
-	}
-	return places
-}
-
-// Places says what each part is, in the order of provenance.Item.Parts.
-func (f *Record) Places() (places []PartPlace) {
-	m := f.View.GetMatter()
-	for i := range m.GetBill() {
-		places = append(places, PartPlace{f.ID, uint32(i + 1)})
-	}
-	if m.GetForm() != custodyv1.Form_FORM_PIECE || m.BillIncomplete {
-		places = append(places, PartPlace{Item: f.ID})
-	}
-	for _, child := range m.GetChildren() {
-		id := wire.ItemID(child)
-		if at := slices.IndexFunc(f.Parts, func(part *Record) bool { return part.ID == id }); at >= 0 {
-			places = append(places, f.Parts[at].Places()...)
-		} else {
-			places = append(places, PartPlace{Item: id})
-		}
-	}
-	return places
-}
-
-// SummarizeView summarizes goods by a node's description. For a plain item the result equals that of its record.
-// For others it lacks documents, owners and concerns.
+// SummarizeView summarizes goods from a node's view of them. For a plain item the result equals the verified summary.
+// For other items it lacks documents, owners and concerns.
 func (s *Reader) SummarizeView(f *Record, me rules.Party) (*Summary, error) {
 	item, err := s.GraphOfView(f.Copy, me)
 	if err != nil {
@@ -223,11 +204,13 @@ func (s *Reader) GraphOfView(c book.Copy, me rules.Party) (*provenance.Item, err
 	copy(event.ID[:], v.CreatedBy)
 	id := event.Outputs()[0]
 	b := provenance.NewBuilder(s.Book.Ledger, &ledger.Genesis{Name: s.Client.Genesis().Name})
-	err := b.Apply(provenance.Applied{Event: event, Index: v.RegisteredIndex, RecordedAt: v.RegisteredAtMs, Changes: rules.Changes{
-		Parties: []rules.Party{me},
-		Items:   []rules.Item{{ID: id, Status: rules.Live, Custody: rules.Inside(owner), Title: rules.Sole(rules.Inside(owner))}},
-		Matters: []rules.Matter{rules.Registered(id, body)},
-	}})
+	err := b.Apply(provenance.Applied{Event: event, Index: v.RegisteredIndex, RecordedAt: v.RegisteredAtMs,
+		Changes: rules.Changes{
+			Parties: []rules.Party{me},
+			Items: []rules.Item{{ID: id, Status: rules.Live, Custody: rules.Inside(owner),
+				Title: rules.Sole(rules.Inside(owner))}},
+			Matters: []rules.Matter{rules.Registered(id, body)},
+		}})
 	if err != nil {
 		return nil, err
 	}
@@ -238,11 +221,8 @@ func (s *Reader) GraphOfView(c book.Copy, me rules.Party) (*provenance.Item, err
 	return g.Item(id), nil
 }
 
-// String returns the subject of the part's notes in the book.
-func (p PartPlace) String() string { return fmt.Sprintf("%s %d", p.Item, p.Line) }
-
-// Summarize summarizes a node's description of an item. With fillGaps, it reads the verified summary
-// instead, if that may say more about their origin.
+// Summarize summarizes a node's view of an item. With fillGaps, it fetches the verified summary instead if the view
+// has a gap in the origin that the verified summary may fill.
 func (s *Reader) Summarize(ctx context.Context, item *Record, fillGaps bool) (*Summary, error) {
 	found, err := s.SummarizeView(item, business.OwnRecord(s.Book))
 	if err != nil || !fillGaps || !slices.ContainsFunc(found.Parts, summary.Part.HasGap) {
@@ -259,17 +239,3 @@ func (s *Reader) Summarize(ctx context.Context, item *Record, fillGaps bool) (*S
 	}})
 	return found, err
 }
-
-// ParsePartPlace is the reverse of PartPlace.String.
-func ParsePartPlace(subject string) (PartPlace, error) {
-	id, lineText, _ := strings.Cut(subject, " ")
-	item, err := ledger.ParseItemID(id)
-	if err != nil {
-		return PartPlace{}, err
-	}
-	line, err := strconv.ParseUint(lineText, 10, 32)
-	return PartPlace{item, uint32(line)}, err
-}
-
-// GetsRecord reports whether the business owns or holds goods, is offered them, or has sold them to a customer.
-func (s *Reader) GetsRecord(c book.Copy) bool { return !s.HasLeft(c) }

@@ -27,7 +27,7 @@ const summariesPerRequest = 500
 type SummaryQuery struct {
 	// Goods need only an ID. A view saves requests that would be refused, and exposes a summary that ends too early.
 	Goods []book.Copy
-	// Entries, if set, chooses the signed summaries that also get their entries, where the business may read those.
+	// Entries, if set, selects the signed summaries whose entries are fetched too, if the business may read them.
 	Entries func(*proof.Summarized) bool
 	// Found is called for one item at a time.
 	Found func(*proof.Summarized) error
@@ -53,7 +53,9 @@ func (s *Reader) FreshSummaries(
 }
 
 // FreshSummary is FreshSummaries for one item. A refusal is its error.
-func (s *Reader) FreshSummary(ctx context.Context, entries func(*proof.Summarized) bool, item ledger.ItemID) (*proof.Summarized, error) {
+func (s *Reader) FreshSummary(
+	ctx context.Context, entries func(*proof.Summarized) bool, item ledger.ItemID,
+) (*proof.Summarized, error) {
 	all, omitted, err := s.FreshSummaries(ctx, entries, item)
 	if len(omitted) > 0 {
 		err = omitted[0].Err
@@ -67,7 +69,7 @@ func (s *Reader) ReadSummaries(ctx context.Context, q SummaryQuery) (omitted []p
 	step := meter.Begin(ctx, "Checking the records of the goods", len(q.Goods))
 	defer step.End()
 	defer s.KeepSummaryVersion()
-	signs := true
+	signs := true // false once too few nodes sign summaries
 	for goods := range slices.Chunk(q.Goods, summariesPerRequest) {
 		var found map[ledger.ItemID]*signed.Summary
 		if signs {
@@ -81,7 +83,8 @@ func (s *Reader) ReadSummaries(ctx context.Context, q SummaryQuery) (omitted []p
 			signs = found != nil
 		}
 		refused, err := s.deliverSummaries(ctx, q, goods, found)
-		if omitted = append(omitted, refused...); err != nil {
+		omitted = append(omitted, refused...)
+		if err != nil {
 			return omitted, err
 		}
 		step.Add(len(goods))
@@ -89,12 +92,14 @@ func (s *Reader) ReadSummaries(ctx context.Context, q SummaryQuery) (omitted []p
 	return omitted, nil
 }
 
-// deliverSummaries reads the entries that are wanted or needed, and calls q.Found.
+// deliverSummaries calls q.Found for each of the goods. found has their signed summaries. It first fetches the entries
+// of the goods that lack a signed summary, or that q.Entries selects.
 func (s *Reader) deliverSummaries(
 	ctx context.Context, q SummaryQuery, goods []book.Copy, found map[ledger.ItemID]*signed.Summary,
 ) (omitted []proof.Omission, err error) {
+	// Deliver the summaries that need no entries, and collect the rest. Owned goods get separate bundles, because one
+	// item that has left the business deprives a whole bundle of its statements.
 	waiting := map[ledger.ItemID]*proof.Summarized{}
-	// Own goods get bundles of their own, since one item that has left deprives a whole bundle of its statements.
 	var own, others []ledger.ItemID
 	for _, c := range goods {
 		r := &proof.Summarized{Item: c.ID, Signed: found[c.ID]}
@@ -105,9 +110,10 @@ func (s *Reader) deliverSummaries(
 			r.Summary = r.Signed.Body
 		}
 		hidden := c.View.GetConfidential() || s.OnlyHolds(c)
+		wantsEntries := func() bool { return !hidden && q.Entries != nil && q.Entries(r) }
 		switch {
-		case waiting[c.ID] != nil:
-		case r.Signed != nil && (hidden || q.Entries == nil || !q.Entries(r)):
+		case waiting[c.ID] != nil: // the item is listed twice
+		case r.Signed != nil && !wantsEntries():
 			if err := q.Found(r); err != nil {
 				return nil, err
 			}
@@ -119,10 +125,13 @@ func (s *Reader) deliverSummaries(
 			waiting[c.ID] = r
 		}
 	}
+
+	// Fetch the entries. If nodes refuse them, an item's signed summary is delivered alone.
 	var mu sync.Mutex
 	keep := func(item *provenance.Item) error {
 		r := *waiting[item.ID] // a copy, so that the graph is not retained
-		if r.Entries = item; r.Signed == nil {
+		r.Entries = item
+		if r.Signed == nil {
 			r.Summary = summary.Of(item)
 		}
 		mu.Lock()
@@ -130,11 +139,10 @@ func (s *Reader) deliverSummaries(
 		return q.Found(&r)
 	}
 	for _, ids := range [][]ledger.ItemID{own, others} {
-		if len(ids) == 0 || err != nil {
+		if len(ids) == 0 {
 			continue
 		}
-		var refused []proof.Omission
-		refused, err = proof.EachItem(ctx, s.Client, ids, keep)
+		refused, err := proof.EachItem(ctx, s.Client, ids, keep)
 		for _, o := range refused {
 			if r := waiting[o.Item]; r.Signed == nil {
 				omitted = append(omitted, o)
@@ -142,26 +150,31 @@ func (s *Reader) deliverSummaries(
 				err = q.Found(r)
 			}
 		}
+		if err != nil {
+			return omitted, err
+		}
 	}
-	return omitted, err
+	return omitted, nil
 }
 
 // OnlyHolds reports whether the business has goods, or is offered them, without their title.
 func (s *Reader) OnlyHolds(c book.Copy) bool {
-	return c.View != nil && c.Place != book.Gone && !s.Owns(c.View) && !s.IsCustomers(c.View) &&
-		!slices.ContainsFunc(c.View.OpenOffers, s.SellsToMe)
+	if c.View == nil || c.Place == book.Gone {
+		return false
+	}
+	return !s.Owns(c.View) && !s.IsCustomers(c.View) && !slices.ContainsFunc(c.View.OpenOffers, s.SellsToMe)
 }
 
 // ReadPromptly is ReadSummaries for lists and plans, which must not hang. Goods whose summary fails to arrive or to
 // verify are shown as not checked, so only an error of q.Found is returned.
 func (s *Reader) ReadPromptly(ctx context.Context, q SummaryQuery) (refused []proof.Omission, failure error) {
-	// A signed list proves that a quorum answers, and that all entries so far are final.
+	// Probe first: a signed list of advisories proves that a quorum answers, and that all entries so far are final.
 	err := AwaitNews(ctx, s.Book, func(ctx context.Context) error {
 		_, err := s.Client.Advisories(ctx, q.Goods[0].ID)
 		return err
 	})
 	signsLists := err == nil
-	timeout, ranOut := patience(s.Book)
+	timeout, ranOut := currentNewsTimeout(s.Book)
 	switch {
 	case signsLists:
 		timeout = recordTimeout
@@ -170,6 +183,8 @@ func (s *Reader) ReadPromptly(ctx context.Context, q SummaryQuery) (refused []pr
 		!wire.RefusedFor(err, client.ReasonNotPermitted):
 		return nil, nil
 	}
+
+	// Read the summaries, and give up once no summary has arrived for the length of the timeout.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	idle := time.AfterFunc(timeout, func() {
