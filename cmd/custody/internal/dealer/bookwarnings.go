@@ -24,7 +24,7 @@ const (
 	Renumbered     fault.Code = "renumbered"
 )
 
-// bookWarnings says what is wrong with the private book.
+// bookWarnings returns the warnings about the private book and its backup. The warnings are valid even with an error.
 func (s *Core) bookWarnings(own *custodyv1.PartyView, ofFeatures []business.Warning) ([]business.Warning, error) {
 	warnings := append(s.Syncer.LossCheck.Findings(), ofFeatures...)
 	renumbered, err := s.Book.Renumberings(time.Now().Add(-outbox.FailureShown))
@@ -45,7 +45,8 @@ func (s *Core) bookWarnings(own *custodyv1.PartyView, ofFeatures []business.Warn
 	}
 	if status.RecoverAgain {
 		warnings = append(warnings, business.Warning{Code: RecoverAgain,
-			Message: "Your private book is not back from its backup yet. Recover with your sheet again when your association's node answers."})
+			Message: "Your private book is not back from its backup yet. " +
+				"Recover with your sheet again when your association's node answers."})
 	}
 	if node, standIn := mail.Home(s.Client.Members(), own); standIn && len(own.GetMemberships()) > 0 && !status.Off {
 		warnings = append(warnings, standInWarning(node.Association, status.Problem))
@@ -56,8 +57,9 @@ func (s *Core) bookWarnings(own *custodyv1.PartyView, ofFeatures []business.Warn
 				words.OneLine(strings.Join(business.NodeAddresses(s.Client.Members()), " "))})
 	}
 	if status.Overdue {
-		warnings = append(warnings, business.Warning{Code: BackupOverdue, Message: "Changes to your private book have had no backup since " +
-			s.Day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
+		warnings = append(warnings, business.Warning{Code: BackupOverdue,
+			Message: "Changes to your private book have had no backup since " +
+				s.Day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 )
 
-// Number has the notices count from 1 for the next commands in a terminal window. What arrives
-// later, or what another window shows, changes no number. The drafts follow the notices.
+// Number numbers the inbox from 1, first the notices and then the drafts, so that later commands in the same terminal
+// window can refer to them. Later arrivals and other windows do not change the numbers.
 func (s *Core) Number(terminal int, notices []stock.Notice, drafts ...*outbox.PostedDraft) error {
 	var lines []book.InboxLine
 	for _, n := range notices {

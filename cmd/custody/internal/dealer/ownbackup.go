@@ -19,16 +19,16 @@ func (s *Core) OwnBackupWarnings() []business.Warning {
 	if status.Stop == nil && !status.Resumed || s.Book.Absent() {
 		return BackupWarnings(status)
 	}
-	missing, _ := s.Stock.MissingSales() // the stop says that the book is damaged
+	missing, _ := s.Stock.MissingSales() // on an error, status.Stop already reports a damaged book
 	return append(BackupWarnings(status), MissingSalesWarnings(stock.Labels(missing))...)
 }
 
-// BackupWarnings words the status of a shop that backs up by itself.
+// BackupWarnings returns the warnings for the backup status of a shop on its own.
 func BackupWarnings(status backup.Status) []business.Warning {
 	return append(problemWarnings(status), DeletionWarnings(status.Deleted)...)
 }
 
-// DeletionWarnings words what a full backup drive has cost.
+// DeletionWarnings returns a warning if older backups were deleted to make room on a full drive.
 func DeletionWarnings(deleted backup.Deletion) []business.Warning {
 	if deleted.Count == 0 {
 		return nil
@@ -39,8 +39,9 @@ func DeletionWarnings(deleted backup.Deletion) []business.Warning {
 		dates += " to " + deleted.Latest.Local().Format(business.MomentLayout)
 		when = "most recently on "
 	}
-	return []business.Warning{{Code: backup.Deleted, Message: "Your backup drive was full earlier, " + when + deleted.At.Local().Format(business.MomentLayout) +
-		". Deleted to make room so far: " + telling.Count(deleted.Count, "older backup") + ", from " + dates + "."}}
+	message := "Your backup drive was full earlier, " + when + deleted.At.Local().Format(business.MomentLayout) +
+		". Deleted to make room so far: " + telling.Count(deleted.Count, "older backup") + ", from " + dates + "."
+	return []business.Warning{{Code: backup.Deleted, Message: message}}
 }
 
 func problemWarnings(status backup.Status) []business.Warning {
@@ -53,7 +54,9 @@ func problemWarnings(status backup.Status) []business.Warning {
 		w = business.Warning{Code: status.Stop.Code, Values: status.Stop.Values,
 			Message: telling.Capital(words.OneLine(status.Problem)) + ". Until that is settled, nothing is signed or backed up."}
 	case status.Folder == "":
-		w = business.Warning{Code: backup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer."}
+		w = business.Warning{
+			Code: backup.None, Message: "Your records are not backed up by themselves yet. What has no backup is lost with this computer.",
+		}
 	case status.Problem != "":
 		w = business.Warning{Code: status.ProblemCode, Message: "Your backup failed: " + words.OneLine(status.Problem) + "."}
 		if !status.BackedUp.IsZero() {
@@ -67,12 +70,13 @@ func problemWarnings(status backup.Status) []business.Warning {
 	return []business.Warning{w}
 }
 
-// MissingSalesWarnings words the Labels of MissingSales.
+// MissingSalesWarnings returns a warning about the named goods, whose sales the ledger has and the book lacks.
 func MissingSalesWarnings(names []string) []business.Warning {
 	if len(names) == 0 {
 		return nil
 	}
 	const shownMax = 10
 	return []business.Warning{{Code: SalesMissing, Message: "Your records show " + telling.Count(len(names), "sale") +
-		" without customer, price or payments in your private book: " + words.OneLine(words.Some(names, shownMax, "and")) + "."}}
+		" without customer, price or payments in your private book: " + words.OneLine(words.Some(names, shownMax, "and")) +
+		"."}}
 }

@@ -69,7 +69,7 @@ func (s *Core) StartPlanAbout(ctx context.Context, t stock.Target) (*planning.Pl
 }
 
 // WhileLotsRest calls read with an up-to-date copy of the ledger, while no operation with TakesPart runs on this
-// computer. The stock number of a lot then names its present rest. It must not be called from an Operation.
+// computer. The stock number of a lot then names its current remainder. It must not be called from an Operation.
 func (s *Core) WhileLotsRest(ctx context.Context, read func() error) error {
 	unlock, err := s.Book.LockLots(ctx)
 	if err != nil {
@@ -82,10 +82,12 @@ func (s *Core) WhileLotsRest(ctx context.Context, read func() error) error {
 	return read()
 }
 
-// SyncedPrivateConcerns returns the private concerns of those items that have any: a listed supplier, a flag by the book's
-// rules and lists, ContraryAnswers, BookCorrections, and what speaks against a part that a repair has set. It syncs only
-// if the book has rules, lists, contrary answers or corrections.
-func (s *Core) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+// SyncedPrivateConcerns returns the private concerns of the items that have any: a listed supplier, a flag by the
+// book's rules and lists, a supplier's contrary answer, a correction in the book, or a concern about a part that a
+// repair has set. It syncs only if the book has rules, lists, contrary answers or corrections.
+func (s *Core) SyncedPrivateConcerns(
+	ctx context.Context, items ...ledger.ItemID,
+) (map[ledger.ItemID]summary.Concerns, error) {
 	needsSync, err := s.Unrecorded.MayHaveConcerns()
 	if err != nil {
 		return nil, err
@@ -98,11 +100,18 @@ func (s *Core) SyncedPrivateConcerns(ctx context.Context, items ...ledger.ItemID
 	return s.Stock.CachedPrivateConcerns(items)
 }
 
-// SealedDuplicates looks in the book where the ledger cannot help: the new number or an earlier one is sealed.
-func (s *Core) SealedDuplicates(ctx context.Context, numbers []*custodyv1.OutsideId, discreet bool) ([]records.Duplicate, error) {
+// SealedDuplicates searches the book for duplicate numbers that the ledger cannot detect, because either the new goods
+// (discreet) or earlier goods keep their numbers sealed.
+func (s *Core) SealedDuplicates(
+	ctx context.Context, numbers []*custodyv1.OutsideId, discreet bool,
+) ([]records.Duplicate, error) {
 	sealed, err := s.Book.Notes(book.Sealed)
-	if err != nil || len(numbers) == 0 || len(sealed) == 0 && !discreet {
+	if err != nil {
 		return nil, err
+	}
+	anySealed := discreet || len(sealed) > 0
+	if len(numbers) == 0 || !anySealed {
+		return nil, nil
 	}
 	if err := s.Sync(ctx); err != nil {
 		return nil, err
@@ -113,10 +122,12 @@ func (s *Core) SealedDuplicates(ctx context.Context, numbers []*custodyv1.Outsid
 			return nil, err
 		}
 		for _, row := range rows {
-			if d, err := s.Records.DuplicateAt(ctx, row.ID, number); d != nil {
-				return []records.Duplicate{*d}, nil
-			} else if err != nil && !wire.RefusedFor(err, contract.ReasonNotFound) {
+			d, err := s.Records.DuplicateAt(ctx, row.ID, number)
+			if err != nil && !wire.RefusedFor(err, contract.ReasonNotFound) {
 				return nil, err
+			}
+			if d != nil {
+				return []records.Duplicate{*d}, nil
 			}
 		}
 	}

@@ -30,9 +30,12 @@ const (
 	LedgerRecovered  fault.Code = "ledger-recovered"
 )
 
-// Warnings says what concerns the business itself rather than an item. It asks a node.
-// It gives the warnings of the features their place in the list.
-func (s *Core) Warnings(ctx context.Context, members client.Members, ofFeatures []business.Warning) ([]business.Warning, error) {
+// Warnings returns the warnings about the business itself rather than an item, with ofFeatures inserted at their
+// place. It asks a node. One failed source must not hide the others, so it returns the warnings that it has found
+// together with the first error.
+func (s *Core) Warnings(
+	ctx context.Context, members client.Members, ofFeatures []business.Warning,
+) ([]business.Warning, error) {
 	own, err := s.Client.GetParty(ctx, s.Book.Party, client.Linearizable)
 	warnings := Standing(own.GetParty(), members)
 	if revived := s.Syncer.LossCheck.RevivedKeys(); revived != "" {
@@ -42,7 +45,9 @@ func (s *Core) Warnings(ctx context.Context, members client.Members, ofFeatures 
 		warnings = append(warnings, business.Warning{Code: business.CarriedOver, Message: moved.Error()})
 	}
 	if ahead := s.OwnBackup.CheckLedgerTime(own.GetReadAt().GetLedgerTimeMs()); ahead != nil {
-		warnings = append(warnings, business.Warning{Code: ahead.Code, Values: ahead.Values, Message: telling.Capital(ahead.Error()) + "."})
+		warnings = append(warnings, business.Warning{
+			Code: ahead.Code, Values: ahead.Values, Message: telling.Capital(ahead.Error()) + ".",
+		})
 	}
 	if own.GetParty().GetSuspended() {
 		warnings = append(warnings, business.Warning{
@@ -73,7 +78,8 @@ func (s *Core) Warnings(ctx context.Context, members client.Members, ofFeatures 
 	return slices.Concat(warnings, misread, ofBook, reworded), cmp.Or(err, bookErr, misreadErr, rewordedErr)
 }
 
-// Standing words a party's notice, successor and loss of its sponsors.
+// Standing returns the warnings about a party's membership: a pending replacement of its keys, a successor, the loss
+// of a sponsor or of an accreditation, and an association's departure.
 func Standing(v *custodyv1.PartyView, members client.Members) (warnings []business.Warning) {
 	say := func(code fault.Code, format string, args ...any) {
 		warnings = append(warnings, business.Warning{Code: code, Message: fmt.Sprintf(format, args...)})
@@ -92,13 +98,15 @@ func Standing(v *custodyv1.PartyView, members client.Members) (warnings []busine
 		}
 	}
 	if until := v.GetSponsoredUntilMs(); until > 0 {
-		say(SponsorshipEnds, "This business is sponsored until %s, and can then only return goods. Ask another association to sponsor it.", telling.Day(until))
+		say(SponsorshipEnds, "This business is sponsored until %s, and can then only return goods. "+
+			"Ask another association to sponsor it.", telling.Day(until))
 	}
 	if len(v.GetSuccessor()) > 0 {
 		say(Succeeded, "%s has succeeded this business, which takes no new goods.", format.Party(v.Successor))
 	}
 	if v.GetAccreditation().GetForCause() {
-		say(NotAccredited, "The accreditation as %s was revoked for cause, so documents under that name no longer count. Call your association.",
+		say(NotAccredited, "The accreditation as %s was revoked for cause, "+
+			"so documents under that name no longer count. Call your association.",
 			words.OneLine(v.Accreditation.Name))
 	}
 	if v.GetLeftAtMs() > 0 {
